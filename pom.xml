@@ -496,5 +496,16 @@
         <checks.skip>true</checks.skip>
       </properties>
     </profile>
+    <profile>
+      <!-- What deploy/dev/lib/scenario adds to the test dependencies above. Here it resolves without building a module. -->
+      <id>scenarios</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-console</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>
