@@ -7,6 +7,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.agent.ControllerClient;
+import io.ashlar.node.frontend.fuse.DeviceBusyException;
 import io.ashlar.node.frontend.fuse.FuseFrontend;
 import io.ashlar.node.frontend.fuse.FuseVolume;
 import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.HeldKey;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -88,6 +90,9 @@ public final class Attachments implements AutoCloseable {
   private final Map<VolumeId, Attached> attached = new ConcurrentHashMap<>();
   private final Map<VolumeId, Object> locks = new ConcurrentHashMap<>();
 
+  /** Volumes whose device may have survived the previous daemon and is not taken over yet. */
+  private final Set<VolumeId> resuming = ConcurrentHashMap.newKeySet();
+
   public Attachments(
       NodeId node,
       DataLoop loop,
@@ -115,6 +120,7 @@ public final class Attachments implements AutoCloseable {
    */
   public void resume(Duration patience) throws IOException, InterruptedException {
     List<VolumeId> noted = notes.all();
+    resuming.addAll(noted);
     CountDownLatch unclear = new CountDownLatch(noted.size());
     for (VolumeId volume : noted) {
       work.execute(
@@ -132,10 +138,17 @@ public final class Attachments implements AutoCloseable {
     while (!work.isShutdown()) {
       try {
         attachIfNoted(volume);
+        resuming.remove(volume);
+        return;
+      } catch (DeviceBusyException e) {
+        // An unstage was interrupted. The device is served, and the next CSI call revokes it.
+        LOG.info("event=device_closing volume={} reason=\"{}\"", volume, e.getMessage());
+        resuming.remove(volume);
         return;
       } catch (KeyException e) {
-        // After a restart of the machine nobody has the key, and the volume is to be staged anew.
-        LOG.info("event=attachment_locked volume={} reason=\"{}\"", volume, e.getMessage());
+        // The key died with the device holder. Only a CSI call with secrets brings it back.
+        LOG.warn("event=attachment_locked volume={} reason=\"{}\"", volume, e.getMessage());
+        cleanUpUnlessAttached(volume);
         return;
       } catch (StatusRuntimeException | IOException e) {
         boolean gone =
@@ -157,8 +170,20 @@ public final class Attachments implements AutoCloseable {
   private void attachIfNoted(VolumeId volume) throws IOException {
     synchronized (locks.computeIfAbsent(volume, any -> new Object())) {
       if (notes.has(volume)) {
+        removeDeviceIfLost(volume);
         var _ = attach(volume, Map.of());
       }
+    }
+  }
+
+  /** A device that the holder lost is dead, whether or not controller and replicas respond. */
+  private void removeDeviceIfLost(VolumeId volume) throws IOException {
+    if (resuming.contains(volume)
+        && fuse.find(volume).isEmpty()
+        && fuse.held().stream().noneMatch(key -> key.volume().equals(volume))) {
+      LOG.warn("event=device_lost volume={} reason=\"the device holder does not have it\"", volume);
+      fuse.detach(volume);
+      resuming.remove(volume);
     }
   }
 
@@ -180,6 +205,7 @@ public final class Attachments implements AutoCloseable {
 
   /** A device of an attachment that is over answers errors, and goes when nobody has it open. */
   private void cleanUp(VolumeId volume) {
+    resuming.remove(volume);
     try {
       fuse.abandon(volume);
       fuse.detach(volume);
@@ -218,13 +244,17 @@ public final class Attachments implements AutoCloseable {
         loop.execute(() -> open(opened));
       }
       long sizeBytes = Math.max(await(current), sizeNow(current));
-      if (!current.deviceWaits && fuse.find(volume).isEmpty()) {
+      boolean takesOver = current.deviceWaits && resuming.contains(volume);
+      if (!takesOver && find(volume).isEmpty()) {
         // The kernel flushes a new device too, but cannot say what it waits for.
         requireAnswer(volume);
       }
-      return fuse.attach(
-          new FuseFrontend.Exposure(
-              volume, generation, sizeBytes, view.getReadOnly(), current.device, loop));
+      FuseVolume device =
+          fuse.attach(
+              new FuseFrontend.Exposure(
+                  volume, generation, sizeBytes, view.getReadOnly(), current.device, loop));
+      resuming.remove(volume);
+      return device;
     }
   }
 
@@ -399,12 +429,23 @@ public final class Attachments implements AutoCloseable {
   public void detach(VolumeId volume) throws IOException {
     synchronized (locks.computeIfAbsent(volume, any -> new Object())) {
       fuse.detach(volume);
+      resuming.remove(volume);
       Attached current = attached.remove(volume);
       if (current != null) {
         leave(current);
       }
       keys.forget(volume);
       notes.remove(volume);
+    }
+  }
+
+  /** Flushes and disconnects the device although it is in use. Coordinator and key stay. */
+  void revokeDevice(VolumeId volume) throws IOException {
+    synchronized (locks.computeIfAbsent(volume, any -> new Object())) {
+      if (find(volume).isPresent()) {
+        requireAnswer(volume); // flushing a stalled device would hang in the kernel
+      }
+      fuse.revoke(volume);
     }
   }
 
@@ -433,7 +474,17 @@ public final class Attachments implements AutoCloseable {
 
   /** What is attached, with its device; for the CSI service. */
   public Optional<FuseVolume> find(VolumeId volume) {
-    return attached.containsKey(volume) ? fuse.find(volume) : Optional.empty();
+    return attached.containsKey(volume)
+        ? fuse.find(volume).filter(FuseVolume::isConnected)
+        : Optional.empty();
+  }
+
+  DeviceState deviceState(VolumeId volume) {
+    // In this order: a volume stops resuming only after its device can be found.
+    if (resuming.contains(volume)) {
+      return DeviceState.RESUMING;
+    }
+    return find(volume).isPresent() ? DeviceState.SERVED : DeviceState.ABSENT;
   }
 
   /** The devices that NBD may export: attached volumes by id. Loop thread only. */
@@ -441,8 +492,8 @@ public final class Attachments implements AutoCloseable {
     return Optional.ofNullable(attached.get(volume)).map(it -> it.device);
   }
 
-  public java.util.Set<VolumeId> volumes() {
-    return java.util.Set.copyOf(attached.keySet());
+  public Set<VolumeId> volumes() {
+    return Set.copyOf(attached.keySet());
   }
 
   /**

@@ -53,6 +53,16 @@ public final class LocalAttacher implements VolumeAttacher {
   }
 
   @Override
+  public DeviceState deviceState(VolumeId volume) {
+    return attachments.deviceState(volume);
+  }
+
+  @Override
+  public void revokeDevice(VolumeId volume) throws IOException {
+    attachments.revokeDevice(volume);
+  }
+
+  @Override
   public void requireAnswer(VolumeId volume) {
     attachments.requireAnswer(volume);
   }

@@ -8,9 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the CSI service needs of the rest of the node. All methods but {@link #find} block, and are
- * called on platform threads, for one volume one after the other. Besides IOException, which may be
- * tried again, they throw {@link io.grpc.StatusRuntimeException} as the controller said.
+ * What the CSI service needs of the rest of the node. All methods but {@link #find} and {@link
+ * #deviceState} block, and are called on platform threads, for one volume one after the other.
+ * Besides IOException, which may be tried again, they throw {@link io.grpc.StatusRuntimeException}
+ * as the controller said.
  */
 public interface VolumeAttacher {
   /** The volume's record now. */
@@ -27,6 +28,11 @@ public interface VolumeAttacher {
   /** What is attached at this moment, without waiting. */
   Optional<AttachedVolume> find(VolumeId volume);
 
+  /** The state of the volume's device, without waiting. */
+  default DeviceState deviceState(VolumeId volume) {
+    return find(volume).isPresent() ? DeviceState.SERVED : DeviceState.ABSENT;
+  }
+
   /**
    * Returns when the device has answered a flush. Whoever unmounts a file system whose volume
    * stands still waits in the kernel, where nothing can end him, and a container with him in it
@@ -38,6 +44,14 @@ public interface VolumeAttacher {
 
   /** Takes the device down; nothing attached is success. Fails if it is open. */
   void detach(VolumeId volume) throws IOException;
+
+  /**
+   * Flushes the device and disconnects it from the volume for good, even if it is open. The next
+   * {@link #attach} creates a new device and needs no secrets.
+   */
+  default void revokeDevice(VolumeId volume) throws IOException {
+    throw new IOException("the device of volume " + volume + " cannot be revoked while in use");
+  }
 
   /**
    * Gives the attached device the size that the record has now, if it is larger.

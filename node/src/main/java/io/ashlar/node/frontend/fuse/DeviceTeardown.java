@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes loop device and FUSE mount down, in the order that works: unbind the loop device, wait
@@ -19,8 +21,14 @@ import java.util.Optional;
  * for its answers.
  */
 final class DeviceTeardown {
+  private static final Logger log = LoggerFactory.getLogger(DeviceTeardown.class);
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final long RELEASE_MILLIS = 10_000;
+
+  /** Long enough for a transient opener such as udev. */
+  private static final long CLOSE_MILLIS = 3_000;
+
+  private static final Duration FLUSH_LIMIT = Duration.ofSeconds(90);
   private static final long POLL_MILLIS = 10;
 
   private final FuseOptions options;
@@ -33,9 +41,15 @@ final class DeviceTeardown {
   /**
    * Takes a device down that is served and that nobody uses.
    *
-   * @throws IOException if it is still open somewhere
+   * @throws DeviceBusyException if it is still open somewhere
    */
   void release(HeldKey key, LoopDevices.Loop loop) throws IOException {
+    // Dead predecessors first: after a crash in here, one must not pass for the live device.
+    for (LoopDevices.Loop other : LoopDevices.list()) {
+      if (other.index() != loop.index() && other.fileName().equals(fileName(key))) {
+        unbindDead(key.volume(), other);
+      }
+    }
     if (LoopDevices.isBound(loop, fileName(key))) {
       LoopDevices.release(loop.index());
       awaitReleased(key, loop);
@@ -46,10 +60,10 @@ final class DeviceTeardown {
   }
 
   private void awaitReleased(HeldKey key, LoopDevices.Loop loop) throws IOException {
-    long endNanos = System.nanoTime() + RELEASE_MILLIS * 1_000_000;
+    long endNanos = System.nanoTime() + CLOSE_MILLIS * 1_000_000;
     while (LoopDevices.isBound(loop, fileName(key))) {
       if (System.nanoTime() > endNanos) {
-        throw new IOException(
+        throw new DeviceBusyException(
             "%s of volume %s is still open somewhere; it is taken down when it is closed"
                 .formatted(loop.node(), key.volume()));
       }
@@ -82,6 +96,27 @@ final class DeviceTeardown {
     }
   }
 
+  /**
+   * Writes back the page cache of the device and of a file system on it, in whichever namespace
+   * that is mounted, and makes it durable. As with an unmount, write errors do not stop the
+   * teardown: the kernel does not retry those pages.
+   *
+   * @throws IOException on a timeout, when data may still be on its way
+   */
+  void flush(HeldKey key, LoopDevices.Loop loop) throws IOException {
+    String node = loop.node().toString();
+    for (List<String> command :
+        List.of(List.of("blockdev", "--flushbufs", node), List.of("sync", node))) {
+      if (!LoopDevices.isBound(loop, fileName(key))) {
+        return; // the last close has flushed it
+      }
+      ChildProcess.Result result = ChildProcess.run(FLUSH_LIMIT, command);
+      if (!result.isOk()) {
+        log.warn("event=device_flush_failed volume={} reason=\"{}\"", key.volume(), result.said());
+      }
+    }
+  }
+
   /** Takes a device down whose users, if there are any, shall get errors. */
   void abort(HeldKey key) throws IOException {
     abort(key.volume(), mountPoint(key), fileName(key));
@@ -103,6 +138,9 @@ final class DeviceTeardown {
    * number since, which may be another volume.
    */
   private void unbindDead(VolumeId volume, LoopDevices.Loop loop) throws IOException {
+    if (!LoopDevices.stays(loop)) {
+      return; // it unbinds itself, and its number may belong to another volume at any moment
+    }
     Path node = options.deviceNode(volume);
     if (MountTable.read().entries().stream().noneMatch(entry -> entry.isBindOf(node))) {
       ChildProcess.run(LIMIT, List.of("losetup", "-d", loop.node().toString()));

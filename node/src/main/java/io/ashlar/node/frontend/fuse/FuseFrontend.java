@@ -90,6 +90,7 @@ public final class FuseFrontend {
   public FuseVolume attach(Exposure exposure) throws IOException {
     FuseVolume present = volumes.get(exposure.volume());
     if (present != null
+        && present.isConnected()
         && present.generation() == exposure.generation()
         && LoopDevices.isBound(present.loop(), fileName(present.key()))) {
       return usable(present);
@@ -110,7 +111,7 @@ public final class FuseFrontend {
    */
   private FuseVolume usable(FuseVolume volume) throws IOException {
     if (!LoopDevices.stays(volume.loop())) {
-      throw new IOException(
+      throw new DeviceBusyException(
           "%s of volume %s is still being closed by its last users: repeat the call"
               .formatted(volume.loop().node(), volume.volume()));
     }
@@ -140,6 +141,7 @@ public final class FuseFrontend {
       }
       tearDownHeld(wanted);
     }
+    Files.deleteIfExists(options.deviceNode(exposure.volume()));
     teardown.clearVolume(exposure.volume());
     return Optional.empty();
   }
@@ -216,12 +218,14 @@ public final class FuseFrontend {
     List<FuseChannel> channels = openChannels(key, mountPoint);
     FuseVolume created = assembled(exposure, key, file, channels);
     try {
-      keeper.hold(
-          new Held(key, new FuseMetadata(FuseInit.CONTRACT).encode()),
-          channels.stream().map(FuseChannel::descriptor).toList());
+
       created.server().start(false);
       created.grown(exposure.sizeBytes());
       created.boundTo(LoopDevices.bind(mountPoint.resolve(fileName(key)), exposure.readOnly()));
+      // Only now: the next process pairs a held connection with the newest loop device of its name.
+      keeper.hold(
+          new Held(key, new FuseMetadata(FuseInit.CONTRACT).encode()),
+          channels.stream().map(FuseChannel::descriptor).toList());
       if (!file.survivesRestarts()) {
         log.warn(
             "this kernel (older than 6.9) cannot hand a device to the next process: if the node"
@@ -301,11 +305,17 @@ public final class FuseFrontend {
   /**
    * Takes a device down that nobody uses any more. Nothing there is success.
    *
-   * @throws IOException if it is still open somewhere; it stays then, and a later call goes on
+   * @throws DeviceBusyException if it is still open somewhere; it stays then, and a later call goes
+   *     on
    */
   public void detach(VolumeId volume) throws IOException {
     FuseVolume present = volumes.get(volume);
     if (present == null) {
+      clear(volume);
+      return;
+    }
+    if (!present.isConnected()) {
+      abandon(present);
       clear(volume);
       return;
     }
@@ -326,6 +336,15 @@ public final class FuseFrontend {
       }
     }
     teardown.clearVolume(volume);
+  }
+
+  /** As {@link #abandon}, after flushing what its users have written. The volume must serve I/O. */
+  public void revoke(VolumeId volume) throws IOException {
+    FuseVolume present = volumes.get(volume);
+    if (present != null) {
+      teardown.flush(present.key(), present.loop());
+      abandon(present);
+    }
   }
 
   /** Takes a device down while somebody may still use it: they get errors. */

@@ -36,6 +36,7 @@ final class FuseServer {
   private final List<Thread> readers = new ArrayList<>();
   private final FuseAnswers loopAnswers = new FuseAnswers();
   private long session;
+  private volatile boolean connected = true;
 
   /**
    * @param channels the mounted one and its clones; closed by {@link #end}
@@ -102,6 +103,11 @@ final class FuseServer {
     return ended;
   }
 
+  /** False once the kernel has aborted the connection, which is permanent. */
+  boolean isConnected() {
+    return connected;
+  }
+
   // ---- reader threads
 
   private void readAll(FuseChannel channel) {
@@ -131,6 +137,7 @@ final class FuseServer {
       return frame;
     }
     if (lengthBytes == FuseChannel.UNMOUNTED) {
+      connected = false;
       memory.putBack(frame);
       return null;
     }

@@ -43,6 +43,11 @@ public final class FuseVolume {
     return file.sizeBytes();
   }
 
+  /** False once the FUSE connection was aborted: the device returns only errors from then on. */
+  public boolean isConnected() {
+    return server.isConnected();
+  }
+
   /** The size that the kernel's device has for certain, or 0: a growth may have failed halfway. */
   long grownBytes() {
     return grownBytes;

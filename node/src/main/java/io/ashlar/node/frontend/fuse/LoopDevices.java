@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -51,9 +52,23 @@ final class LoopDevices {
     return found;
   }
 
-  /** By its file name, which carries tag, volume and generation. */
+  /**
+   * By its file name, which carries tag, volume and generation. Dead devices of the same attachment
+   * stay bound while they are in use; only the one bound last can be alive.
+   */
   static Optional<Loop> find(String fileName) throws IOException {
-    return list().stream().filter(loop -> isOn(loop, fileName)).findFirst();
+    return list().stream()
+        .filter(loop -> isOn(loop, fileName))
+        .max(Comparator.comparingLong(LoopDevices::sequence));
+  }
+
+  /** Increases with every bind. Missing before Linux 5.15, where no device is taken over. */
+  private static long sequence(Loop loop) {
+    try {
+      return Long.parseLong(Files.readString(sys(loop.index()).resolve("diskseq")).strip());
+    } catch (IOException missing) {
+      return 0;
+    }
   }
 
   private static boolean isOn(Loop loop, String fileName) {
