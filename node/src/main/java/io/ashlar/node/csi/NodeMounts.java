@@ -5,8 +5,12 @@ import io.ashlar.node.mount.MountEntry;
 import io.ashlar.node.mount.MountTable;
 import io.ashlar.sys.DeviceNodes;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -19,6 +23,10 @@ final class NodeMounts {
 
   NodeMounts(Path deviceDir) {
     this.deviceDir = deviceDir;
+  }
+
+  Path deviceDir() {
+    return deviceDir;
   }
 
   Path device(VolumeId volume) {
@@ -43,8 +51,13 @@ final class NodeMounts {
   }
 
   boolean isFileSystemOf(VolumeId volume, MountEntry entry) {
-    return entry.source().equals(device(volume).toString())
-        || number(volume).filter(entry.device()::equals).isPresent();
+    return hasSource(volume, entry) || number(volume).filter(entry.device()::equals).isPresent();
+  }
+
+  /** mount(8) resolves symbolic links in the path of the device. */
+  private boolean hasSource(VolumeId volume, MountEntry entry) {
+    return entry.source().endsWith("/" + volume.value())
+        && entry.source().equals(MountTable.normal(device(volume)));
   }
 
   /** Of the present device; not of one that it replaced, whose node was deleted. */
@@ -66,5 +79,29 @@ final class NodeMounts {
   /** Those of the present device. */
   List<MountEntry> alive(VolumeId volume) throws IOException {
     return all(volume).stream().filter(entry -> isAlive(volume, entry)).toList();
+  }
+
+  /** The mounts of every volume, alive or stale, in the order of the table. */
+  Map<VolumeId, List<MountEntry>> byVolume(MountTable table) throws IOException {
+    String folder = (Files.exists(deviceDir) ? deviceDir.toRealPath() : deviceDir).toString();
+    // A bound device node shows its path within the file system that holds the folder.
+    Optional<MountEntry> home = table.containing(folder);
+    String nodeFolder =
+        home.map(it -> Path.of(it.root(), folder.substring(it.mountPoint().length())).toString())
+            .orElse(folder);
+    Map<VolumeId, List<MountEntry>> found = new HashMap<>();
+    for (MountEntry entry : table.entries()) {
+      boolean atHome = home.isPresent() && home.get().device().equals(entry.device());
+      (atHome ? volumeIn(nodeFolder, entry.rootPath()) : volumeIn(folder, entry.source()))
+          .ifPresent(volume -> found.computeIfAbsent(volume, any -> new ArrayList<>()).add(entry));
+    }
+    return found;
+  }
+
+  private static Optional<VolumeId> volumeIn(String folder, String path) {
+    String prefix = folder.endsWith("/") ? folder : folder + "/";
+    return path.startsWith(prefix)
+        ? Requests.volumeId(path.substring(prefix.length()))
+        : Optional.empty();
   }
 }

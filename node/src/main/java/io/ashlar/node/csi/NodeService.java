@@ -21,6 +21,7 @@ import io.ashlar.csi.v1.NodeUnpublishVolumeResponse;
 import io.ashlar.csi.v1.NodeUnstageVolumeRequest;
 import io.ashlar.csi.v1.NodeUnstageVolumeResponse;
 import io.ashlar.csi.v1.Topology;
+import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.mount.FileSystems;
 import io.ashlar.node.mount.Mounter;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
  * CSI Node. Each method checks the fields, then runs or joins the operation; failures are thrown
@@ -49,16 +51,30 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   private final Publishing publishing;
   private final Measuring measuring;
   private final VolumeTasks tasks;
+  private final MountMonitor monitor;
 
   public NodeService(CsiNodeOptions options, VolumeAttacher attacher) {
     NodeMounts mounts = new NodeMounts(options.deviceDir());
     Mounter mounter = new Mounter(MOUNT_LIMIT);
     FileSystems fileSystems = new FileSystems(TOOL_LIMIT);
+    MountInspector inspector = new MountInspector(attacher, mounts);
+    StageRecords records = new StageRecords(options.deviceDir());
     this.options = options;
     this.staging = new Staging(attacher, mounts, mounter, fileSystems, options.fileSystem());
     this.publishing = new Publishing(attacher, mounts, mounter, options.fileSystem());
     this.measuring = new Measuring(attacher, mounts, fileSystems);
     this.tasks = new VolumeTasks(options.longestWait());
+    this.monitor = new MountMonitor(mounts, inspector, records);
+    monitor.start();
+  }
+
+  /**
+   * The volumes of which a published target is permanently broken, so that its pod must be
+   * restarted, each with a reason. Stalled, resuming and deliberately read-only volumes are not
+   * listed. Never blocks; a fault shows within a few seconds.
+   */
+  public Map<VolumeId, String> deadMounts() {
+    return monitor.deadTargets();
   }
 
   /** Runs or joins the operation and answers. */
@@ -197,6 +213,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
 
   @Override
   public void close() {
+    monitor.close();
     tasks.close();
   }
 }

@@ -97,7 +97,12 @@ public final class ChildProcess {
    * @throws CommandException {@link CommandException#busy} if that does not end
    */
   public static Result exclusive(Duration limit, List<String> command) throws IOException {
-    long until = System.nanoTime() + BUSY_MILLIS * 1_000_000;
+    return retryWhileBusy(limit, Duration.ofMillis(BUSY_MILLIS), command);
+  }
+
+  static Result retryWhileBusy(Duration limit, Duration patience, List<String> command)
+      throws IOException {
+    long until = System.nanoTime() + patience.toNanos();
     Result result = run(limit, command);
     while (isBusy(result)) {
       if (System.nanoTime() > until) {

@@ -35,10 +35,20 @@ public record MountEntry(
     return superOptions.contains("ro");
   }
 
+  /** ext4 has stopped after errors. Older kernels set "ro" instead, or show nothing. */
+  public boolean isAborted() {
+    return superOptions.contains("emergency_ro") || superOptions.contains("shutdown");
+  }
+
+  /** {@link #root} without the kernel's mark for a deleted file. */
+  public String rootPath() {
+    return root.replace(DELETED, "");
+  }
+
   /** Shows, at some other place, the file that is at this path, or was there until its deletion. */
   public boolean isBindOf(Path file) {
     Path folder = file.getParent();
-    String name = root.replace(DELETED, "");
+    String name = rootPath();
     return name.endsWith("/" + folder.getFileName() + "/" + file.getFileName())
         || (name.equals("/" + file.getFileName()) && !mountPoint.equals(folder.toString()));
   }

@@ -40,6 +40,15 @@ public record MountTable(List<MountEntry> entries) {
     return at(path).isPresent();
   }
 
+  /** The innermost mount that contains this real path. */
+  public Optional<MountEntry> containing(String path) {
+    return entries.stream()
+        .filter(
+            entry ->
+                entry.mountPoint().equals("/") || (path + "/").startsWith(entry.mountPoint() + "/"))
+        .reduce((a, b) -> b.mountPoint().length() >= a.mountPoint().length() ? b : a);
+  }
+
   /** The mounts of a file system on this device. */
   public List<MountEntry> ofDevice(String majorMinor) {
     return entries.stream().filter(entry -> entry.device().equals(majorMinor)).toList();
@@ -57,7 +66,7 @@ public record MountTable(List<MountEntry> entries) {
    * The kernel lists real paths. Links in the path are resolved in its parent only: the last part
    * may be a mount that hangs.
    */
-  static String normal(Path path) {
+  public static String normal(Path path) {
     Path absolute = path.toAbsolutePath().normalize();
     Path parent = absolute.getParent();
     if (parent == null) {

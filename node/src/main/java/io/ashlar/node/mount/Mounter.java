@@ -11,6 +11,9 @@ public final class Mounter {
   private static final int STACK_MAX = 16;
   private static final String ALREADY_GONE = "not mounted";
 
+  /** A {@link ShutdownProbe} keeps a mount busy for a moment. */
+  private static final Duration PROBE_PATIENCE = Duration.ofSeconds(1);
+
   private final Duration limit;
 
   /**
@@ -53,6 +56,15 @@ public final class Mounter {
     }
   }
 
+  /**
+   * Makes the file system read-only in every namespace, which flushes it and empties its journal.
+   *
+   * @throws CommandException if a file is open for writing
+   */
+  public void remountReadOnly(Path target) throws IOException {
+    ChildProcess.require(limit, List.of("mount", "-o", "remount,ro", "--", target.toString()));
+  }
+
   private void unmountAfter(IOException failed, Path target) {
     try {
       unmount(target);
@@ -69,7 +81,7 @@ public final class Mounter {
   public void unmount(Path target) throws IOException {
     for (int i = 0; i < STACK_MAX && MountTable.read().isMounted(target); i++) {
       List<String> command = List.of("umount", "--", MountTable.normal(target));
-      ChildProcess.Result result = ChildProcess.run(limit, command);
+      ChildProcess.Result result = ChildProcess.retryWhileBusy(limit, PROBE_PATIENCE, command);
       if (!result.isOk() && !result.said().contains(ALREADY_GONE)) {
         throw ChildProcess.failure(command, result);
       }
