@@ -88,4 +88,17 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- The controller upgrades the definitions; Helm only installs them. -->
+      <resource>
+        <directory>../deploy/helm/ashlar/crds</directory>
+        <targetPath>io/ashlar/controller/store/kubernetes</targetPath>
+      </resource>
+    </resources>
+  </build>
 </project>

@@ -105,6 +105,10 @@ storageClass:
   # ext4 or xfs.
   fsType: ext4
 
+# Holds the cluster feature level, so that "helm rollback" stays possible after an upgrade. With 0 the level rises as soon as
+# every daemon supports it. "ashlar cluster get" shows the current level.
+maxFeatureLevel: 0
+
 # Only the controllers may write the records (AshlarVolume ...): one that is deleted by hand takes its volume along.
 protectRecords: true
 

@@ -3,6 +3,9 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: ashlarvolumes.ashlar.io
+  annotations:
+    # Raise with every change: the controllers apply a definition only if it is newer.
+    ashlar.io/definition-revision: "1"
 spec:
   group: ashlar.io
   scope: Cluster

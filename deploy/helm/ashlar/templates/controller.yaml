@@ -75,6 +75,9 @@ spec:
             - --http-listen=$(POD_IP):{{ .Values.controller.httpPort }}
             - --tls-secret=ashlar-ca
             - --node-service-account=ashlar-node
+            {{- with .Values.maxFeatureLevel }}
+            - --max-feature-level={{ . }}
+            {{- end }}
             {{- if .Values.controller.api.secret }}
             - --api-listen=$(POD_IP):{{ .Values.controller.api.port }}
             - --api-tls-dir=/api

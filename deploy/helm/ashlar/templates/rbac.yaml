@@ -9,6 +9,16 @@ rules:
   - apiGroups: [ashlar.io]
     resources: [ashlarvolumes, ashlarnodes, ashlargraves, ashlarclusters, ashlarcontrollers]
     verbs: [get, list, watch, create, update, delete]
+  # Helm does not upgrade definitions, so the controllers do.
+  - apiGroups: [apiextensions.k8s.io]
+    resources: [customresourcedefinitions]
+    resourceNames:
+      - ashlarvolumes.ashlar.io
+      - ashlarnodes.ashlar.io
+      - ashlargraves.ashlar.io
+      - ashlarclusters.ashlar.io
+      - ashlarcontrollers.ashlar.io
+    verbs: [get, create, patch]
   # Which node a token is of.
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]

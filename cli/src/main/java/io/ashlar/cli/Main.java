@@ -8,7 +8,12 @@ import picocli.CommandLine.Command;
     name = "ashlar",
     mixinStandardHelpOptions = true,
     description = "Volumes, snapshots and nodes of an Ashlar cluster.",
-    subcommands = {VolumeCommands.class, SnapshotCommands.class, NodeCommands.class},
+    subcommands = {
+      VolumeCommands.class,
+      SnapshotCommands.class,
+      NodeCommands.class,
+      ClusterCommands.class
+    },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:done",

@@ -2,6 +2,7 @@ package io.ashlar.controller;
 
 import io.ashlar.controller.ControllerConfig.BackendConfig;
 import io.ashlar.controller.api.ApiServer;
+import io.ashlar.controller.api.ClusterStatus;
 import io.ashlar.controller.csi.ControllerService;
 import io.ashlar.controller.csi.GroupControllerService;
 import io.ashlar.controller.csi.SnapshotMetadataService;
@@ -23,13 +24,10 @@ import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.VolumeReconciler;
 import io.ashlar.controller.state.ControllerRecord;
-import io.ashlar.controller.state.Grave;
-import io.ashlar.controller.state.NodeRecord;
-import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.ClusterStore;
-import io.ashlar.controller.store.ClusterStore.Collection;
-import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.StoreClock;
+import io.ashlar.controller.upgrade.FeatureGate;
+import io.ashlar.controller.upgrade.FeatureNegotiation;
 import io.ashlar.csi.server.CallInterceptor;
 import io.ashlar.csi.server.CallObserver;
 import io.ashlar.csi.server.CsiServer;
@@ -37,6 +35,7 @@ import io.ashlar.csi.server.IdentityService;
 import io.ashlar.env.Clock;
 import io.ashlar.env.Rng;
 import io.ashlar.http.HttpEndpoint;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.tls.Tls;
 import io.grpc.BindableService;
 import java.io.IOException;
@@ -62,6 +61,8 @@ public final class Controller implements AutoCloseable {
    * Less than a connection may take in a crowd; clients repeat the request, which joins the work.
    */
   private static final Duration API_WAIT = Duration.ofSeconds(2);
+
+  private static final Duration TICK = Duration.ofSeconds(1);
 
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
   private final AtomicBoolean ready = new AtomicBoolean();
@@ -101,33 +102,50 @@ public final class Controller implements AutoCloseable {
     log.info("controller starts version={} config={}", version(), config);
     Backend backend = part(backend(config.backend()));
     ClusterStore store = backend.store();
+    FeatureGate features = new FeatureGate(store);
     StoreClock storeClock = part(new StoreClock(store)).start();
-    Records<VolumeRecord> volumes = new Records<>(store, Collection.VOLUMES, VolumeRecord.class);
-    NodeDirectory nodes =
-        new NodeDirectory(
-            new Records<>(store, Collection.NODES, NodeRecord.class),
-            clock,
-            config.times().nodeSilence());
+    Metadata metadata = part(new Metadata(store, storeClock, features::reached));
+    metadata.loadCaches(clock);
+    NodeDirectory nodes = new NodeDirectory(metadata.nodes, clock, config.times().nodeSilence());
     Optional<Trust> trust = backend.trust();
     Optional<Tls> tls = trust.map(it -> part(new OwnCertificate(it.authority())).tls());
     GrpcNodeAgents agents = part(new GrpcNodeAgents(nodes, config.times().agentTimeout(), tls));
     Cluster cluster =
         new Cluster(
-            volumes,
-            new Records<>(store, Collection.GRAVES, Grave.class),
+            metadata.volumes,
+            metadata.graves,
             storeClock,
             nodes,
             agents,
             new Placement(config.space()),
             rng);
     ControllerMetrics metrics = new ControllerMetrics(nodes);
-    Leadership leadership = leadership(config, store, cluster, metrics);
+    metrics.showMetadata(features::level, () -> metadata.unreadable().size());
+    FeatureNegotiation negotiation =
+        new FeatureNegotiation(
+            features,
+            metadata.nodes,
+            metadata.controllers,
+            config.backend().self(),
+            config.automation().maxFeatureLevel());
+    Periodic periodic = part(new Periodic());
+    periodic.every(TICK, "caches", metadata::reloadStaleCaches);
+    periodic.every(TICK.multipliedBy(2), "feature-level", negotiation::step);
+    NodesService nodesService =
+        new NodesService(
+            nodes,
+            storeClock,
+            new ClusterIdentity(store, rng::nextLong),
+            controllers(config, metadata),
+            Optional.of(features),
+            _ -> Optional.empty());
+    Leadership leadership = leadership(config, cluster, metrics);
     part(backend.election().stand(leadership));
     VolumeWork work =
         new VolumeWork(
             cluster,
             leadership,
-            part(new VolumeWaits(store, volumes)),
+            part(new VolumeWaits(store, metadata.volumes)),
             backend.claims(),
             config.times().callWait(),
             config.keyFile());
@@ -137,7 +155,7 @@ public final class Controller implements AutoCloseable {
             new ControlServer(
                 config.controlListen().address(),
                 tls,
-                services(config, backend, trust, cluster),
+                services(nodesService, trust, cluster),
                 new CallInterceptor(status, CallObserver.NONE)));
     http = part(new HttpEndpoint(config.httpListen().address(), metrics::scrape, ready::get));
     part(new CsiServer(
@@ -153,7 +171,11 @@ public final class Controller implements AutoCloseable {
     api =
         part(
             new ApiServer(
-                work.waiting(API_WAIT), trust, config.api().socket(), config.api().remote()));
+                work.waiting(API_WAIT),
+                trust,
+                () -> status(features, negotiation, metadata),
+                config.api().socket(),
+                config.api().remote()));
     ready.set(true);
     log.info(
         "controller ready control={} http={} api={}",
@@ -162,15 +184,22 @@ public final class Controller implements AutoCloseable {
         config.api().socket());
   }
 
-  private List<BindableService> services(
-      ControllerConfig config, Backend backend, Optional<Trust> trust, Cluster cluster) {
+  private static ClusterStatus status(
+      FeatureGate features, FeatureNegotiation negotiation, Metadata metadata) {
+    return new ClusterStatus(
+        version(),
+        features.level(),
+        FeatureLevel.SUPPORTED,
+        negotiation.waitingFor(),
+        metadata.unreadable().stream()
+            .map(record -> new ClusterStatus.Unreadable(record.name(), record.reason()))
+            .toList());
+  }
+
+  private static List<BindableService> services(
+      NodesService nodes, Optional<Trust> trust, Cluster cluster) {
     List<BindableService> services = new ArrayList<>();
-    services.add(
-        new NodesService(
-            cluster.nodes(),
-            cluster.clock(),
-            new ClusterIdentity(backend.store(), rng::nextLong),
-            controllers(config, backend)));
+    services.add(nodes);
     services.add(new VolumesService(cluster.volumes(), cluster.nodes(), cluster.clock()));
     trust
         .map(it -> new CertificatesService(it.authority(), it.tokens(), Instant::now))
@@ -187,31 +216,26 @@ public final class Controller implements AutoCloseable {
   }
 
   private Leadership leadership(
-      ControllerConfig config, ClusterStore store, Cluster cluster, ControllerMetrics metrics) {
+      ControllerConfig config, Cluster cluster, ControllerMetrics metrics) {
     VolumeReconciler reconciler =
         new VolumeReconciler(
             cluster, clock, config.times().repairDelay(), config.times().replaceGrace());
     Fencer fencer = new Fencer(cluster, clock, metrics);
     Leadership leadership =
-        new Leadership(() -> new Leading(store, cluster, reconciler, fencer, metrics::showVolumes));
+        new Leadership(() -> new Leading(cluster, reconciler, fencer, metrics::showVolumes));
     metrics.showLeadership(leadership::leads);
     cluster.nodes().onReturn(node -> leadership.sweepSoon());
     return leadership;
   }
 
   /** Where nodes find all controllers, if there may be several. */
-  private Supplier<List<String>> controllers(ControllerConfig config, Backend backend) {
+  private Supplier<List<String>> controllers(ControllerConfig config, Metadata metadata) {
     Optional<String> name = config.backend().self();
     if (name.isEmpty()) {
       return List::of;
     }
     ControllerRecord self = new ControllerRecord(name.get(), config.controlListen().toString(), 1);
-    Controllers controllers =
-        part(
-            new Controllers(
-                new Records<>(backend.store(), Collection.CONTROLLERS, ControllerRecord.class),
-                self,
-                clock));
+    Controllers controllers = part(new Controllers(metadata.controllers, self, clock));
     return controllers.start()::addresses;
   }
 

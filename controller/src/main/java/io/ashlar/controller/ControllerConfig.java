@@ -7,6 +7,7 @@ import io.ashlar.controller.api.ApiServer;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.store.etcd.EtcdClients;
 import io.ashlar.csi.server.CsiEndpoint;
+import io.ashlar.model.FeatureLevel;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +33,45 @@ public record ControllerConfig(
     Times times,
     SpacePolicy space,
     ApiConfig api,
-    Optional<Path> keyFile) {
+    Optional<Path> keyFile,
+    Automation automation) {
+
+  public ControllerConfig(
+      CsiEndpoint csiEndpoint,
+      HostPort controlListen,
+      HostPort httpListen,
+      BackendConfig backend,
+      Times times,
+      SpacePolicy space,
+      ApiConfig api,
+      Optional<Path> keyFile) {
+    this(
+        csiEndpoint,
+        controlListen,
+        httpListen,
+        backend,
+        times,
+        space,
+        api,
+        keyFile,
+        Automation.DEFAULT);
+  }
+
+  /**
+   * What the controller does unasked.
+   *
+   * @param maxFeatureLevel the cluster feature level does not rise above it
+   */
+  public record Automation(int maxFeatureLevel) {
+    public static final Automation DEFAULT = new Automation(FeatureLevel.SUPPORTED);
+
+    public Automation {
+      require(
+          maxFeatureLevel >= FeatureLevel.FIRST,
+          "--max-feature-level %s is invalid: levels start at 1",
+          maxFeatureLevel);
+    }
+  }
 
   /** Where the cluster's records are, with what that needs. */
   public sealed interface BackendConfig {

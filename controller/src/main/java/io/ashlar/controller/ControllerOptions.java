@@ -10,6 +10,7 @@ import io.ashlar.controller.api.ApiServer;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.store.etcd.EtcdClients;
 import io.ashlar.csi.server.CsiEndpoint;
+import io.ashlar.model.FeatureLevel;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -196,6 +197,12 @@ final class ControllerOptions {
               + " 32 bytes in Base64; the first one is in use.")
   private Path keyFile;
 
+  @Option(
+      names = "--max-feature-level",
+      paramLabel = "N",
+      description = "Hold the cluster feature level at N, so that a rollback stays possible.")
+  private int maxFeatureLevel = FeatureLevel.SUPPORTED;
+
   /** {@code 500ms}, {@code 5s} or {@code 2m}. */
   static final class Time implements ITypeConverter<Duration> {
     @Override
@@ -232,7 +239,8 @@ final class ControllerOptions {
             CsiEndpoint.parse(stateDir.toAbsolutePath().normalize().resolve("api.sock").toString())
                 .path(),
             apiRemote()),
-        Optional.ofNullable(keyFile));
+        Optional.ofNullable(keyFile),
+        new ControllerConfig.Automation(maxFeatureLevel));
   }
 
   private Optional<ApiServer.Remote> apiRemote() {

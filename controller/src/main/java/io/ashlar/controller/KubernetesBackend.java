@@ -9,6 +9,7 @@ import io.ashlar.controller.kubernetes.ServiceAccountTokens;
 import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.LeaderElection;
+import io.ashlar.controller.store.kubernetes.CrdInstaller;
 import io.ashlar.controller.store.kubernetes.KubernetesStore;
 import io.ashlar.controller.store.kubernetes.LeaseElection;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -23,6 +24,7 @@ final class KubernetesBackend implements Backend {
 
   KubernetesBackend(BackendConfig.Kubernetes config) {
     this.config = config;
+    CrdInstaller.upgrade(client);
     this.trust = config.tlsSecret().map(this::trust);
   }
 

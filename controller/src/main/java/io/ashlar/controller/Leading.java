@@ -5,14 +5,9 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.ReconcileLoop;
 import io.ashlar.controller.reconcile.Sweeper;
 import io.ashlar.controller.reconcile.VolumeReconciler;
-import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.controller.store.ClusterStore;
-import io.ashlar.controller.store.ClusterStore.Change;
-import io.ashlar.controller.store.ClusterStore.Collection;
-import io.ashlar.controller.store.ClusterStore.Entry;
 import io.ashlar.controller.store.ClusterStore.Subscription;
-import io.ashlar.controller.store.ClusterStore.Watcher;
+import io.ashlar.controller.store.Records.Versioned;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +25,6 @@ final class Leading implements AutoCloseable {
   private final Subscription watch;
 
   Leading(
-      ClusterStore store,
       Cluster cluster,
       VolumeReconciler reconciler,
       Fencer fencer,
@@ -39,33 +33,14 @@ final class Leading implements AutoCloseable {
     this.volumes = new ReconcileLoop("volume", reconciler::step);
     this.fences = new ReconcileLoop("fence", fencer::step);
     this.sweeper = new Sweeper(cluster, reconciler, this::kick, observer);
-    // The first sweep sees what was changed before this revision.
-    long revision = store.list(Collection.VOLUMES).revision();
-    this.watch = store.watch(Collection.VOLUMES, revision, new Changes());
+    // Calls at other controllers change records too. The first sweep sees earlier changes.
+    this.watch = cluster.volumes().cached().onChange(this::changed);
     sweeper.start(SWEEP_VOLUMES, SWEEP_ORPHANS);
   }
 
-  /** Calls at other controllers change records too. */
-  private final class Changes implements Watcher {
-    private final RecordCodec<VolumeRecord> codec = new RecordCodec<>(VolumeRecord.class);
-
-    @Override
-    public void changed(Change change) {
-      boolean needsWork =
-          change
-              .entry()
-              .map(Entry::value)
-              .map(codec::read)
-              .map(reconciler::needsWork)
-              .orElse(false);
-      if (needsWork) {
-        kick(change.key());
-      }
-    }
-
-    @Override
-    public void missed() {
-      sweeper.sweepSoon();
+  private void changed(Versioned<VolumeRecord> volume) {
+    if (reconciler.needsWork(volume.value())) {
+      kick(volume.key());
     }
   }
 

@@ -7,6 +7,7 @@ import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.ClusterStore.StoreException;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.tls.CertificateAuthority;
+import io.ashlar.model.StoredAs;
 import io.ashlar.tls.Pem;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -22,7 +23,10 @@ import java.util.List;
  * @param key its private one, PEM
  * @param tokenSecret of the nodes' tokens, Base64
  */
-record StoredTrust(String certificate, String key, String tokenSecret) {
+record StoredTrust(
+    @StoredAs("certificate") String certificate,
+    @StoredAs("key") String key,
+    @StoredAs("tokenSecret") String tokenSecret) {
   private static final String KEY = "authority";
 
   /**

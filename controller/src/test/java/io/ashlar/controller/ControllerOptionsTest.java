@@ -21,10 +21,10 @@ final class ControllerOptionsTest {
                 + " controlListen=127.0.0.1:7431, httpListen=127.0.0.1:7432,"
                 + " backend=Embedded[stateDir=/var/lib/ashlar/controller, tls=true],"
                 + " times=Times[nodeSilence=PT5S, agentTimeout=PT5S, repairDelay=PT10S,"
-                + " replaceGrace=PT10M, callWait=PT30S],"
-                + " space=SpacePolicy[overProvisioning=10, reservePercent=5],"
-                + " api=ApiConfig[socket=/var/lib/ashlar/controller/api.sock,"
-                + " remote=Optional.empty], keyFile=Optional.empty]");
+                + " replaceGrace=PT10M, callWait=PT30S], space=SpacePolicy[overProvisioning=10,"
+                + " reservePercent=5], api=ApiConfig[socket=/var/lib/ashlar/controller/api.sock,"
+                + " remote=Optional.empty], keyFile=Optional.empty,"
+                + " automation=Automation[maxFeatureLevel=2]]");
   }
 
   @Test

@@ -2,6 +2,8 @@ package io.ashlar.keys;
 
 import static io.ashlar.model.Invariants.require;
 
+import io.ashlar.model.StoredAs;
+
 /**
  * A data key as the record of a volume has it. No secret.
  *
@@ -9,7 +11,8 @@ import static io.ashlar.model.Invariants.require;
  *     the wrapping key
  * @param check by which the right data key is known ({@link io.ashlar.seal.DataKey#check})
  */
-public record WrappedKey(String text, String check) {
+public record WrappedKey(
+    @StoredAs(value = "text", identity = true) String text, @StoredAs("check") String check) {
   private static final int TEXT_CHARS_MAX = 4096;
 
   public WrappedKey {

@@ -5,7 +5,10 @@ package io.ashlar.model;
  * random id of the node's state directory, whose exclusive lock proves that an older process is
  * gone.
  */
-public record CoordinatorRef(NodeId node, long stateDirId, long instance) {
+public record CoordinatorRef(
+    @StoredAs("node") NodeId node,
+    @StoredAs("stateDirId") long stateDirId,
+    @StoredAs(value = "instance", identity = true) long instance) {
   /**
    * Whether a lease given to {@code other} need not be waited for: its process is known to be gone.
    */

@@ -6,7 +6,7 @@ import static io.ashlar.model.Invariants.require;
  * How many in-sync copies a volume needs so that writes go on. {@code tolerance} is used by {@link
  * Kind#TOLERATE} only: writes go on while at least that many copies plus one are in sync.
  */
-public record FailureMode(Kind kind, int tolerance) {
+public record FailureMode(@StoredAs("kind") Kind kind, @StoredAs("tolerance") int tolerance) {
   /** The user's words for it. */
   public enum Kind {
     SOFT,

@@ -9,14 +9,14 @@ package io.ashlar.model;
  * @param leaving it is to go as soon as the others are as many as wanted
  */
 public record Member(
-    long replica,
-    NodeId node,
-    String pool,
-    long incarnation,
-    ReplicaState state,
-    long lastInSync,
-    long joinAttempt,
-    Boolean leaving) {
+    @StoredAs(value = "replica", identity = true) long replica,
+    @StoredAs("node") NodeId node,
+    @StoredAs("pool") String pool,
+    @StoredAs("incarnation") long incarnation,
+    @StoredAs("state") ReplicaState state,
+    @StoredAs("lastInSync") long lastInSync,
+    @StoredAs("joinAttempt") long joinAttempt,
+    @StoredAs("leaving") Boolean leaving) {
 
   public Member {
     leaving = leaving != null && leaving; // older records do not say

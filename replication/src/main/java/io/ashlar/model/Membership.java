@@ -20,15 +20,15 @@ import java.util.function.UnaryOperator;
  *     none
  */
 public record Membership(
-    long lineage,
-    int epoch,
-    Optional<CoordinatorRef> coordinator,
-    Optional<Attachment> attachment,
-    long generation,
-    long settled,
-    List<Member> members,
-    List<Snapshot> snapshots,
-    Integer rollback) {
+    @StoredAs("lineage") long lineage,
+    @StoredAs("epoch") int epoch,
+    @StoredAs("coordinator") Optional<CoordinatorRef> coordinator,
+    @StoredAs("attachment") Optional<Attachment> attachment,
+    @StoredAs("generation") long generation,
+    @StoredAs("settled") long settled,
+    @StoredAs("members") List<Member> members,
+    @StoredAs("snapshots") List<Snapshot> snapshots,
+    @StoredAs("rollback") Integer rollback) {
 
   public Membership {
     members = List.copyOf(members);

@@ -10,7 +10,8 @@ import static io.ashlar.model.Invariants.check;
  *     numbers is the order in time
  * @param version the highest one that is part of it
  */
-public record Snapshot(int number, long version) {
+public record Snapshot(
+    @StoredAs(value = "number", identity = true) int number, @StoredAs("version") long version) {
   public static final int NUMBER_MAX = (1 << 23) - 1;
 
   public Snapshot {

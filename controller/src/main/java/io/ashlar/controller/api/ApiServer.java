@@ -12,6 +12,8 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Serves the API: on a Unix socket to whoever may open that, and, if it is wanted, on a port with
@@ -43,7 +45,23 @@ public final class ApiServer implements AutoCloseable {
    */
   public ApiServer(VolumeWork work, Optional<Trust> trust, Path socket, Optional<Remote> remote)
       throws IOException {
-    this.resources = resources(work, trust);
+    this(resources(work, trust), socket, remote);
+  }
+
+  /** The same, with {@code /cluster}. */
+  public ApiServer(
+      VolumeWork work,
+      Optional<Trust> trust,
+      Supplier<ClusterStatus> status,
+      Path socket,
+      Optional<Remote> remote)
+      throws IOException {
+    this(resources(work, trust, status), socket, remote);
+  }
+
+  private ApiServer(List<Resource> resources, Path socket, Optional<Remote> remote)
+      throws IOException {
+    this.resources = resources;
     this.document = new OpenApi(resources);
     this.local = GuardedHttp.on(socket, this::configure);
     try {
@@ -54,7 +72,13 @@ public final class ApiServer implements AutoCloseable {
     }
   }
 
-  static List<Resource> resources(VolumeWork work, Optional<Trust> trust) {
+  static List<Resource> resources(
+      VolumeWork work, Optional<Trust> trust, Supplier<ClusterStatus> status) {
+    return Stream.concat(resources(work, trust).stream(), Stream.of(new ClusterResource(status)))
+        .toList();
+  }
+
+  private static List<Resource> resources(VolumeWork work, Optional<Trust> trust) {
     return List.of(
         new VolumesResource(work),
         new SnapshotsResource(work),

@@ -100,16 +100,16 @@ final class NodesResource implements Resource {
 
   private void list(Context exchange) {
     Requests.requireOnly(exchange, Set.of());
-    Json.answer(exchange, 200, Json.TYPE, new Page(all()));
+    Json.answer(exchange, 200, Json.TYPE, new Page(all(cluster.volumes().cached().values())));
   }
 
   private void get(Context exchange) {
-    Json.answer(exchange, 200, Json.TYPE, find(exchange));
+    Json.answer(exchange, 200, Json.TYPE, find(exchange, cluster.volumes().cached().values()));
   }
 
-  private NodeJson find(Context exchange) {
+  private NodeJson find(Context exchange, List<VolumeRecord> volumes) {
     String name = exchange.pathParam("node");
-    return all().stream()
+    return all(volumes).stream()
         .filter(node -> node.name().equals(name))
         .findFirst()
         .orElseThrow(() -> unknown(name));
@@ -117,7 +117,11 @@ final class NodesResource implements Resource {
 
   /** Volumes would look for their copies there for ever. */
   private void delete(Context exchange) {
-    NodeJson node = find(exchange);
+    String name = exchange.pathParam("node");
+    NodeJson node =
+        find(
+            exchange,
+            cluster.volumes().listFor("membership", name).stream().map(Versioned::value).toList());
     if (node.copies() > 0 || node.attached() > 0) {
       throw new RefusedException(
           Kind.WRONG_STATE,
@@ -131,8 +135,7 @@ final class NodesResource implements Resource {
     exchange.status(204);
   }
 
-  private List<NodeJson> all() {
-    List<VolumeRecord> volumes = cluster.volumes().list().stream().map(Versioned::value).toList();
+  private List<NodeJson> all(List<VolumeRecord> volumes) {
     return Candidates.of(cluster.nodes().all(), volumes).stream()
         .map(
             node ->

@@ -3,6 +3,7 @@ package io.ashlar.controller.api;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.store.ClusterStore.StoreException;
+import io.ashlar.controller.store.UnreadableRecordException;
 import io.javalin.http.HttpResponseException;
 import java.io.IOException;
 import java.util.Locale;
@@ -57,6 +58,14 @@ final class Problems {
       case StaleException stale -> refusal(title, Kind.STALE, stale.getMessage(), stale.present);
       case RefusedException refused -> refusal(title, refused.kind(), refused.getMessage(), null);
       case IllegalArgumentException bad -> refusal(title, Kind.INVALID, bad.getMessage(), null);
+      case UnreadableRecordException unreadable ->
+          new Problem(
+              UNAVAILABLE,
+              "store",
+              title,
+              unreadable.getMessage(),
+              UnreadableRecordException.REMEDY,
+              null);
       case StoreException store -> {
         log.warn("store failed error={}", store.getMessage(), store);
         yield new Problem(UNAVAILABLE, "store", title, store.getMessage(), LATER, null);

@@ -72,7 +72,7 @@ final class VolumesResource implements Resource {
     Requests.requireOnly(exchange, Set.of("limit", "after", "state", "node"));
     Pages<Versioned<VolumeRecord>> page =
         Pages.ofVolumes(
-            work.cluster().volumes().list(),
+            work.cluster().volumes().cached().all(),
             Requests.pageSize(exchange),
             Requests.query(exchange, "after").orElse(""),
             inState(exchange).and(onNode(exchange)));

@@ -6,7 +6,6 @@ import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.csi.v1.GetCapacityRequest;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Member;
@@ -66,7 +65,6 @@ record Capacity(long availableBytes, long volumeBytesMax) {
   }
 
   private static List<Candidate> candidates(Cluster cluster) {
-    return Candidates.of(
-        cluster.nodes().all(), cluster.volumes().list().stream().map(Versioned::value).toList());
+    return Candidates.of(cluster.nodes().all(), cluster.volumes().cached().values());
   }
 }

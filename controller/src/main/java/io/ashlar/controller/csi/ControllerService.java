@@ -181,7 +181,7 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
       ListVolumesRequest request, StreamObserver<ListVolumesResponse> observer) {
     Pages<Versioned<VolumeRecord>> page =
         Pages.ofVolumes(
-            work.cluster().volumes().list(),
+            work.cluster().volumes().cached().all(),
             request.getMaxEntries(),
             request.getStartingToken(),
             VolumeRecord::visible);
@@ -279,6 +279,12 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
   @Override
   public void listSnapshots(
       ListSnapshotsRequest request, StreamObserver<ListSnapshotsResponse> observer) {
+    // An unreadable record must fail the call: an empty list would mean that the snapshot is gone.
+    var _ =
+        work.findUnsure(
+            SnapshotIds.parse(request.getSnapshotId())
+                .map(id -> id.volumeId())
+                .orElse(request.getSourceVolumeId()));
     Pages<Snapshots.Taken> page =
         snapshots.list(
             request.getMaxEntries(),

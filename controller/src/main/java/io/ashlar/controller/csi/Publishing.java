@@ -168,7 +168,7 @@ final class Publishing {
       return;
     }
     long attached =
-        work.cluster().volumes().list().stream()
+        work.cluster().volumesOn(node.id()).stream()
             .filter(volume -> volume.value().attachedTo(node.id()))
             .count();
     if (attached >= limit) {

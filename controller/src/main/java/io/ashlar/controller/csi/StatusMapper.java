@@ -2,6 +2,7 @@ package io.ashlar.controller.csi;
 
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.store.ClusterStore.StoreException;
+import io.ashlar.controller.store.UnreadableRecordException;
 import io.ashlar.csi.server.StatusOf;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -18,6 +19,9 @@ public final class StatusMapper implements StatusOf {
       case RefusedException refused -> code(refused.kind()).withDescription(refused.getMessage());
       case IllegalArgumentException bad ->
           Status.INVALID_ARGUMENT.withDescription(bad.getMessage());
+      case UnreadableRecordException unreadable ->
+          Status.UNAVAILABLE.withDescription(
+              unreadable.getMessage() + ". " + UnreadableRecordException.REMEDY);
       case StoreException store -> {
         log.warn("store failed error={}", store.getMessage(), store);
         yield Status.UNAVAILABLE.withDescription(store.getMessage());

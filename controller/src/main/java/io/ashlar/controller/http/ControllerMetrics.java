@@ -15,6 +15,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** What the controller counts. Safe to call from any thread. */
 public final class ControllerMetrics implements CallObserver, FenceObserver {
@@ -48,6 +49,16 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
 
   private static long reachable(NodeDirectory nodes) {
     return nodes.all().stream().filter(NodeStatus::reachable).count();
+  }
+
+  /** Exports the feature level and the number of unreadable records. */
+  public void showMetadata(Supplier<Number> featureLevel, Supplier<Number> unreadableRecords) {
+    Gauge.builder("ashlar.cluster.feature.level", featureLevel)
+        .description("Cluster feature level in force")
+        .register(registry);
+    Gauge.builder("ashlar.records.unreadable", unreadableRecords)
+        .description("Records of the metadata store that cannot be decoded")
+        .register(registry);
   }
 
   /** Whether this controller does the work that one of them does; asked with every scrape. */

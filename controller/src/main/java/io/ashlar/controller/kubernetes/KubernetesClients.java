@@ -11,6 +11,9 @@ public final class KubernetesClients {
   private static final Duration CONNECT = Duration.ofSeconds(3);
   private static final Duration REQUEST = Duration.ofSeconds(5);
 
+  /** The client backs off to 32 times this, which is how long caches lag after an API outage. */
+  private static final Duration WATCH_RECONNECT = Duration.ofMillis(200);
+
   private KubernetesClients() {}
 
   /** From the pod's service account, else from {@code KUBECONFIG}. */
@@ -29,6 +32,7 @@ public final class KubernetesClients {
                 .withConnectionTimeout((int) CONNECT.toMillis())
                 .withRequestTimeout((int) REQUEST.toMillis())
                 .withRequestRetryBackoffLimit(0)
+                .withWatchReconnectInterval((int) WATCH_RECONNECT.toMillis())
                 .build())
         .build();
   }

@@ -5,6 +5,7 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.Records;
+import io.ashlar.model.StoredAs;
 import java.util.function.LongSupplier;
 
 /**
@@ -15,7 +16,7 @@ import java.util.function.LongSupplier;
 public final class ClusterIdentity {
   private static final String KEY = "cluster";
 
-  private record Named(String id, Boolean settled) {
+  private record Named(@StoredAs("id") String id, @StoredAs("settled") Boolean settled) {
     Named {
       settled = settled == null || settled; // older records do not say, and have nodes
     }

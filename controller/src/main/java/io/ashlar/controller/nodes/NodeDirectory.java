@@ -6,6 +6,7 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.controller.store.UnreadableRecordException;
 import io.ashlar.env.Clock;
 import io.ashlar.model.NodeId;
 import java.time.Duration;
@@ -96,13 +97,7 @@ public final class NodeDirectory {
                   known.record().stateDirId(),
                   node.stateDirId());
             });
-    String key = node.id().value();
-    NodeRecord kept =
-        records
-            .create(key, node)
-            .or(() -> records.update(key, old -> node.withScheduling(old.scheduling())))
-            .map(Versioned::value)
-            .orElse(node);
+    NodeRecord kept = store(node);
     heard.put(node.id(), new Heard(kept, clock.nanos()));
     log.info(
         "node registered node={} instance={} boot={} agent={}",
@@ -111,6 +106,28 @@ public final class NodeDirectory {
         node.bootId(),
         node.agentAddress());
     onReturn.accept(node.id());
+  }
+
+  private NodeRecord store(NodeRecord node) {
+    String key = node.id().value();
+    try {
+      return records
+          .create(key, node)
+          // Another state directory is another machine, which inherits no cordon or drain.
+          .or(
+              () ->
+                  records.update(
+                      key,
+                      old ->
+                          old.stateDirId() == node.stateDirId()
+                              ? node.withScheduling(old.scheduling())
+                              : node))
+          .map(Versioned::value)
+          .orElse(node);
+    } catch (UnreadableRecordException unreadable) {
+      // The node keeps serving its volumes. The record may have said not to place more there.
+      return node.withScheduling(Scheduling.CORDONED);
+    }
   }
 
   /**
@@ -141,9 +158,9 @@ public final class NodeDirectory {
     readScheduling();
   }
 
-  /** Other controllers may have noted something; blocks. */
+  /** Picks up what other controllers have recorded. */
   public void readScheduling() {
-    List<Versioned<NodeRecord>> all = records.list();
+    List<Versioned<NodeRecord>> all = records.cached().all();
     Set<NodeId> there = all.stream().map(node -> node.value().id()).collect(Collectors.toSet());
     List<NodeId> deleted =
         heard.keySet().stream().filter(id -> !there.contains(id) && !isReachable(id)).toList();

@@ -5,10 +5,15 @@ import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.NodesGrpc;
 import io.ashlar.control.v1.RegisterReply;
 import io.ashlar.control.v1.RegisterRequest;
+import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.store.StoreClock;
+import io.ashlar.controller.upgrade.FeatureGate;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** control/v1 Nodes. Refusals are thrown; the server's interceptor answers them. */
@@ -17,6 +22,8 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
   private final StoreClock clock;
   private final ClusterIdentity cluster;
   private final Supplier<List<String>> controllers;
+  private final Optional<FeatureGate> features;
+  private final Function<NodeId, Optional<String>> notReadyReason;
 
   /**
    * @param controllers where all of them listen; empty if there is only this one
@@ -26,6 +33,22 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
       StoreClock clock,
       ClusterIdentity cluster,
       Supplier<List<String>> controllers) {
+    this(nodes, clock, cluster, controllers, Optional.empty(), _ -> Optional.empty());
+  }
+
+  /**
+   * @param features empty to stay at the first feature level
+   * @param notReadyReason why a rollout must wait for a node; must not block
+   */
+  public NodesService(
+      NodeDirectory nodes,
+      StoreClock clock,
+      ClusterIdentity cluster,
+      Supplier<List<String>> controllers,
+      Optional<FeatureGate> features,
+      Function<NodeId, Optional<String>> notReadyReason) {
+    this.features = features;
+    this.notReadyReason = notReadyReason;
     this.nodes = nodes;
     this.clock = clock;
     this.cluster = cluster;
@@ -36,7 +59,11 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
   public void register(RegisterRequest request, StreamObserver<RegisterReply> observer) {
     Speaker.requireIs(new NodeId(request.getNodeId()));
     String clusterId = cluster.join(request.getNodeId(), request.getClusterId());
-    nodes.register(ControlMapping.node(request));
+    NodeRecord node = ControlMapping.node(request);
+    features.ifPresent(
+        gate ->
+            gate.admit(node.id(), node.instance(), FeatureLevel.ofWire(request.getFeatureLevel())));
+    nodes.register(node);
     observer.onNext(RegisterReply.newBuilder().setClusterId(clusterId).build());
     observer.onCompleted();
   }
@@ -52,7 +79,11 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
         nodes.heartbeat(
             caller, request.getInstance(), ControlMapping.pools(request.getPoolsList()));
     HeartbeatReply.Builder reply =
-        HeartbeatReply.newBuilder().setRegister(!known).addAllControllers(controllers.get());
+        HeartbeatReply.newBuilder()
+            .setRegister(!known || !isAdmitted(caller, request.getInstance()))
+            .addAllControllers(controllers.get());
+    features.ifPresent(gate -> reply.setFeatureLevel(gate.level()));
+    notReadyReason.apply(caller).ifPresent(reply::setNotReadyReason);
     reply.getStoreAgeBuilder().setEra(clock.age().era()).setTicks(clock.age().ticks());
     for (NodeStatus node : nodes.all()) {
       reply
@@ -62,5 +93,12 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     }
     observer.onNext(reply.build());
     observer.onCompleted();
+  }
+
+  /** Supported levels are not stored, so a restarted controller has the node register again. */
+  private boolean isAdmitted(NodeId node, long instance) {
+    return features
+        .map(gate -> gate.supportedBy(node, instance).orElse(0) >= gate.level())
+        .orElse(true);
   }
 }

@@ -17,6 +17,7 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.VolumeId;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -70,26 +71,29 @@ public record Cluster(
 
   /** Volumes that began with this snapshot. */
   public Stream<VolumeRecord> madeFrom(VolumeId volume, int snapshot) {
-    return volumes.list().stream()
+    return volumes.listFor("source", volume.value()).stream()
         .map(Versioned::value)
         .filter(record -> record.source().filter(it -> it.is(volume, snapshot)).isPresent());
   }
 
   /** Whether a copy of a volume on this node has yet to take over something of this one there. */
   boolean isSource(VolumeId volume, NodeId node) {
-    return volumes.list().stream()
+    return volumes.listFor("source", volume.value()).stream()
         .map(Versioned::value)
         .filter(VolumeRecord::needsSource)
         .filter(made -> made.source().orElseThrow().volume().equals(volume))
         .anyMatch(made -> made.replicas().stream().anyMatch(copy -> copy.node().equals(node)));
   }
 
+  /** The volumes with a replica or their attachment on a node, from the cache. */
+  public List<Versioned<VolumeRecord>> volumesOn(NodeId node) {
+    return volumes.cached().withTerm(node.value());
+  }
+
   /** Where copies would go, given everything that is placed already. */
   public Placement.Plan plan(PlacementRequest request) {
     nodes.readScheduling();
-    return placement.plan(
-        request,
-        Candidates.of(nodes.all(), volumes.list().stream().map(Versioned::value).toList()));
+    return placement.plan(request, Candidates.of(nodes.all(), volumes.cached().values()));
   }
 
   /** A replica with a new identity, not made yet. */

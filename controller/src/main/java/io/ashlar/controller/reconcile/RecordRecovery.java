@@ -53,7 +53,11 @@ public final class RecordRecovery {
   void sweep() {
     int era = cluster.clock().age().era();
     List<Versioned<VolumeRecord>> unsure =
-        cluster.volumes().list().stream().filter(it -> !cluster.isOfThisEra(it.value())).toList();
+        cluster.volumes().cached().all().stream().allMatch(it -> cluster.isOfThisEra(it.value()))
+            ? List.of()
+            : cluster.volumes().list().stream()
+                .filter(it -> !cluster.isOfThisEra(it.value()))
+                .toList();
     if (unsure.isEmpty()) {
       problems.clear();
       return;

@@ -6,6 +6,7 @@ import io.ashlar.controller.state.Grave;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.controller.store.UnreadableRecordException;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
@@ -32,9 +33,10 @@ public final class ReplicaCollector {
 
   /** Deletes what can be deleted now of what is in graves. */
   public void emptyGraves() {
-    for (Versioned<Grave> grave : cluster.graves().list()) {
+    for (Versioned<Grave> grave : cluster.graves().cached().all()) {
       if (cluster.nodes().isReachable(grave.value().node())) {
-        empty(grave);
+        // Read again: the cache may predate a restore of the store.
+        skippingUnreadable(() -> cluster.graves().get(grave.key()).ifPresent(this::empty));
       }
     }
   }
@@ -61,14 +63,36 @@ public final class ReplicaCollector {
   /** Looks through everything that a node has. */
   public void collectOrphans(NodeId node) throws AgentException {
     for (Replica replica : cluster.agents().listReplicas(node)) {
-      record(replica.volume())
-          .ifPresentOrElse(
-              record -> {
-                if (isOrphan(record, node, replica)) {
-                  delete(node, replica.volume(), replica.replica(), replica.incarnation());
-                }
-              },
-              () -> tellUnknown(node, replica));
+      skippingUnreadable(() -> collectIfOrphan(node, replica));
+    }
+  }
+
+  /** Saves a consistent read per replica; a stale answer only postpones a deletion. */
+  private boolean isCachedAsOwned(Replica replica) {
+    return VolumeKeys.ofId(replica.volume().value())
+        .flatMap(cluster.volumes().cached()::get)
+        .filter(volume -> volume.value().holds(replica.replica(), replica.incarnation()))
+        .isPresent();
+  }
+
+  private void collectIfOrphan(NodeId node, Replica replica) {
+    if (isCachedAsOwned(replica)) {
+      return;
+    }
+    Optional<VolumeRecord> record = record(replica.volume());
+    if (record.isEmpty()) {
+      tellUnknown(node, replica);
+    } else if (isOrphan(record.get(), node, replica)) {
+      delete(node, replica.volume(), replica.replica(), replica.incarnation());
+    }
+  }
+
+  /** A replica that an unreadable record may need is kept; the others are still collected. */
+  private static void skippingUnreadable(Runnable collect) {
+    try {
+      collect.run();
+    } catch (UnreadableRecordException unreadable) {
+      log.debug("replica kept: {}", unreadable.getMessage());
     }
   }
 

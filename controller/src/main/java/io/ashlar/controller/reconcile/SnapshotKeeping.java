@@ -111,7 +111,7 @@ final class SnapshotKeeping {
 
   /** Whoever made the group was sure of it, and did not get round to all of its snapshots. */
   private boolean isShown(String group) {
-    return cluster.volumes().list().stream()
+    return cluster.volumes().listFor("snapshots", group).stream()
         .flatMap(volume -> volume.value().snapshots().all().stream())
         .anyMatch(each -> each.group().equals(group) && !each.hidden());
   }

@@ -79,7 +79,7 @@ public final class Sweeper implements AutoCloseable {
 
   private void sweepVolumes() {
     cluster.nodes().readScheduling();
-    List<Versioned<VolumeRecord>> volumes = cluster.volumes().list();
+    List<Versioned<VolumeRecord>> volumes = cluster.volumes().cached().all();
     for (Versioned<VolumeRecord> volume : volumes) {
       if (reconciler.needsWork(volume.value())) {
         kick.accept(volume.key());

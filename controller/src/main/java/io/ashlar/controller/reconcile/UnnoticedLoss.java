@@ -32,7 +32,7 @@ final class UnnoticedLoss {
   /** Asks all nodes. What the records name was there before that. */
   void look() {
     Map<NodeId, List<Member>> members =
-        cluster.volumes().list().stream()
+        cluster.volumes().cached().all().stream()
             .map(Versioned::value)
             .filter(record -> record.exists() && record.membership().attachment().isEmpty())
             .flatMap(record -> record.membership().members().stream())

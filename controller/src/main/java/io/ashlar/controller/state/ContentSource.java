@@ -2,6 +2,7 @@ package io.ashlar.controller.state;
 
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.StoredAs;
 import io.ashlar.model.VolumeId;
 import java.util.List;
 import java.util.Objects;
@@ -17,16 +18,18 @@ import java.util.Objects;
  * @param version the snapshot's; 0 if it is not needed any more and nobody has noted it
  */
 public record ContentSource(
-    VolumeId volume,
-    int snapshot,
-    List<Origin> origins,
-    Boolean direct,
-    Boolean needed,
-    Long version) {
+    @StoredAs("volume") VolumeId volume,
+    @StoredAs("snapshot") int snapshot,
+    @StoredAs("origins") List<Origin> origins,
+    @StoredAs("direct") Boolean direct,
+    @StoredAs("needed") Boolean needed,
+    @StoredAs("version") Long version) {
   /**
    * Blocks of versions up to this epoch, and above that of the origin before, were written to it.
    */
-  public record Origin(VolumeId volume, int lastEpoch) {}
+  public record Origin(
+      @StoredAs(value = "volume", identity = true) VolumeId volume,
+      @StoredAs("lastEpoch") int lastEpoch) {}
 
   public ContentSource {
     origins = List.copyOf(origins);

@@ -1,6 +1,7 @@
 package io.ashlar.controller.state;
 
 import io.ashlar.model.NodeId;
+import io.ashlar.model.StoredAs;
 import io.ashlar.model.VolumeId;
 
 /**
@@ -8,7 +9,11 @@ import io.ashlar.model.VolumeId;
  * that comes back. It outlives the volume's record, so that a replica nobody knows is never deleted
  * on a guess.
  */
-public record Grave(VolumeId volume, long replica, long incarnation, NodeId node) {
+public record Grave(
+    @StoredAs("volume") VolumeId volume,
+    @StoredAs("replica") long replica,
+    @StoredAs("incarnation") long incarnation,
+    @StoredAs("node") NodeId node) {
   public String key() {
     return "%s.%016x.%016x".formatted(volume, replica, incarnation);
   }

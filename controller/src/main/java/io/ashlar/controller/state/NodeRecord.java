@@ -1,6 +1,7 @@
 package io.ashlar.controller.state;
 
 import io.ashlar.model.NodeId;
+import io.ashlar.model.StoredAs;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -16,17 +17,17 @@ import java.util.TreeMap;
  * @param scheduling by an operator; a node that registers anew keeps it
  */
 public record NodeRecord(
-    NodeId id,
-    long stateDirId,
-    long instance,
-    String bootId,
-    SortedMap<String, String> topology,
-    List<PoolState> pools,
-    String agentAddress,
-    String replicationAddress,
-    int maxVolumes,
-    String version,
-    Scheduling scheduling) {
+    @StoredAs("id") NodeId id,
+    @StoredAs("stateDirId") long stateDirId,
+    @StoredAs("instance") long instance,
+    @StoredAs("bootId") String bootId,
+    @StoredAs("topology") SortedMap<String, String> topology,
+    @StoredAs("pools") List<PoolState> pools,
+    @StoredAs("agentAddress") String agentAddress,
+    @StoredAs("replicationAddress") String replicationAddress,
+    @StoredAs("maxVolumes") int maxVolumes,
+    @StoredAs("version") String version,
+    @StoredAs("scheduling") Scheduling scheduling) {
 
   public NodeRecord {
     scheduling = Objects.requireNonNullElse(scheduling, Scheduling.ACTIVE); // older ones lack it

@@ -2,6 +2,7 @@ package io.ashlar.controller.state;
 
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.StoredAs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,18 +12,18 @@ import java.util.Optional;
  * of a kind; which kinds may stand together is said at {@link VolumeRecord}'s transitions.
  */
 public record Operations(
-    Optional<Creating> creating,
-    Optional<Deleting> deleting,
-    Optional<Fencing> fencing,
-    Optional<Adding> adding,
-    Optional<Expanding> expanding) {
+    @StoredAs("creating") Optional<Creating> creating,
+    @StoredAs("deleting") Optional<Deleting> deleting,
+    @StoredAs("fencing") Optional<Fencing> fencing,
+    @StoredAs("adding") Optional<Adding> adding,
+    @StoredAs("expanding") Optional<Expanding> expanding) {
 
   public static final Operations NONE =
       new Operations(
           Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
   /** Replicas are being made on the members. {@code excluded}: nodes that could not. */
-  public record Creating(List<NodeId> excluded) {
+  public record Creating(@StoredAs("excluded") List<NodeId> excluded) {
     public Creating {
       excluded = List.copyOf(excluded);
     }
@@ -38,19 +39,20 @@ public record Operations(
    * Replicas are being deleted, then the record. {@code reason} is not empty if a creation is
    * undone.
    */
-  public record Deleting(String reason) {}
+  public record Deleting(@StoredAs("reason") String reason) {}
 
   /** The record names nobody any more; an in-sync member has yet to promise {@code epoch}. */
-  public record Fencing(NodeId node, int epoch) {}
+  public record Fencing(
+      @StoredAs(value = "node", identity = true) NodeId node, @StoredAs("epoch") int epoch) {}
 
   /** A replica is being made for a missing copy; it becomes a member when it exists. */
-  public record Adding(Member member) {}
+  public record Adding(@StoredAs("member") Member member) {}
 
   /**
    * The volume's spec was changed: most often its size, hence the name. {@code replicas} have yet
    * to be told, and after those that are in sync the coordinator.
    */
-  public record Expanding(List<Long> replicas) {
+  public record Expanding(@StoredAs("replicas") List<Long> replicas) {
     public Expanding {
       replicas = List.copyOf(replicas);
     }

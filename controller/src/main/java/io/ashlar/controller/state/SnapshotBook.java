@@ -1,5 +1,6 @@
 package io.ashlar.controller.state;
 
+import io.ashlar.model.StoredAs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,10 @@ import java.util.function.UnaryOperator;
  * @param deletionUntold members may still keep one that was deleted: a coordinator has to tell them
  */
 public record SnapshotBook(
-    int lastNumber, List<VolumeSnapshot> all, boolean sourceDeleted, boolean deletionUntold) {
+    @StoredAs("lastNumber") int lastNumber,
+    @StoredAs("all") List<VolumeSnapshot> all,
+    @StoredAs("sourceDeleted") boolean sourceDeleted,
+    @StoredAs("deletionUntold") boolean deletionUntold) {
   public static final SnapshotBook EMPTY = new SnapshotBook(0, List.of(), false, false);
 
   public SnapshotBook {

@@ -1,5 +1,6 @@
 package io.ashlar.controller.state;
 
+import io.ashlar.model.StoredAs;
 import java.util.Comparator;
 
 /**
@@ -8,7 +9,8 @@ import java.util.Comparator;
  *
  * @param ticks of this era; one now and then while a controller runs
  */
-public record StoreAge(int era, long ticks) implements Comparable<StoreAge> {
+public record StoreAge(@StoredAs("era") int era, @StoredAs("ticks") long ticks)
+    implements Comparable<StoreAge> {
   private static final Comparator<StoreAge> ORDER =
       Comparator.comparingInt(StoreAge::era).thenComparingLong(StoreAge::ticks);
 

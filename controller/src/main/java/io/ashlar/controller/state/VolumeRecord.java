@@ -13,12 +13,15 @@ import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.StoredAs;
 import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One volume: wanted (spec, publication), as it is (membership, format), in progress (operations).
@@ -32,17 +35,18 @@ import java.util.Optional;
  * coordinator.
  */
 public record VolumeRecord(
-    VolumeId id,
-    VolumeSpec spec,
-    Membership membership,
-    FormatState format,
-    String fsType,
-    Optional<Publication> publication,
-    Operations operations,
-    Optional<WrappedKey> key,
-    SnapshotBook snapshots,
-    Optional<ContentSource> source,
-    Integer era) {
+    @StoredAs("id") VolumeId id,
+    @StoredAs("spec") VolumeSpec spec,
+    @StoredAs("membership") Membership membership,
+    @StoredAs("format") FormatState format,
+    @StoredAs("fsType") String fsType,
+    @StoredAs("publication") Optional<Publication> publication,
+    @StoredAs("operations") Operations operations,
+    @StoredAs("key") Optional<WrappedKey> key,
+    @StoredAs("snapshots") SnapshotBook snapshots,
+    @StoredAs("source") Optional<ContentSource> source,
+    @StoredAs("era") Integer era)
+    implements Indexed {
 
   public VolumeRecord {
     snapshots =
@@ -122,6 +126,15 @@ public record VolumeRecord(
     List<Member> all = new ArrayList<>(membership.members());
     operations.adding().ifPresent(adding -> all.add(adding.member()));
     return all;
+  }
+
+  /** The nodes that hold a replica or the attachment. */
+  @Override
+  public Set<String> indexTerms() {
+    Set<String> nodes = new HashSet<>();
+    replicas().forEach(member -> nodes.add(member.node().value()));
+    membership.attachment().ifPresent(attachment -> nodes.add(attachment.node().value()));
+    return nodes;
   }
 
   public boolean holds(long replica, long incarnation) {

@@ -1,5 +1,6 @@
 package io.ashlar.controller.state;
 
+import io.ashlar.model.StoredAs;
 import java.util.Objects;
 
 /**
@@ -16,15 +17,15 @@ import java.util.Objects;
  *     that is certain
  */
 public record VolumeSnapshot(
-    int number,
-    String name,
-    long sizeBytes,
-    long createdMillis,
-    FormatState format,
-    String fsType,
-    long coordinator,
-    Boolean hidden,
-    String group) {
+    @StoredAs(value = "number", identity = true) int number,
+    @StoredAs("name") String name,
+    @StoredAs("sizeBytes") long sizeBytes,
+    @StoredAs("createdMillis") long createdMillis,
+    @StoredAs("format") FormatState format,
+    @StoredAs("fsType") String fsType,
+    @StoredAs("coordinator") long coordinator,
+    @StoredAs("hidden") Boolean hidden,
+    @StoredAs("group") String group) {
   public VolumeSnapshot {
     hidden = Objects.requireNonNullElse(hidden, false); // older records have neither
     group = Objects.requireNonNullElse(group, "");

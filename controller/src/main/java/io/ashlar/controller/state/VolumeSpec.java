@@ -2,6 +2,7 @@ package io.ashlar.controller.state;
 
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
+import io.ashlar.model.StoredAs;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -20,14 +21,14 @@ import java.util.TreeMap;
  * @param uses how the volume is meant to be used; compared too
  */
 public record VolumeSpec(
-    String name,
-    long sizeBytes,
-    int replicas,
-    FailureMode failureMode,
-    Compression compression,
-    SortedMap<String, String> parameters,
-    SortedMap<String, String> labels,
-    List<VolumeUse> uses) {
+    @StoredAs("name") String name,
+    @StoredAs("sizeBytes") long sizeBytes,
+    @StoredAs("replicas") int replicas,
+    @StoredAs("failureMode") FailureMode failureMode,
+    @StoredAs("compression") Compression compression,
+    @StoredAs("parameters") SortedMap<String, String> parameters,
+    @StoredAs("labels") SortedMap<String, String> labels,
+    @StoredAs("uses") List<VolumeUse> uses) {
 
   public VolumeSpec {
     compression = Objects.requireNonNullElse(compression, Compression.NONE);

@@ -1,5 +1,7 @@
 package io.ashlar.controller.state;
 
+import io.ashlar.model.StoredAs;
+
 /**
  * One way of using a volume.
  *
@@ -7,7 +9,10 @@ package io.ashlar.controller.state;
  * @param fsType "" for block
  * @param accessMode CSI's name of the mode
  */
-public record VolumeUse(boolean block, String fsType, String accessMode) {
+public record VolumeUse(
+    @StoredAs(value = "block", identity = true) boolean block,
+    @StoredAs(value = "fsType", identity = true) String fsType,
+    @StoredAs(value = "accessMode", identity = true) String accessMode) {
   @Override
   public String toString() {
     return accessMode + " " + (block ? "block" : "mount " + fsType);

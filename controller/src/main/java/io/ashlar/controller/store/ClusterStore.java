@@ -68,6 +68,36 @@ public interface ClusterStore extends AutoCloseable {
    */
   Subscription watch(Collection collection, long fromRevision, Watcher watcher);
 
+  /** Receives the content of a collection, in order and one call at a time. Must not block. */
+  interface Mirror {
+    void put(Entry entry);
+
+    void remove(String key);
+
+    /** Changes were missed: the mirror has to be rebuilt. */
+    void invalidate();
+  }
+
+  /** Delivers every record before it returns, then every change. */
+  default Subscription mirror(Collection collection, Mirror mirror) {
+    Listing listing = list(collection);
+    listing.entries().forEach(mirror::put);
+    return watch(
+        collection,
+        listing.revision(),
+        new Watcher() {
+          @Override
+          public void changed(Change change) {
+            change.entry().ifPresentOrElse(mirror::put, () -> mirror.remove(change.key()));
+          }
+
+          @Override
+          public void missed() {
+            mirror.invalidate();
+          }
+        });
+  }
+
   @Override
   void close();
 

@@ -1,60 +1,180 @@
 package io.ashlar.controller.store;
 
 import io.ashlar.controller.state.RecordCodec;
+import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.ClusterStore.Entry;
+import io.ashlar.controller.store.ClusterStore.Subscription;
+import io.ashlar.model.FeatureLevel;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** One collection with its records as values. Blocks as the store does. */
+/**
+ * One collection with its records as values. Reads are consistent and block as the store does. An
+ * unreadable record is isolated: listings skip it, and every access by key fails.
+ */
 public final class Records<T> {
+  private static final Logger log = LoggerFactory.getLogger(Records.class);
+
   /** Lost races in a row before a caller is told to come again; each loss is another's progress. */
   private static final int RACES_MAX = 100;
 
-  /** A record and the revision it was read at. */
-  public record Versioned<T>(String key, T value, long revision) {}
+  /**
+   * A record and the revision it was read at.
+   *
+   * @param original the stored text, if it has unknown fields that a rewrite must preserve
+   */
+  public record Versioned<T>(String key, T value, long revision, Optional<String> original) {
+    public Versioned(String key, T value, long revision) {
+      this(key, value, revision, Optional.empty());
+    }
+  }
 
   private final ClusterStore store;
   private final Collection collection;
   private final RecordCodec<T> codec;
+  private final IntPredicate levelReached;
+  private final CachedRecords<T> cached = new CachedRecords<>(this);
+  private final Map<String, UnreadableRecord> unreadable = new ConcurrentSkipListMap<>();
 
+  /** For records that use no field above the first feature level. */
   public Records(ClusterStore store, Collection collection, Class<T> type) {
+    this(store, collection, type, level -> level <= FeatureLevel.FIRST);
+  }
+
+  /**
+   * @param levelReached whether the cluster is at a feature level or above
+   */
+  public Records(
+      ClusterStore store, Collection collection, Class<T> type, IntPredicate levelReached) {
     this.store = store;
     this.collection = collection;
     this.codec = new RecordCodec<>(type);
+    this.levelReached = levelReached;
   }
 
+  public CachedRecords<T> cached() {
+    return cached;
+  }
+
+  /** Whether fields of this feature level may be written. */
+  public boolean allowsLevel(int level) {
+    return levelReached.test(level);
+  }
+
+  /**
+   * @throws UnreadableRecordException if the record exists but cannot be decoded
+   */
   public Optional<Versioned<T>> get(String key) {
-    return store.get(collection, key).map(this::read);
+    Optional<RecordCache<T>> cache = cached.cache();
+    long revisionBefore = cache.map(it -> it.revision(key)).orElse(0L);
+    Optional<Versioned<T>> found = store.get(collection, key).map(this::read);
+    cache.ifPresent(
+        it -> found.ifPresentOrElse(it::observed, () -> it.observedRemoval(key, revisionBefore)));
+    return found;
   }
 
+  /** The readable records. To conclude that no record refers to something, use {@link #listFor}. */
   public List<Versioned<T>> list() {
-    return store.list(collection).entries().stream().map(this::read).toList();
+    return listUnless(_ -> false);
+  }
+
+  /**
+   * The readable records, including for certain all whose {@code field} mentions {@code value}.
+   *
+   * @throws UnreadableRecordException if an unreadable record might be one of those
+   */
+  public List<Versioned<T>> listFor(String field, String value) {
+    return listUnless(record -> record.mayMention(field, value));
+  }
+
+  private List<Versioned<T>> listUnless(Predicate<UnreadableRecord> fatal) {
+    List<Entry> entries = store.list(collection).entries();
+    unreadable.keySet().removeIf(key -> entries.stream().noneMatch(it -> it.key().equals(key)));
+    return entries.stream().flatMap(entry -> decode(entry, fatal).stream()).toList();
+  }
+
+  /** The records that were unreadable when last seen. */
+  public List<UnreadableRecord> unreadable() {
+    return List.copyOf(unreadable.values());
+  }
+
+  void forgetUnreadable(String key) {
+    unreadable.remove(key);
+  }
+
+  Subscription mirror(ClusterStore.Mirror mirror) {
+    return store.mirror(collection, mirror);
+  }
+
+  Optional<Versioned<T>> tryRead(Entry entry) {
+    return decode(entry, _ -> false);
   }
 
   private Versioned<T> read(Entry entry) {
-    return new Versioned<>(entry.key(), codec.read(entry.value()), entry.revision());
+    return decode(entry, _ -> true).orElseThrow();
+  }
+
+  private Optional<Versioned<T>> decode(Entry entry, Predicate<UnreadableRecord> fatal) {
+    try {
+      RecordCodec.Decoded<T> decoded = codec.decode(entry.value());
+      unreadable.remove(entry.key());
+      return Optional.of(
+          new Versioned<>(entry.key(), decoded.value(), entry.revision(), decoded.original()));
+    } catch (IllegalStateException corrupt) {
+      UnreadableRecord record = new UnreadableRecord(collection, entry, corrupt.getMessage());
+      if (unreadable.put(entry.key(), record) == null) {
+        log.error("unreadable record {}. {}", record, UnreadableRecordException.REMEDY);
+      }
+      if (fatal.test(record)) {
+        throw new UnreadableRecordException(record);
+      }
+      return Optional.empty();
+    }
   }
 
   /** Empty if the key is taken. */
   public Optional<Versioned<T>> create(String key, T value) {
-    return versioned(key, value, store.create(collection, key, codec.write(value)));
+    requireLevel(value);
+    return written(key, value, Optional.empty(), store.create(collection, key, codec.write(value)));
   }
 
   /** Empty if the record has changed or is gone. */
   public Optional<Versioned<T>> swap(Versioned<T> old, T next) {
-    return versioned(
-        old.key(),
-        next,
-        store.compareAndSet(collection, old.key(), old.revision(), codec.write(next)));
+    requireLevel(next);
+    Optional<String> merged = old.original().map(original -> codec.rewrite(original, next));
+    String text = merged.orElseGet(() -> codec.write(next));
+    return written(
+        old.key(), next, merged, store.compareAndSet(collection, old.key(), old.revision(), text));
   }
 
-  private static <T> Optional<Versioned<T>> versioned(String key, T value, OptionalLong revision) {
-    return revision.isPresent()
-        ? Optional.of(new Versioned<>(key, value, revision.getAsLong()))
-        : Optional.empty();
+  private void requireLevel(T value) {
+    int level = codec.requiredLevel(value);
+    if (!allowsLevel(level)) {
+      throw new RefusedException(
+          RefusedException.Kind.WRONG_STATE,
+          "this needs cluster feature level %d: finish the upgrade; 'ashlar cluster get' shows what"
+              + " the level waits for",
+          level);
+    }
+  }
+
+  private Optional<Versioned<T>> written(
+      String key, T value, Optional<String> original, OptionalLong revision) {
+    if (revision.isEmpty()) {
+      return Optional.empty();
+    }
+    Versioned<T> record = new Versioned<>(key, value, revision.getAsLong(), original);
+    cached.cache().ifPresent(cache -> cache.observed(record));
+    return Optional.of(record);
   }
 
   /**
@@ -82,6 +202,10 @@ public final class Records<T> {
   }
 
   public boolean delete(Versioned<T> old) {
-    return store.delete(collection, old.key(), old.revision());
+    boolean deleted = store.delete(collection, old.key(), old.revision());
+    if (deleted) {
+      cached.cache().ifPresent(cache -> cache.observedRemoval(old.key(), old.revision()));
+    }
+    return deleted;
   }
 }

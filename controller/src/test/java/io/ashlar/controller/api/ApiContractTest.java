@@ -22,6 +22,7 @@ import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.GetCapacityRequest;
 import io.ashlar.csi.v1.VolumeCapability;
 import io.ashlar.csi.v1.VolumeCapability.AccessMode.Mode;
+import io.ashlar.testing.Eventually;
 import io.grpc.Status;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +105,9 @@ final class ApiContractTest {
     described.removeIf(each -> each.startsWith("parameters "));
     Set<String> served =
         ApiServer.resources(
-                new VolumeWork(null, null, null, null, null, Optional.empty()), Optional.empty())
+                new VolumeWork(null, null, null, null, null, Optional.empty()),
+                Optional.empty(),
+                null)
             .stream()
             .flatMap(resource -> resource.routes().stream())
             .map(ApiContractTest::text)
@@ -115,6 +118,17 @@ final class ApiContractTest {
 
   private static String text(Route route) {
     return route.method().name().toLowerCase(java.util.Locale.ROOT) + " " + route.path();
+  }
+
+  @Test
+  void theFeatureLevelWaitsForNodesOfTheFirstRelease() throws Exception {
+    Eventually.await(
+        () ->
+            api.ask("GET", "/cluster", null)
+                .body()
+                .toString()
+                .contains("node-1 runs an older release"));
+    assertThat(api.ask("GET", "/cluster", null).text("featureLevel")).isEqualTo("1");
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.ashlar.controller.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Attachment;
@@ -116,14 +115,15 @@ final class RecordCodecTest {
   }
 
   @Test
-  void unknownFieldsAreRefused() {
+  void unknownFieldsAreReadAndKept() {
     RecordCodec<Grave> codec = new RecordCodec<>(Grave.class);
     Grave grave = new Grave(VolumeKeys.newId("a", 1), 1, 2, NODE);
     String text = codec.write(grave);
 
     assertThat(codec.read(text)).isEqualTo(grave);
-    assertThatThrownBy(() -> codec.read(text.replace("{", "{\"newer\":1,")))
-        .isInstanceOf(IllegalStateException.class);
+    String newer = text.replace("}", ",\"newer\":1}");
+    assertThat(codec.read(newer)).isEqualTo(grave);
+    assertThat(codec.rewrite(newer, grave)).isEqualTo(newer);
   }
 
   @Test

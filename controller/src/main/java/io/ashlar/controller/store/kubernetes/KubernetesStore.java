@@ -6,10 +6,12 @@ import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 import io.ashlar.controller.store.ClusterStore;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceList;
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.MixedOperation;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -58,13 +60,22 @@ public final class KubernetesStore implements ClusterStore {
     return asking(
         "listing " + collection,
         () -> {
-          GenericKubernetesResourceList list = resources(collection).list();
-          List<Entry> entries =
-              list.getItems().stream()
-                  .map(layout::entry)
-                  .sorted(Comparator.comparing(Entry::key))
-                  .toList();
-          return new Listing(entries, Layout.revision(list.getMetadata().getResourceVersion()));
+          List<Entry> entries = new ArrayList<>();
+          GenericKubernetesResourceList page;
+          String next = null;
+          do {
+            page =
+                resources(collection)
+                    .list(
+                        new ListOptionsBuilder()
+                            .withLimit(Informers.PAGE_SIZE)
+                            .withContinue(next)
+                            .build());
+            page.getItems().forEach(resource -> entries.add(layout.entry(resource)));
+            next = page.getMetadata().getContinue();
+          } while (next != null && !next.isEmpty());
+          entries.sort(Comparator.comparing(Entry::key));
+          return new Listing(entries, Layout.revision(page.getMetadata().getResourceVersion()));
         });
   }
 
@@ -104,6 +115,15 @@ public final class KubernetesStore implements ClusterStore {
   @Override
   public Subscription watch(Collection collection, long fromRevision, Watcher watcher) {
     return new ResourceWatch(resources(collection), layout, fromRevision, watcher).start();
+  }
+
+  @Override
+  public Subscription mirror(Collection collection, Mirror mirror) {
+    return Informers.start(
+        client,
+        resources(collection),
+        (_, resource) -> mirror.put(layout.entry(resource)),
+        mirror::remove);
   }
 
   /** A change that the API server refuses because of the revision has certainly not happened. */

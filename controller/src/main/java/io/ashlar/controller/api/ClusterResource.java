@@ -1,0 +1,27 @@
+package io.ashlar.controller.api;
+
+import io.javalin.http.HandlerType;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** {@code /cluster}. */
+record ClusterResource(Supplier<ClusterStatus> status) implements Resource {
+  @Override
+  public String name() {
+    return "cluster";
+  }
+
+  @Override
+  public List<Resource.Route> routes() {
+    return List.of(
+        new Resource.Route(
+            HandlerType.GET,
+            "/cluster",
+            "the cluster status was not read",
+            exchange -> {
+              Requests.requireOnly(exchange, Set.of());
+              Json.answer(exchange, 200, Json.TYPE, status.get());
+            }));
+  }
+}

@@ -1,0 +1,123 @@
+package io.ashlar.controller.store;
+
+import io.ashlar.controller.state.Indexed;
+import io.ashlar.controller.store.ClusterStore.Entry;
+import io.ashlar.controller.store.ClusterStore.Subscription;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.env.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/**
+ * Reads of a collection that may lag behind other controllers' writes. They serve scans and
+ * reports; whatever deletes data uses the consistent reads of {@link Records}. Until {@link #load},
+ * every read goes to the store. Thread-safe.
+ */
+public final class CachedRecords<T> implements AutoCloseable {
+  /** Bounds the effect of a watch that hangs while this controller reads and writes nothing. */
+  private static final Duration RELOAD_INTERVAL = Duration.ofMinutes(10);
+
+  private final Records<T> records;
+  private final List<Consumer<Versioned<T>>> listeners = new CopyOnWriteArrayList<>();
+  private volatile Optional<Loaded<T>> loaded = Optional.empty();
+
+  private record Loaded<T>(RecordCache<T> cache, Subscription watch, Clock clock, long atNanos) {}
+
+  CachedRecords(Records<T> records) {
+    this.records = records;
+  }
+
+  /** Fills the cache and keeps it current from now on. Blocks. */
+  public synchronized CachedRecords<T> load(Clock clock) {
+    RecordCache<T> cache = new RecordCache<>(CachedRecords::terms, clock);
+    Subscription watch = records.mirror(new Feed(cache));
+    loaded.ifPresent(old -> old.watch().close());
+    loaded = Optional.of(new Loaded<>(cache, watch, clock, clock.nanos()));
+    return this;
+  }
+
+  /** Has the next {@link #reloadIfStale} rebuild the cache. */
+  public void invalidate() {
+    cache().ifPresent(RecordCache::invalidate);
+  }
+
+  /** To be called periodically. If the store is unavailable, the old content stays. */
+  public synchronized void reloadIfStale() {
+    loaded
+        .filter(
+            it ->
+                it.cache().checkStale()
+                    || it.clock().nanos() - it.atNanos() > RELOAD_INTERVAL.toNanos())
+        .ifPresent(it -> load(it.clock()));
+  }
+
+  /** All readable records, in key order. */
+  public List<Versioned<T>> all() {
+    return cache().map(RecordCache::all).orElseGet(records::list);
+  }
+
+  public List<T> values() {
+    return all().stream().map(Versioned::value).toList();
+  }
+
+  public Optional<Versioned<T>> get(String key) {
+    return cache().map(cache -> cache.get(key)).orElseGet(() -> records.get(key));
+  }
+
+  /** The records that have this {@linkplain Indexed index term}. */
+  public List<Versioned<T>> withTerm(String term) {
+    return cache()
+        .map(cache -> cache.withTerm(term))
+        .orElseGet(() -> all().stream().filter(it -> terms(it.value()).contains(term)).toList());
+  }
+
+  private static Set<String> terms(Object record) {
+    return record instanceof Indexed indexed ? indexed.indexTerms() : Set.of();
+  }
+
+  /** Calls the listener, which must not block, with every record that the watch delivers. */
+  public Subscription onChange(Consumer<Versioned<T>> listener) {
+    listeners.add(listener);
+    return () -> listeners.remove(listener);
+  }
+
+  Optional<RecordCache<T>> cache() {
+    return loaded.map(Loaded::cache);
+  }
+
+  @Override
+  public synchronized void close() {
+    loaded.ifPresent(old -> old.watch().close());
+    loaded = Optional.empty();
+  }
+
+  private final class Feed implements ClusterStore.Mirror {
+    private final RecordCache<T> cache;
+
+    Feed(RecordCache<T> cache) {
+      this.cache = cache;
+    }
+
+    @Override
+    public void put(Entry entry) {
+      Optional<Versioned<T>> record = records.tryRead(entry);
+      record.ifPresentOrElse(cache::watched, () -> cache.watchedRemoval(entry.key()));
+      record.ifPresent(it -> listeners.forEach(listener -> listener.accept(it)));
+    }
+
+    @Override
+    public void remove(String key) {
+      cache.watchedRemoval(key);
+      records.forgetUnreadable(key);
+    }
+
+    @Override
+    public void invalidate() {
+      cache.invalidate();
+    }
+  }
+}

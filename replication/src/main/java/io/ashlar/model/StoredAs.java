@@ -1,0 +1,28 @@
+package io.ashlar.model;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/** Pins the name of a record component in the metadata store, whatever its name in Java. */
+@Retention(RetentionPolicy.RUNTIME)
+@Target({
+  ElementType.RECORD_COMPONENT,
+  ElementType.FIELD,
+  ElementType.METHOD,
+  ElementType.PARAMETER
+})
+public @interface StoredAs {
+  /** The JSON field name. Never changed once released. */
+  String value();
+
+  /** Whether the field identifies its object: unknown fields follow the identity on rewrite. */
+  boolean identity() default false;
+
+  /**
+   * The {@link FeatureLevel} that introduced the field. Fields above the first level are omitted
+   * while empty, and may be non-empty only once the cluster has reached that level.
+   */
+  int since() default FeatureLevel.FIRST;
+}
