@@ -29,6 +29,9 @@ interface CoordinatorContext {
   /** Whether new versions may be given out. */
   boolean mayIssue();
 
+  /** Whether fewer replicas are in sync than the failure mode requires for writes. */
+  boolean writesBlocked();
+
   /** Whether writes may be acknowledged: enough copies, nobody has fenced us. */
   boolean mayAcknowledge();
 
@@ -59,6 +62,8 @@ interface CoordinatorContext {
 
   /** Of the resyncs, which the users' requests slow down. */
   ResyncPace pace();
+
+  IoFailureLog failures();
 
   Members members();
 

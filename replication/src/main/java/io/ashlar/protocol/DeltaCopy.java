@@ -29,7 +29,7 @@ final class DeltaCopy {
   private static final int PULL_RETRIES_MAX = 20;
 
   /** A part of the delta is 32 MiB. */
-  private static final long PULL_NANOS_MAX = 30_000_000_000L;
+  static final long PULL_NANOS_MAX = 30_000_000_000L;
 
   /** Writes may be held meanwhile. */
   private static final long COMPARE_NANOS_MAX = 5_000_000_000L;
@@ -164,9 +164,11 @@ final class DeltaCopy {
     long[] part = delta.nextToPull(extentsMax);
     pullAskedAt = context.now();
     context.pace().partBegins(part.length, pullAskedAt);
+    long request =
+        ResyncHint.of(context.writesBlocked(), delta.leftToPull()).requestId(questions.next());
     questions.askPatiently(
         target,
-        new Pull(questions.next(), context.epoch(), attempt, liveFrom, addresses(part), sources),
+        new Pull(request, context.epoch(), attempt, liveFrom, addresses(part), sources),
         this::pulled,
         this::retryPull);
     return false;
@@ -209,10 +211,17 @@ final class DeltaCopy {
     questions.settled();
   }
 
-  /** The target says which source could not serve it: the others may. */
+  /**
+   * The target names the source that could not serve it: the others may. It names itself if its
+   * {@link ResyncBudget} deferred the part, which is not a failure.
+   */
   private void retryPull(Done refusal) {
     if (refusal.outcome() != Outcome.REFUSED || refusal.detail() == 0) {
       giveUp.accept("pull answered " + refusal.outcome());
+      return;
+    }
+    if (refusal.detail() == target.member().replica()) {
+      questions.settled();
       return;
     }
     context.pace().partEnds(context.now());

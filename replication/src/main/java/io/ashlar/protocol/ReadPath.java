@@ -136,6 +136,9 @@ final class ReadPath {
 
   /** One block may be damaged here and another one there: each is read, and repaired, by itself. */
   private void noGoodCopy(Task task) {
+    if (task.count == 1) {
+      context.failures().dataLost(task.firstBlock, context.now());
+    }
     if (task.count == 1 || task.oneByOne) {
       task.callback.done(Status.IO_ERROR, null);
       return;

@@ -72,12 +72,7 @@ public final class ReplicaMachine {
   private Optional<CoordinatorRef> leaseHolder = Optional.empty();
   private long leaseEnd;
 
-  /**
-   * @param startId random per process start: what a coordinator knows about an older one does not
-   *     count
-   * @param host identity of this boot of the host and its disk; equal identities mean no power loss
-   *     between
-   */
+  /** A replica whose resyncs are not subject to a node's budget. */
   public ReplicaMachine(
       long cluster,
       ReplicaStore store,
@@ -85,6 +80,24 @@ public final class ReplicaMachine {
       Timing timing,
       long startId,
       String host) {
+    this(cluster, store, effects, timing, startId, host, ResyncBudget.unlimited());
+  }
+
+  /**
+   * @param startId random per process start: what a coordinator knows about an older one does not
+   *     count
+   * @param host identity of this boot of the host and its disk; equal identities mean no power loss
+   *     between
+   * @param budget shared by all replicas of the node
+   */
+  public ReplicaMachine(
+      long cluster,
+      ReplicaStore store,
+      ReplicaEffects effects,
+      Timing timing,
+      long startId,
+      String host,
+      ResyncBudget budget) {
     this.cluster = cluster;
     this.store = store;
     this.effects = effects;
@@ -92,7 +105,7 @@ public final class ReplicaMachine {
     this.host = host;
     this.metaWriter = new MetaWriter(store);
     this.orders = new ReplicaOrders(store, metaWriter, timing);
-    this.resync = new ReplicaResync(this, store, metaWriter, orders, effects);
+    this.resync = new ReplicaResync(this, store, metaWriter, orders, effects, budget.newTicket());
   }
 
   /**

@@ -43,6 +43,7 @@ final class ReplicaResync {
   private final MetaWriter metaWriter;
   private final ReplicaOrders orders;
   private final ReplicaEffects effects;
+  private final ResyncBudget.Ticket ticket;
 
   private Optional<ResyncMachine> running = Optional.empty();
 
@@ -51,16 +52,19 @@ final class ReplicaResync {
       ReplicaStore store,
       MetaWriter metaWriter,
       ReplicaOrders orders,
-      ReplicaEffects effects) {
+      ReplicaEffects effects,
+      ResyncBudget.Ticket ticket) {
     this.machine = machine;
     this.store = store;
     this.metaWriter = metaWriter;
     this.orders = orders;
     this.effects = effects;
+    this.ticket = ticket;
   }
 
   /** Stops pulling; what the attempt has done stays covered by {@code incomplete}. */
   void abort(String reason) {
+    ticket.release();
     running.ifPresent(pull -> pull.abort(reason));
     running = Optional.empty();
   }
@@ -73,6 +77,7 @@ final class ReplicaResync {
       session.done(begin.request(), Outcome.REFUSED, 0);
       return;
     }
+    ticket.attemptBegins();
     abort("attempt " + begin.attempt() + " begins");
     // What it still lacked of its source it gets from the others, who may have it all by now.
     boolean anew = begin.empty() || metaWriter.latest().source().isPresent();
@@ -135,6 +140,57 @@ final class ReplicaResync {
       return;
     }
     abort("the next part is asked for");
+    if (pull.extents().length == 0) {
+      transfer(session, pull); // it only cancels the previous part
+    } else {
+      ticket.request(demandOf(pull), new WaitingPart(session, pull));
+    }
+  }
+
+  private ResyncBudget.Demand demandOf(Pull pull) {
+    Optional<ResyncHint> hint = ResyncHint.ofRequestId(pull.request());
+    int inSync = metaWriter.latest().promise().view().inSync().size();
+    return new ResyncBudget.Demand(
+        hint.orElseGet(this::estimatedHint), inSync, pull.extents().length, hint.isPresent());
+  }
+
+  /** Without the coordinator's hint, a replica that keeps its data counts as a catch-up. */
+  private ResyncHint estimatedHint() {
+    ReplicaMeta meta = metaWriter.latest();
+    long extents = Blocks.extentsIn(meta.sizeBytes());
+    boolean rebuild = meta.incomplete().orElseThrow().base() == Version.NONE;
+    return ResyncHint.of(
+        false, rebuild ? extents : Math.min(extents, ResyncHint.CATCH_UP_EXTENTS_MAX));
+  }
+
+  private final class WaitingPart implements ResyncBudget.Part {
+    private final ReplicaSession session;
+    private final Pull pull;
+
+    WaitingPart(ReplicaSession session, Pull pull) {
+      this.session = session;
+      this.pull = pull;
+    }
+
+    /** Under a new epoch both its sources and its rank may be out of date. */
+    @Override
+    public boolean isStale() {
+      return session.ended() || pull.epoch() != machine.promise() || !attemptIs(pull.attempt());
+    }
+
+    @Override
+    public void start() {
+      transfer(session, pull);
+    }
+
+    /** Every release retries a part whose refusal names a replica. */
+    @Override
+    public void defer() {
+      session.done(pull.request(), Outcome.REFUSED, machine.meta().replica());
+    }
+  }
+
+  private void transfer(ReplicaSession session, Pull pull) {
     ResyncMachine next =
         new ResyncMachine(
             machine,
@@ -145,6 +201,7 @@ final class ReplicaResync {
             (outcome, detail) -> {
               running = Optional.empty();
               session.done(pull.request(), outcome, detail);
+              ticket.partEnded();
             });
     running = Optional.of(next);
     next.start();
@@ -220,6 +277,7 @@ final class ReplicaResync {
           orders.noteWatermark(prepare.drained());
           orders.noteDurable(prepare.drained());
           session.done(prepare.request(), Outcome.OK, 0);
+          ticket.completed();
         });
   }
 
@@ -269,6 +327,7 @@ final class ReplicaResync {
       index++;
     }
     if (index == digests.length) {
+      ticket.keepAlive();
       session.send(new Digests(digest.request(), digests));
       return;
     }

@@ -28,6 +28,7 @@ final class Standing implements CoordinatorContext {
   private final RecordKeeper record;
   private final Members members;
   private final ResyncPace pace;
+  private final IoFailureLog failures;
   private Joins joins;
 
   private CoordinatorState state = CoordinatorState.OPENING;
@@ -81,6 +82,7 @@ final class Standing implements CoordinatorContext {
     this.record = record;
     this.members = members;
     this.pace = pace;
+    this.failures = new IoFailureLog(volume, effects);
     this.cipher = opening.key().map(it -> new BlockCipher(it, self.instance())).orElse(null);
     this.opener =
         opening.generation().isPresent() ? new Opener(pool, cipher) : Opener.ofCopies(pool);
@@ -295,6 +297,11 @@ final class Standing implements CoordinatorContext {
   // ---- what is allowed
 
   @Override
+  public boolean writesBlocked() {
+    return !enoughCopies();
+  }
+
+  @Override
   public boolean mayIssue() {
     return state == CoordinatorState.SERVING
         && !suspect
@@ -409,6 +416,11 @@ final class Standing implements CoordinatorContext {
   @Override
   public ResyncPace pace() {
     return pace;
+  }
+
+  @Override
+  public IoFailureLog failures() {
+    return failures;
   }
 
   @Override

@@ -5,9 +5,9 @@ import static io.ashlar.model.Invariants.require;
 import java.time.Duration;
 
 /**
- * The times of the protocol, in nanoseconds, and the one rate. Clocks protect reads only; no write
- * depends on time. Nodes with different ones work together: a coordinator tells members how long
- * its lease is.
+ * The times of the protocol, in nanoseconds, and the resync limits. Clocks protect reads only; no
+ * write depends on time. Nodes with different ones work together: a coordinator tells members how
+ * long its lease is.
  *
  * @param lease how long a member lets a coordinator read after it sent a renewal
  * @param renew how often the lease is renewed; also the heartbeat
@@ -19,8 +19,9 @@ import java.time.Duration;
  *     have lost their power
  * @param clonePause shortest pause between two extents that a new volume's copy takes from its
  *     source
- * @param resyncExtentsPerSecond most that a volume's resync moves, in extents of 256 KiB; 0: no
- *     limit
+ * @param resyncExtentsPerSecond most that all resyncs into a node move together, and each one that
+ *     it coordinates, in extents of 256 KiB; 0: no limit
+ * @param resyncConcurrency resyncs into a node that transfer data at once; 0: no limit
  */
 public record Timing(
     long lease,
@@ -31,7 +32,10 @@ public record Timing(
     long storeRetry,
     long lostAfterPowerLoss,
     long clonePause,
-    long resyncExtentsPerSecond) {
+    long resyncExtentsPerSecond,
+    int resyncConcurrency) {
+  public static final int DEFAULT_RESYNC_CONCURRENCY = 4;
+
   public static final Timing DEFAULT =
       new Timing(
           Duration.ofSeconds(4).toNanos(),
@@ -62,6 +66,31 @@ public record Timing(
 
   public Timing {
     require(renew * 2 <= lease, "a lease of %s ns cannot be renewed every %s ns", lease, renew);
+    require(resyncConcurrency >= 0, "resync concurrency %s is negative", resyncConcurrency);
+  }
+
+  /** With the default resync concurrency. */
+  public Timing(
+      long lease,
+      long renew,
+      long memberTimeout,
+      long tick,
+      long selfSync,
+      long storeRetry,
+      long lostAfterPowerLoss,
+      long clonePause,
+      long resyncExtentsPerSecond) {
+    this(
+        lease,
+        renew,
+        memberTimeout,
+        tick,
+        selfSync,
+        storeRetry,
+        lostAfterPowerLoss,
+        clonePause,
+        resyncExtentsPerSecond,
+        DEFAULT_RESYNC_CONCURRENCY);
   }
 
   public Timing withClonePause(long next) {
@@ -74,7 +103,8 @@ public record Timing(
         storeRetry,
         lostAfterPowerLoss,
         next,
-        resyncExtentsPerSecond);
+        resyncExtentsPerSecond,
+        resyncConcurrency);
   }
 
   public Timing withResyncExtentsPerSecond(long next) {
@@ -87,6 +117,21 @@ public record Timing(
         storeRetry,
         lostAfterPowerLoss,
         clonePause,
+        next,
+        resyncConcurrency);
+  }
+
+  public Timing withResyncConcurrency(int next) {
+    return new Timing(
+        lease,
+        renew,
+        memberTimeout,
+        tick,
+        selfSync,
+        storeRetry,
+        lostAfterPowerLoss,
+        clonePause,
+        resyncExtentsPerSecond,
         next);
   }
 

@@ -221,6 +221,7 @@ final class WritePipeline {
         member.askSpace(op);
         space = Space.WAIT;
       } else if ((context.requiredMask() & member.bit()) != 0) {
+        context.failures().outOfSpace(member, context.now());
         return Space.NONE;
       } else {
         context.targetFailed(member, "no space");

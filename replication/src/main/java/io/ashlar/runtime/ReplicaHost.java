@@ -9,6 +9,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.protocol.ReplicaEffects;
 import io.ashlar.protocol.ReplicaMachine;
 import io.ashlar.protocol.ReplicaSession;
+import io.ashlar.protocol.ResyncBudget;
 import io.ashlar.runtime.ClonedStore.SourceState;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.StoreEngine;
@@ -31,6 +32,7 @@ public final class ReplicaHost {
   private final NodePorts ports;
   private final StoreEngine engine;
   private final long startId;
+  private final ResyncBudget resyncBudget;
   private final Map<VolumeId, ReplicaMachine> machines = new TreeMap<>();
   private final Map<VolumeId, ReplicaStore> stores = new TreeMap<>();
   private final Map<VolumeId, ReplicaFilling> fillings = new TreeMap<>();
@@ -42,6 +44,7 @@ public final class ReplicaHost {
     this.ports = ports;
     this.engine = engine;
     this.startId = ports.rng().nextLong() | 1;
+    this.resyncBudget = new ResyncBudget(ports.timing(), ports.clock());
   }
 
   /** Starts a machine for every replica that is on the disk, and the ticking. */
@@ -67,7 +70,13 @@ public final class ReplicaHost {
   private ReplicaMachine machine(ReplicaStore store) {
     ReplicaMachine machine =
         new ReplicaMachine(
-            ports.cluster(), store, new Effects(), ports.timing(), startId, ports.bootId());
+            ports.cluster(),
+            store,
+            new Effects(),
+            ports.timing(),
+            startId,
+            ports.bootId(),
+            resyncBudget);
     stores.put(store.meta().volume(), store);
     machines.put(store.meta().volume(), machine);
     machine.start(ports.clock().nanos());
@@ -78,6 +87,7 @@ public final class ReplicaHost {
     if (!stopped) {
       long now = ports.clock().nanos();
       machines.values().forEach(machine -> machine.tick(now));
+      resyncBudget.tick();
       ports.timers().after(ports.timing().tick() * 4, this::tick);
     }
   }
@@ -93,6 +103,10 @@ public final class ReplicaHost {
   /** What the volume's copy here holds, wherever it lies. */
   public Optional<ReplicaStore> store(VolumeId volume) {
     return Optional.ofNullable(stores.get(volume));
+  }
+
+  public ResyncBudget resyncBudget() {
+    return resyncBudget;
   }
 
   public StoreEngine engine() {

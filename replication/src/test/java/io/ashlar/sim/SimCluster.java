@@ -47,6 +47,9 @@ public final class SimCluster {
   private static final VolumeKey KEY = VolumeKey.of(new DataKey(new byte[DataKey.BYTES]), VOLUME);
   private static final long QUIET_SECONDS_MAX = 300;
 
+  /** From this seed on, nodes have a small resync budget for which other volumes compete. */
+  static final long FIRST_CONTENDED_SEED = 1_000_000_000;
+
   private final long seed;
   private final SimOptions options;
   private final SimEvents events = new SimEvents();
@@ -68,6 +71,8 @@ public final class SimCluster {
   private final StringBuilder trace = new StringBuilder();
   private final boolean verbose;
   private long traceHash = 1125899906842597L;
+  private boolean loggedOutOfSpace;
+  private boolean loggedDataLost;
   private long stamps;
   private boolean loadOn = true;
   private boolean quiet;
@@ -151,6 +156,7 @@ public final class SimCluster {
         ending.powerLossAfterAnOrderlyEnd(rng.fork("orderly end"));
       }
       new SimLostBlock(this, rng.fork("lost block")).happen();
+      failuresWereLogged();
     } catch (RuntimeException e) {
       throw new SimFailure("seed " + seed + " at " + events.now() + " ns: " + e.getMessage(), e);
     }
@@ -315,6 +321,16 @@ public final class SimCluster {
     dataIsThere("at the end");
   }
 
+  /** Nodes report their problems from these events. */
+  private void failuresWereLogged() {
+    if (summary.noSpace > 0 && !loggedOutOfSpace) {
+      throw new SimFailure("writes were refused without an out_of_space event");
+    }
+    if (summary.lostBlocks > 0 && !loggedDataLost) {
+      throw new SimFailure("a read failed on every replica without a data_lost event");
+    }
+  }
+
   /** On every copy, and nothing else; nobody writes now. */
   private void dataIsThere(String when) {
     checks.membersAreEqual(when);
@@ -421,6 +437,8 @@ public final class SimCluster {
 
   void logged(SimNode node, VolumeId volume, String event) {
     note(node.id() + " " + volume + " " + event);
+    loggedOutOfSpace |= event.startsWith("event=out_of_space ");
+    loggedDataLost |= event.startsWith("event=data_lost ");
     if (event.contains("from=CONVERGING to=SERVING")) {
       checks.membersAreEqual("when serving starts");
     } else if (event.contains("event=resync_done")) {
@@ -480,9 +498,16 @@ public final class SimCluster {
     boolean differ = rng.fork("timing").oneIn(5);
     boolean fast = differ && rng.fork("timing of " + node.id()).oneIn(2);
     Timing timing = fast ? Timing.FAST : Timing.DEFAULT;
+    if (contended()) {
+      timing = timing.withResyncConcurrency(1).withResyncExtentsPerSecond(100);
+    }
     return options.cloned()
         ? timing.withClonePause(rng.fork("pause").between(0, 2 * SECOND))
         : timing;
+  }
+
+  boolean contended() {
+    return seed >= FIRST_CONTENDED_SEED;
   }
 
   SimOptions options() {

@@ -3,6 +3,7 @@ package io.ashlar.sim;
 import io.ashlar.env.Disk;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import io.ashlar.protocol.CompetingResync;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.runtime.VolumeCoordinator;
@@ -129,6 +130,11 @@ public final class SimNode {
             roster.of(this, thisLife, cluster.events(), rng.fork("roster" + thisLife)));
     replicas = new ReplicaHost(ports, engine);
     replicas.start();
+    if (cluster.contended()) {
+      new CompetingResync(
+              replicas.resyncBudget(), ports.timers(), rng.fork("competitor" + thisLife))
+          .request();
+    }
     cluster.nodeStarted(this);
   }
 

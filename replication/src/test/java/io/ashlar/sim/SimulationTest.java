@@ -62,6 +62,16 @@ final class SimulationTest {
   }
 
   @Test
+  void resyncsSurviveFaultsWhileTheyWaitForTheBudget() {
+    long joins =
+        LongStream.range(0, Long.getLong("sim.seeds", 60) / 4)
+            .parallel()
+            .map(i -> new SimCluster(SimCluster.FIRST_CONTENDED_SEED + i, false).run().joins)
+            .sum();
+    assertThat(joins).isPositive();
+  }
+
+  @Test
   void aSeedRunTwiceHasOneTrace() {
     SimCluster first = new SimCluster(7, true);
     first.run();
