@@ -1,7 +1,9 @@
 package io.ashlar.http;
 
 import io.javalin.config.JavalinConfig;
+import io.javalin.http.Context;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -18,6 +20,27 @@ public final class HttpEndpoint implements AutoCloseable {
    */
   public HttpEndpoint(InetSocketAddress address, Supplier<String> scrape, BooleanSupplier ready) {
     server = GuardedHttp.on(address, config -> configure(config, scrape, ready));
+  }
+
+  /** Also serves {@code /readyz}: 503 with the reason while there is one, else 200. */
+  public HttpEndpoint(
+      InetSocketAddress address,
+      Supplier<String> scrape,
+      BooleanSupplier ready,
+      Supplier<Optional<String>> notReadyReason) {
+    server =
+        GuardedHttp.on(
+            address,
+            config -> {
+              configure(config, scrape, ready);
+              config.routes.get("/readyz", exchange -> readiness(exchange, notReadyReason.get()));
+            });
+  }
+
+  private static void readiness(Context exchange, Optional<String> reason) {
+    exchange
+        .status(reason.isEmpty() ? 200 : HttpGuard.NOT_READY)
+        .result(reason.orElse("ok") + "\n");
   }
 
   private static void configure(

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,13 +22,17 @@ final class HttpEndpointTest {
   private final AtomicBoolean ready = new AtomicBoolean();
   private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
   private final Logger logger = (Logger) LoggerFactory.getLogger(HttpGuard.class);
+  private volatile Optional<String> notReadyReason = Optional.of("resyncing");
   private HttpEndpoint endpoint;
 
   @BeforeEach
   void start() {
     endpoint =
         new HttpEndpoint(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), () -> "up 1\n", ready::get);
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            () -> "up 1\n",
+            ready::get,
+            () -> notReadyReason);
     lines.start();
     logger.addAppender(lines);
   }
@@ -63,6 +68,14 @@ final class HttpEndpointTest {
     assertThat(get("/healthz")).startsWith("HTTP/1.1 200").endsWith("ok\n");
     assertThat(get("/metrics")).startsWith("HTTP/1.1 200").endsWith("up 1\n");
     assertThat(lines.list).isEmpty();
+  }
+
+  @Test
+  void readinessGivesItsReasonAndIsIndependentOfHealth() throws IOException {
+    ready.set(true);
+    assertThat(get("/readyz")).startsWith("HTTP/1.1 503").endsWith("resyncing\n");
+    notReadyReason = Optional.empty();
+    assertThat(get("/readyz")).startsWith("HTTP/1.1 200").endsWith("ok\n");
   }
 
   @Test

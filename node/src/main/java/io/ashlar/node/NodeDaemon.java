@@ -17,15 +17,20 @@ import io.ashlar.grpc.GuardedServers;
 import io.ashlar.grpc.PeerCheck;
 import io.ashlar.guard.RareLog;
 import io.ashlar.http.HttpEndpoint;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.net.DataLoop;
 import io.ashlar.net.NettyTransport;
 import io.ashlar.node.admin.DisksService;
+import io.ashlar.node.agent.ClusterFeatureLevel;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.agent.ControllerRecords;
+import io.ashlar.node.agent.EngineEvents;
 import io.ashlar.node.agent.Enrolment;
 import io.ashlar.node.agent.NodeAgentService;
+import io.ashlar.node.agent.NodeStatus;
 import io.ashlar.node.agent.SeenStoreAge;
+import io.ashlar.node.agent.VolumeProblems;
 import io.ashlar.node.attach.AttachmentKeys;
 import io.ashlar.node.attach.AttachmentNotes;
 import io.ashlar.node.attach.Attachments;
@@ -82,7 +87,6 @@ import org.slf4j.LoggerFactory;
 final class NodeDaemon implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeDaemon.class);
   private static final RareLog RARE = new RareLog(LOG);
-  private static final Logger EVENTS = LoggerFactory.getLogger("io.ashlar.events");
   private static final String POOL = "default";
   private static final Duration HOLDER_PATIENCE = Duration.ofSeconds(10);
 
@@ -108,6 +112,7 @@ final class NodeDaemon implements AutoCloseable {
   private final Optional<Tls> tls;
   private final NettyTransport transport;
   private final NodeMetrics metrics = new NodeMetrics();
+  private final VolumeProblems problems = new VolumeProblems(clock);
   private final ControllerClient controller;
   private final NodeDisks disks;
   private final DiskPool store;
@@ -139,6 +144,8 @@ final class NodeDaemon implements AutoCloseable {
     config.kubelet().ifPresent(RegistrationOptions::requireFolder);
     Opening<String> codecs = Opening.begin("codecs-loading", NativeCodecs::load);
     this.stateDir = StateDir.open(config.stateDir(), rng);
+    ClusterFeatureLevel level = new ClusterFeatureLevel(stateDir.path().resolve("feature-level"));
+    NodeStatus status = new NodeStatus(level, problems);
     this.memory = memory();
     Optional<String> cluster = stateDir.cluster();
     Optional<Opening<NodeDisks>> opening = cluster.map(this::beginToOpenDisks);
@@ -152,7 +159,8 @@ final class NodeDaemon implements AutoCloseable {
             registration(),
             this::pool,
             this::learn,
-            new SeenStoreAge(stateDir.path().resolve("store-age")));
+            new SeenStoreAge(stateDir.path().resolve("store-age")),
+            status);
     controller.start();
     String clusterId = cluster.isPresent() ? cluster.get() : learnedCluster();
     this.disks = opening.isPresent() ? opening.get().result() : openDisks(clusterId);
@@ -192,7 +200,10 @@ final class NodeDaemon implements AutoCloseable {
             .start();
     observe();
     metrics.pool(POOL, () -> space.totalBytes(), () -> space.freeBytes());
-    this.http = new HttpEndpoint(config.httpListen().address(), metrics::scrape, () -> ready);
+    metrics.node(level::current);
+    this.http =
+        new HttpEndpoint(
+            config.httpListen().address(), metrics::scrape, () -> ready, status::notReadyReason);
     ready = true;
     this.kubelet = config.kubelet().map(KubeletRegistration::new);
     kubelet.ifPresent(KubeletRegistration::start);
@@ -202,6 +213,7 @@ final class NodeDaemon implements AutoCloseable {
                 List.of(new DisksService(disks.changes())),
                 new CallInterceptor(new StatusMapper(), CallObserver.NONE))
             .start();
+    status.started(nodeService::deadMounts);
     LOG.info("event=ready node={}", config.node());
   }
 
@@ -297,6 +309,7 @@ final class NodeDaemon implements AutoCloseable {
         .setReplicationAddress(config.replicationListen().toString())
         .setMaxVolumes(config.maxVolumes())
         .setVersion(VERSION)
+        .setFeatureLevel(FeatureLevel.SUPPORTED)
         .setClusterId(stateDir.cluster().orElse(""))
         .build();
   }
@@ -369,7 +382,7 @@ final class NodeDaemon implements AutoCloseable {
         new ControllerRecords(controller, transport, loop),
         payloads,
         config.timing(),
-        (volume, event) -> EVENTS.info("volume={} {}", volume, event));
+        new EngineEvents(problems));
   }
 
   /** Copies what other threads may know of the loop's state, every second. */
@@ -381,6 +394,7 @@ final class NodeDaemon implements AutoCloseable {
           diskFailed = store.failed();
           disks.observe(metrics);
           metrics.observe(store.replicas());
+          metrics.observeResyncs(replicas.resyncBudget());
           for (VolumeCoordinator coordinator : coordinators.all()) {
             coordinator
                 .machine()

@@ -119,7 +119,7 @@ final class NodeOptions {
   @Option(
       names = "--http-listen",
       defaultValue = "127.0.0.1:7435",
-      description = "/healthz and /metrics.")
+      description = "/healthz, /readyz and /metrics.")
   private String httpListen;
 
   @Option(
@@ -188,9 +188,17 @@ final class NodeOptions {
       names = "--resync-rate",
       defaultValue = "0",
       description =
-          "Bytes a second at most, such as 50M, that bringing a copy of a volume in sync moves; 0:"
+          "Bytes a second at most, such as 50M, that all resyncs into this node move together; 0:"
               + " no limit. It slows down by itself where it would hold up the volume's users.")
   private String resyncRate;
+
+  @Option(
+      names = "--resync-concurrency",
+      defaultValue = "" + Timing.DEFAULT_RESYNC_CONCURRENCY,
+      description =
+          "Resyncs into this node that transfer data at once; 0: no limit. The others wait, most"
+              + " urgent first. Default: ${DEFAULT-VALUE}.")
+  private int resyncConcurrency;
 
   @Option(
       names = "--kubelet-registration-dir",
@@ -244,6 +252,10 @@ final class NodeOptions {
         rate == 0 || rate >= Blocks.EXTENT_BYTES,
         "--resync-rate %s: want 256K or more, or 0",
         resyncRate);
+    require(
+        resyncConcurrency >= 0,
+        "--resync-concurrency %s: want 1 or more, or 0 for no limit",
+        resyncConcurrency);
     Timing chosen =
         switch (timing) {
           case "default" -> Timing.DEFAULT;
@@ -251,7 +263,9 @@ final class NodeOptions {
           default ->
               throw new IllegalArgumentException("--timing " + timing + ": want default or fast");
         };
-    return chosen.withResyncExtentsPerSecond(rate / Blocks.EXTENT_BYTES);
+    return chosen
+        .withResyncExtentsPerSecond(rate / Blocks.EXTENT_BYTES)
+        .withResyncConcurrency(resyncConcurrency);
   }
 
   private DiskSettings disks() {

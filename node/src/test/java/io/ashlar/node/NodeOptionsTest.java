@@ -3,6 +3,7 @@ package io.ashlar.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.protocol.Timing;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,16 @@ final class NodeOptionsTest {
     assertThatThrownBy(() -> parse("--plain-text", "--tls-ca=ca", "--tls-token=token"))
         .hasMessageContaining("contradict");
     assertThatThrownBy(() -> parse("--tls-ca=ca")).hasMessageContaining("go together");
+  }
+
+  @Test
+  void resyncConcurrencyIsBoundedByDefault() {
+    assertThat(parse("--plain-text").timing().resyncConcurrency()).isEqualTo(4);
+    assertThat(parse("--plain-text", "--resync-concurrency=2", "--resync-rate=1M").timing())
+        .extracting(Timing::resyncConcurrency, Timing::resyncExtentsPerSecond)
+        .containsExactly(2, 4L);
+    assertThatThrownBy(() -> parse("--plain-text", "--resync-concurrency=-1"))
+        .hasMessageContaining("--resync-concurrency -1");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.ashlar.node.agent;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.control.v1.GetVolumeRequest;
 import io.ashlar.control.v1.HeartbeatReply;
+import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.NodeAddress;
 import io.ashlar.control.v1.Pool;
 import io.ashlar.control.v1.RecordFormatRequest;
@@ -48,6 +49,7 @@ public final class ControllerClient implements AutoCloseable {
   private final List<String> given;
   private final Function<String, ManagedChannel> channels;
   private final Reports reports;
+  private final HeartbeatListener listener;
   private final CompletableFuture<String> clusterId = new CompletableFuture<>();
 
   @GuardedBy("this")
@@ -78,6 +80,19 @@ public final class ControllerClient implements AutoCloseable {
       Supplier<List<Pool>> pools,
       Consumer<List<NodeAddress>> peers,
       UnaryOperator<StoreAge> ages) {
+    this(given, channels, registration, pools, peers, ages, HeartbeatListener.NONE);
+  }
+
+  /** The same, with a listener that takes part in every heartbeat. */
+  public ControllerClient(
+      List<String> given,
+      Function<String, ManagedChannel> channels,
+      RegisterRequest registration,
+      Supplier<List<Pool>> pools,
+      Consumer<List<NodeAddress>> peers,
+      UnaryOperator<StoreAge> ages,
+      HeartbeatListener listener) {
+    this.listener = listener;
     this.given = List.copyOf(given);
     this.channels = channels;
     this.reports = new Reports(registration, pools, peers, ages);
@@ -118,6 +133,11 @@ public final class ControllerClient implements AutoCloseable {
     @Override
     public void registered(String cluster) {
       clusterId.complete(cluster);
+    }
+
+    @Override
+    public Consumer<HeartbeatReply> sending(HeartbeatRequest.Builder request) {
+      return listener.sending(request);
     }
 
     @Override

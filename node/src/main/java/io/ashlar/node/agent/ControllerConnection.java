@@ -17,6 +17,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +31,7 @@ final class ControllerConnection implements AutoCloseable {
   private static final long HEARTBEAT_MILLIS = 1_000;
 
   /** What a connection reports, and whom it tells; called on the connection's thread. */
-  interface Reports {
+  interface Reports extends HeartbeatListener {
     RegisterRequest registration();
 
     List<Pool> pools();
@@ -104,18 +105,20 @@ final class ControllerConnection implements AutoCloseable {
       if (!registered) {
         register();
       }
-      HeartbeatReply reply =
-          nodes()
-              .heartbeat(
-                  HeartbeatRequest.newBuilder()
-                      .setNodeId(reports.registration().getNodeId())
-                      .setInstance(reports.registration().getInstance())
-                      .addAllPools(reports.pools())
-                      .setStoreAge(reports.storeAge())
-                      .build());
+      HeartbeatRequest.Builder request =
+          HeartbeatRequest.newBuilder()
+              .setNodeId(reports.registration().getNodeId())
+              .setInstance(reports.registration().getInstance())
+              .addAllPools(reports.pools())
+              .setStoreAge(reports.storeAge());
+      Consumer<HeartbeatReply> onReply = reports.sending(request);
+      HeartbeatReply reply = nodes().heartbeat(request.build());
       registered = !reply.getRegister();
       answering = registered;
       silent = false;
+      if (registered) {
+        onReply.accept(reply);
+      }
       reports.answered(reply);
     } catch (StatusRuntimeException e) {
       registered = false;

@@ -4,6 +4,7 @@ import io.ashlar.block.BlockRequest;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.protocol.ResyncBudget;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.StoreCounters;
@@ -45,6 +46,8 @@ public final class NodeMetrics {
   private final Map<String, DiskMeters> disks = new ConcurrentHashMap<>();
   private final Map<VolumeId, VolumeMeters> volumes = new ConcurrentHashMap<>();
   private final Map<VolumeId, ReplicaMeters> replicas = new ConcurrentHashMap<>();
+  private final AtomicLong resyncsActive = new AtomicLong();
+  private final AtomicLong resyncsQueued = new AtomicLong();
 
   /** Meters of one volume's front-end requests. */
   public final class VolumeMeters {
@@ -131,6 +134,28 @@ public final class NodeMetrics {
 
   private Gauge gauge(String name, String help, Tags tags, Supplier<Number> value) {
     return Gauge.builder(name, value).tags(tags).description(help).register(registry);
+  }
+
+  /** Registers the gauges of the node as a whole. */
+  public void node(Supplier<Number> featureLevel) {
+    Tags none = Tags.empty();
+    gauge("ashlar_node_feature_level", "Cluster feature level in force here.", none, featureLevel);
+    gauge(
+        "ashlar_node_resyncs_active",
+        "Incoming resyncs that hold a slot.",
+        none,
+        resyncsActive::get);
+    gauge(
+        "ashlar_node_resyncs_queued",
+        "Incoming resyncs that wait for a slot.",
+        none,
+        resyncsQueued::get);
+  }
+
+  /** Called on the loop. */
+  public void observeResyncs(ResyncBudget budget) {
+    resyncsActive.set(budget.active());
+    resyncsQueued.set(budget.queued());
   }
 
   public VolumeMeters volume(VolumeId volume) {

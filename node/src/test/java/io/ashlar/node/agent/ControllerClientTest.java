@@ -41,6 +41,7 @@ final class ControllerClientTest {
   private final List<FakeController> controllers = new ArrayList<>();
   private final List<String> told = new CopyOnWriteArrayList<>();
   private final List<WatchedChannel> channels = new CopyOnWriteArrayList<>();
+  private HeartbeatListener listener = HeartbeatListener.NONE;
   private ControllerClient client;
 
   /** Answers what a controller answers, and counts who asks. */
@@ -50,6 +51,8 @@ final class ControllerClientTest {
     private final AtomicInteger reads = new AtomicInteger();
     private final AtomicLong ageHeardOf = new AtomicLong();
     private final AtomicBoolean silent = new AtomicBoolean();
+    private final AtomicBoolean forgetful = new AtomicBoolean();
+    private final AtomicInteger problems = new AtomicInteger();
     private final Server server;
 
     FakeController() throws Exception {
@@ -81,11 +84,16 @@ final class ControllerClientTest {
 
         @Override
         public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatReply> observer) {
+          problems.set(request.getProblemsCount());
           beats.incrementAndGet();
           if (silent.get()) {
             return;
           }
-          observer.onNext(HeartbeatReply.newBuilder().addAllControllers(told).build());
+          observer.onNext(
+              HeartbeatReply.newBuilder()
+                  .addAllControllers(told)
+                  .setRegister(forgetful.get())
+                  .build());
           observer.onCompleted();
         }
       };
@@ -123,7 +131,8 @@ final class ControllerClientTest {
             RegisterRequest.newBuilder().setNodeId("n1").setInstance(1).build(),
             List::of,
             peers -> {},
-            age -> StoreAge.newBuilder().setTicks(TICKS).build());
+            age -> StoreAge.newBuilder().setTicks(TICKS).build(),
+            listener);
     client.start();
   }
 
@@ -131,6 +140,25 @@ final class ControllerClientTest {
   void end() {
     client.close();
     controllers.forEach(controller -> controller.server.shutdownNow());
+  }
+
+  /** Such a reply has an empty not-ready reason, which must not make the node ready. */
+  @Test
+  void theListenerIsNotGivenARequestToRegisterAgain() throws Exception {
+    List<HeartbeatReply> replies = new CopyOnWriteArrayList<>();
+    listener =
+        request -> {
+          request.addProblemsBuilder().setVolumeId("v");
+          return replies::add;
+        };
+    FakeController controller = new FakeController();
+    controller.forgetful.set(true);
+    connect(controller);
+    await(() -> controller.beats.get() >= 2);
+    assertThat(replies).isEmpty();
+    controller.forgetful.set(false);
+    await(() -> !replies.isEmpty());
+    assertThat(controller.problems).hasValue(1);
   }
 
   @Test
