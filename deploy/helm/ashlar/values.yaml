@@ -105,6 +105,15 @@ storageClass:
   # ext4 or xfs.
   fsType: ext4
 
+# Restarts controller-owned pods whose node is lost or whose mount is dead. A pod opts out with the label
+# ashlar.io/fenced: "false", and fails over sooner with "true".
+podFailover:
+  enabled: true
+
+# Makes drains wait until every volume is writable on uncordoned nodes, moving replicas if necessary.
+drainProtection:
+  enabled: true
+
 # Holds the cluster feature level, so that "helm rollback" stays possible after an upgrade. With 0 the level rises as soon as
 # every daemon supports it. "ashlar cluster get" shows the current level.
 maxFeatureLevel: 0

@@ -5,7 +5,7 @@ metadata:
   name: ashlarvolumes.ashlar.io
   annotations:
     # Raise with every change: the controllers apply a definition only if it is newer.
-    ashlar.io/definition-revision: "1"
+    ashlar.io/definition-revision: "2"
 spec:
   group: ashlar.io
   scope: Cluster
@@ -31,6 +31,7 @@ spec:
         - {name: Mode, type: string, jsonPath: .spec.failureMode.kind, priority: 1}
         - {name: Compression, type: string, jsonPath: .spec.compression, priority: 1}
         - {name: Key, type: string, jsonPath: .status.key, priority: 1, description: what wraps the key of an encrypted volume}
+        - {name: Message, type: string, jsonPath: .status.message, priority: 1}
       schema:
         openAPIV3Schema:
           type: object
@@ -67,6 +68,7 @@ spec:
                 node: {type: string, description: where it is attached}
                 key: {type: string, description: what wraps the key of an encrypted volume}
                 state: {type: string, description: "in a word, for people"}
+                message: {type: string, description: "the state explained, with unreachable nodes and faults"}
                 conditions:
                   type: array
                   x-kubernetes-list-type: map

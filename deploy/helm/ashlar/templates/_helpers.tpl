@@ -63,3 +63,8 @@ securityContext:
 {{- if .Capabilities.APIVersions.Has "snapshot.storage.k8s.io/v1" }}yes{{ end }}
 {{- else if $enabled }}yes{{ end }}
 {{- end }}
+
+{{- /* Non-empty unless a section has "enabled: false". With --reuse-values, sections newer than the release are missing. */}}
+{{- define "ashlar.enabled" -}}
+{{- if dig "enabled" true (. | default dict) }}yes{{ end }}
+{{- end }}

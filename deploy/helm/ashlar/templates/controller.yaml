@@ -61,9 +61,13 @@ spec:
       {{- with .Values.controller.nodeSelector }}
       nodeSelector: {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.controller.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      tolerations:
+        {{- with .Values.controller.tolerations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+        # Pod failover needs a controller, so one on a lost node is replaced sooner than the default five minutes.
+        - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
+        - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
       containers:
         - name: controller
           {{- include "ashlar.image" . | nindent 10 }}
@@ -75,6 +79,12 @@ spec:
             - --http-listen=$(POD_IP):{{ .Values.controller.httpPort }}
             - --tls-secret=ashlar-ca
             - --node-service-account=ashlar-node
+            {{- if not (include "ashlar.enabled" .Values.podFailover) }}
+            - --pod-failover=false
+            {{- end }}
+            {{- if include "ashlar.enabled" .Values.drainProtection }}
+            - --drain-guard-template=ashlar-drain-guard
+            {{- end }}
             {{- with .Values.maxFeatureLevel }}
             - --max-feature-level={{ . }}
             {{- end }}

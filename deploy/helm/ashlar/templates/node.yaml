@@ -19,7 +19,6 @@ spec:
   updateStrategy:
     type: RollingUpdate
     rollingUpdate: {maxUnavailable: 1}
-  # Copies catch up before the next node's turn.
   minReadySeconds: 10
   template:
     metadata:
@@ -99,8 +98,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 3
             failureThreshold: 6
+          # Ready once replicas have resynced, so that a rollout never stops the last in-sync one.
           readinessProbe:
-            httpGet: {path: /healthz, port: http}
+            httpGet: {path: /readyz, port: http}
             periodSeconds: 3
           resources: {{- toYaml .Values.node.resources | nindent 12 }}
           volumeMounts:

@@ -42,6 +42,25 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses, csinodes, volumeattributesclasses]
     verbs: [get, list, watch]
+  # Sets and lifts the taint that keeps new pods off a lost node.
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [patch]
+  {{- if include "ashlar.enabled" .Values.podFailover }}
+  # Pod failover: reads node Leases, deletes pods and their attachments, and clears volumesInUse.
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [delete]
+  - apiGroups: [storage.k8s.io]
+    resources: [volumeattachments]
+    verbs: [delete]
+  - apiGroups: [""]
+    resources: [nodes/status]
+    verbs: [patch]
+  {{- end }}
   # Attacher.
   - apiGroups: [storage.k8s.io]
     resources: [volumeattachments]

@@ -27,9 +27,16 @@ final class VolumeView implements View {
   }
 
   static long inSync(JsonNode volume) {
-    return volume.path("copies").findValuesAsText("state").stream()
-        .filter("in-sync"::equals)
+    return volume
+        .path("copies")
+        .valueStream()
+        .filter(copy -> copy.path("state").asText().equals("in-sync") && isReachable(copy))
         .count();
+  }
+
+  /** Controllers of the first release do not say. */
+  private static boolean isReachable(JsonNode copy) {
+    return copy.path("reachable").asBoolean(true);
   }
 
   @Override
@@ -61,7 +68,9 @@ final class VolumeView implements View {
   private static String copyState(JsonNode copy) {
     JsonNode resync = copy.path("resync");
     String state =
-        copy.path("state").asText() + (copy.path("leaving").asBoolean() ? ", leaving" : "");
+        copy.path("state").asText()
+            + (isReachable(copy) ? "" : ", unreachable")
+            + (copy.path("leaving").asBoolean() ? ", leaving" : "");
     return resync.isMissingNode()
         ? state
         : "%s, %s left".formatted(state, Sizes.text(resync.path("leftBytes").asLong()));

@@ -20,6 +20,7 @@ import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.NodesService;
 import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.nodes.VolumesService;
+import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.VolumeReconciler;
@@ -100,13 +101,19 @@ public final class Controller implements AutoCloseable {
 
   private void open(ControllerConfig config) throws IOException {
     log.info("controller starts version={} config={}", version(), config);
-    Backend backend = part(backend(config.backend()));
+    Backend backend = part(backend(config));
     ClusterStore store = backend.store();
     FeatureGate features = new FeatureGate(store);
     StoreClock storeClock = part(new StoreClock(store)).start();
     Metadata metadata = part(new Metadata(store, storeClock, features::reached));
     metadata.loadCaches(clock);
-    NodeDirectory nodes = new NodeDirectory(metadata.nodes, clock, config.times().nodeSilence());
+    NodeDirectory nodes =
+        new NodeDirectory(
+            metadata.nodes,
+            clock,
+            config.times().nodeSilence(),
+            config.times().replaceGrace(),
+            backend.orchestrator().map(Orchestrator::machines));
     Optional<Trust> trust = backend.trust();
     Optional<Tls> tls = trust.map(it -> part(new OwnCertificate(it.authority())).tls());
     GrpcNodeAgents agents = part(new GrpcNodeAgents(nodes, config.times().agentTimeout(), tls));
@@ -131,6 +138,8 @@ public final class Controller implements AutoCloseable {
     Periodic periodic = part(new Periodic());
     periodic.every(TICK, "caches", metadata::reloadStaleCaches);
     periodic.every(TICK.multipliedBy(2), "feature-level", negotiation::step);
+    Supervision supervision = new Supervision(cluster, backend, config.automation(), clock);
+    supervision.observe(periodic);
     NodesService nodesService =
         new NodesService(
             nodes,
@@ -138,8 +147,8 @@ public final class Controller implements AutoCloseable {
             new ClusterIdentity(store, rng::nextLong),
             controllers(config, metadata),
             Optional.of(features),
-            _ -> Optional.empty());
-    Leadership leadership = leadership(config, cluster, metrics);
+            supervision.rollouts()::notReadyReason);
+    Leadership leadership = leadership(config, cluster, supervision, metrics);
     part(backend.election().stand(leadership));
     VolumeWork work =
         new VolumeWork(
@@ -207,22 +216,27 @@ public final class Controller implements AutoCloseable {
     return services;
   }
 
-  private static Backend backend(BackendConfig config) throws IOException {
-    return switch (config) {
+  private static Backend backend(ControllerConfig config) throws IOException {
+    return switch (config.backend()) {
       case BackendConfig.Embedded embedded -> new EmbeddedBackend(embedded);
       case BackendConfig.Etcd etcd -> new EtcdBackend(etcd);
-      case BackendConfig.Kubernetes kubernetes -> new KubernetesBackend(kubernetes);
+      case BackendConfig.Kubernetes kubernetes ->
+          new KubernetesBackend(kubernetes, config.automation().drainGuardTemplate());
     };
   }
 
   private Leadership leadership(
-      ControllerConfig config, Cluster cluster, ControllerMetrics metrics) {
+      ControllerConfig config,
+      Cluster cluster,
+      Supervision supervision,
+      ControllerMetrics metrics) {
     VolumeReconciler reconciler =
         new VolumeReconciler(
             cluster, clock, config.times().repairDelay(), config.times().replaceGrace());
     Fencer fencer = new Fencer(cluster, clock, metrics);
     Leadership leadership =
-        new Leadership(() -> new Leading(cluster, reconciler, fencer, metrics::showVolumes));
+        new Leadership(
+            () -> new Leading(cluster, reconciler, fencer, supervision, metrics::showVolumes));
     metrics.showLeadership(leadership::leads);
     cluster.nodes().onReturn(node -> leadership.sweepSoon());
     return leadership;

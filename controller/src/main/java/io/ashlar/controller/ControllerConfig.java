@@ -61,9 +61,13 @@ public record ControllerConfig(
    * What the controller does unasked.
    *
    * @param maxFeatureLevel the cluster feature level does not rise above it
+   * @param podFailover whether pods on lost nodes or with dead mounts are deleted
+   * @param drainGuardTemplate the PodTemplate of drain guards; empty for no drain protection
    */
-  public record Automation(int maxFeatureLevel) {
-    public static final Automation DEFAULT = new Automation(FeatureLevel.SUPPORTED);
+  public record Automation(
+      int maxFeatureLevel, boolean podFailover, Optional<String> drainGuardTemplate) {
+    public static final Automation DEFAULT =
+        new Automation(FeatureLevel.SUPPORTED, true, Optional.empty());
 
     public Automation {
       require(

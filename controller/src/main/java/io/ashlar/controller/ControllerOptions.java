@@ -203,6 +203,21 @@ final class ControllerOptions {
       description = "Hold the cluster feature level at N, so that a rollback stays possible.")
   private int maxFeatureLevel = FeatureLevel.SUPPORTED;
 
+  @Option(
+      names = "--pod-failover",
+      arity = "1",
+      paramLabel = "true|false",
+      defaultValue = "true",
+      description =
+          "On Kubernetes, delete pods on lost nodes or with dead mounts so that they restart.")
+  private boolean podFailover;
+
+  @Option(
+      names = "--drain-guard-template",
+      paramLabel = "NAME",
+      description = "PodTemplate of the pods that make a Kubernetes drain wait for replicas.")
+  private String drainGuardTemplate;
+
   /** {@code 500ms}, {@code 5s} or {@code 2m}. */
   static final class Time implements ITypeConverter<Duration> {
     @Override
@@ -240,7 +255,8 @@ final class ControllerOptions {
                 .path(),
             apiRemote()),
         Optional.ofNullable(keyFile),
-        new ControllerConfig.Automation(maxFeatureLevel));
+        new ControllerConfig.Automation(
+            maxFeatureLevel, podFailover, Optional.ofNullable(drainGuardTemplate)));
   }
 
   private Optional<ApiServer.Remote> apiRemote() {

@@ -4,9 +4,13 @@ import io.ashlar.controller.ControllerConfig.BackendConfig;
 import io.ashlar.controller.csi.ClaimLabels;
 import io.ashlar.controller.kubernetes.AuthoritySecret;
 import io.ashlar.controller.kubernetes.KubernetesClients;
+import io.ashlar.controller.kubernetes.KubernetesOrchestrator;
 import io.ashlar.controller.kubernetes.PersistentVolumeClaims;
 import io.ashlar.controller.kubernetes.ServiceAccountTokens;
 import io.ashlar.controller.nodes.Trust;
+import io.ashlar.controller.nodes.VolumeHealthView;
+import io.ashlar.controller.orchestrator.Orchestrator;
+import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.LeaderElection;
 import io.ashlar.controller.store.kubernetes.CrdInstaller;
@@ -14,6 +18,7 @@ import io.ashlar.controller.store.kubernetes.KubernetesStore;
 import io.ashlar.controller.store.kubernetes.LeaseElection;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /** Controllers in a Kubernetes cluster: its API. */
 final class KubernetesBackend implements Backend {
@@ -21,11 +26,13 @@ final class KubernetesBackend implements Backend {
   private final KubernetesStore store = new KubernetesStore(client);
   private final BackendConfig.Kubernetes config;
   private final Optional<Trust> trust;
+  private final KubernetesOrchestrator orchestrator;
 
-  KubernetesBackend(BackendConfig.Kubernetes config) {
+  KubernetesBackend(BackendConfig.Kubernetes config, Optional<String> drainGuardTemplate) {
     this.config = config;
     CrdInstaller.upgrade(client);
     this.trust = config.tlsSecret().map(this::trust);
+    this.orchestrator = new KubernetesOrchestrator(client, config.namespace(), drainGuardTemplate);
   }
 
   private Trust trust(String secret) {
@@ -55,7 +62,19 @@ final class KubernetesBackend implements Backend {
   }
 
   @Override
+  public Optional<Orchestrator> orchestrator() {
+    return Optional.of(orchestrator.ports());
+  }
+
+  @Override
+  public BiConsumer<String, HealthReport> showHealth(VolumeHealthView health) {
+    store.judgeHealthBy(health::of);
+    return store::refreshStatus;
+  }
+
+  @Override
   public void close() {
+    orchestrator.close();
     store.close();
     client.close();
   }

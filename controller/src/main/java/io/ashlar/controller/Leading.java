@@ -23,19 +23,24 @@ final class Leading implements AutoCloseable {
   private final ReconcileLoop fences;
   private final Sweeper sweeper;
   private final Subscription watch;
+  private final Periodic periodic = new Periodic();
+  private final Consumer<List<VolumeRecord>> observer;
 
   Leading(
       Cluster cluster,
       VolumeReconciler reconciler,
       Fencer fencer,
+      Supervision supervision,
       Consumer<List<VolumeRecord>> observer) {
     this.reconciler = reconciler;
+    this.observer = observer;
     this.volumes = new ReconcileLoop("volume", reconciler::step);
     this.fences = new ReconcileLoop("fence", fencer::step);
     this.sweeper = new Sweeper(cluster, reconciler, this::kick, observer);
     // Calls at other controllers change records too. The first sweep sees earlier changes.
     this.watch = cluster.volumes().cached().onChange(this::changed);
     sweeper.start(SWEEP_VOLUMES, SWEEP_ORPHANS);
+    supervision.lead(periodic);
   }
 
   private void changed(Versioned<VolumeRecord> volume) {
@@ -59,9 +64,11 @@ final class Leading implements AutoCloseable {
 
   @Override
   public void close() {
+    periodic.close();
     watch.close();
     sweeper.close();
     fences.close();
     volumes.close();
+    observer.accept(List.of()); // a former leader would export stale series
   }
 }

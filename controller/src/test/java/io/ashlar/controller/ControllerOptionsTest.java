@@ -24,7 +24,8 @@ final class ControllerOptionsTest {
                 + " replaceGrace=PT10M, callWait=PT30S], space=SpacePolicy[overProvisioning=10,"
                 + " reservePercent=5], api=ApiConfig[socket=/var/lib/ashlar/controller/api.sock,"
                 + " remote=Optional.empty], keyFile=Optional.empty,"
-                + " automation=Automation[maxFeatureLevel=2]]");
+                + " automation=Automation[maxFeatureLevel=2, podFailover=true,"
+                + " drainGuardTemplate=Optional.empty]]");
   }
 
   @Test

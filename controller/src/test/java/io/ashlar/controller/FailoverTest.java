@@ -21,6 +21,11 @@ import io.ashlar.control.v1.ReplicaState;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.control.v1.VolumesGrpc;
 import io.ashlar.control.v1.WrappedKey;
+import io.ashlar.csi.v1.ControllerGetVolumeHealthRequest;
+import io.ashlar.csi.v1.ControllerGetVolumeRequest;
+import io.ashlar.csi.v1.ControllerListVolumeHealthRequest;
+import io.ashlar.csi.v1.VolumeHealthErrorType;
+import io.ashlar.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,6 +91,32 @@ final class FailoverTest {
                 .build());
     assertThat(reply.getSwapped()).isTrue();
     return reply.getVolume();
+  }
+
+  @Test
+  void csiHealthShowsAnUnreachableReplicaOfADetachedVolume() throws Exception {
+    var all = ControllerListVolumeHealthRequest.getDefaultInstance();
+    cluster.node(3).cut(true);
+    Eventually.await(() -> cluster.csi().controllerListVolumeHealth(all).getEntriesCount() == 1);
+
+    var health =
+        cluster
+            .csi()
+            .controllerGetVolumeHealth(
+                ControllerGetVolumeHealthRequest.newBuilder().setVolumeId(id).build())
+            .getVolumeHealth();
+    assertThat(health.getHealthStatuses(0).getStatus()).isEqualTo(VolumeHealthErrorType.DEGRADED);
+    var condition =
+        cluster
+            .csi()
+            .controllerGetVolume(ControllerGetVolumeRequest.newBuilder().setVolumeId(id).build())
+            .getStatus()
+            .getVolumeCondition();
+    assertThat(condition.getAbnormal()).isTrue();
+    assertThat(condition.getMessage()).contains("unreachable: node-3");
+
+    cluster.node(3).cut(false);
+    Eventually.await(() -> cluster.csi().controllerListVolumeHealth(all).getEntriesCount() == 0);
   }
 
   @Test

@@ -140,6 +140,11 @@ public final class ReplicaMachine {
     return metaWriter.latest();
   }
 
+  /** Whether no coordinator holds a lease on this replica. */
+  public boolean leaseExpired(long now) {
+    return !leaseBlocks(Optional.empty(), now);
+  }
+
   public boolean clean() {
     return clean;
   }

@@ -2,6 +2,7 @@ package io.ashlar.controller.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.controller.nodes.NodeAgents.Resync;
+import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
@@ -46,7 +47,7 @@ record VolumeJson(
    * @param resync null if it is not being brought in sync, or that is not known
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record Copy(String node, String state, Boolean leaving, Progress resync) {}
+  record Copy(String node, String state, boolean reachable, Boolean leaving, Progress resync) {}
 
   record Progress(long doneBytes, long leftBytes, long bytesPerSecond, long secondsLeft) {
     private static Progress of(Resync resync) {
@@ -59,7 +60,8 @@ record VolumeJson(
    * @param problem why work on it does not get on; or empty
    * @param resyncs those under way, as far as they were asked for
    */
-  static VolumeJson of(Versioned<VolumeRecord> volume, String problem, List<Resync> resyncs) {
+  static VolumeJson of(
+      Versioned<VolumeRecord> volume, HealthReport health, String problem, List<Resync> resyncs) {
     VolumeRecord record = volume.value();
     VolumeSpec spec = record.spec();
     VolumeSummary summary = VolumeSummary.of(record);
@@ -67,8 +69,8 @@ record VolumeJson(
         record.id().value(),
         spec.name(),
         Long.toString(volume.revision()),
-        summary.state().text(),
-        summary.state().meaning() + problem,
+        health.state().text(),
+        health.message() + problem,
         spec.sizeBytes(),
         fileSystem(record),
         spec.replicas(),
@@ -80,7 +82,7 @@ record VolumeJson(
         record.membership().rollback() == 0
             ? null
             : SnapshotIds.of(record.id(), record.membership().rollback()),
-        record.replicas().stream().map(member -> copy(member, resyncs)).toList());
+        record.replicas().stream().map(member -> copy(member, health, resyncs)).toList());
   }
 
   static String fileSystem(VolumeRecord record) {
@@ -88,10 +90,11 @@ record VolumeJson(
     return use.block() ? RAW : use.fsType();
   }
 
-  private static Copy copy(Member member, List<Resync> resyncs) {
+  private static Copy copy(Member member, HealthReport health, List<Resync> resyncs) {
     return new Copy(
         member.node().value(),
         member.state().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+        !health.unreachable().contains(member.node()),
         member.leaving() ? true : null,
         resyncs.stream()
             .filter(resync -> resync.replica() == member.replica())

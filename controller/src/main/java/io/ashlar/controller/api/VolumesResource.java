@@ -81,7 +81,7 @@ final class VolumesResource implements Resource {
     Json.answer(exchange, 200, Json.TYPE, new Page(items, page.nextToken()));
   }
 
-  private static Predicate<VolumeRecord> inState(Context exchange) {
+  private Predicate<VolumeRecord> inState(Context exchange) {
     Optional<String> text = Requests.query(exchange, "state");
     if (text.isEmpty()) {
       return record -> true;
@@ -99,7 +99,7 @@ final class VolumesResource implements Resource {
                         Arrays.stream(VolumeSummary.State.values())
                             .map(VolumeSummary.State::text)
                             .toList()));
-    return record -> VolumeSummary.of(record).state() == wanted;
+    return record -> work.cluster().health().of(record).state() == wanted;
   }
 
   private static Predicate<VolumeRecord> onNode(Context exchange) {
@@ -177,7 +177,8 @@ final class VolumesResource implements Resource {
   }
 
   private VolumeJson json(Versioned<VolumeRecord> volume, List<Resync> resyncs) {
-    return VolumeJson.of(volume, work.problem(volume.key()), resyncs);
+    return VolumeJson.of(
+        volume, work.cluster().health().of(volume.value()), work.problem(volume.key()), resyncs);
   }
 
   /** From the coordinator, if there may be any and it can be asked. */

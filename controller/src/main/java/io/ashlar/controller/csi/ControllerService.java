@@ -3,6 +3,7 @@ package io.ashlar.controller.csi;
 import com.google.protobuf.Int64Value;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.state.ContentSource;
+import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
@@ -10,9 +11,13 @@ import io.ashlar.csi.v1.ControllerExpandVolumeRequest;
 import io.ashlar.csi.v1.ControllerExpandVolumeResponse;
 import io.ashlar.csi.v1.ControllerGetCapabilitiesRequest;
 import io.ashlar.csi.v1.ControllerGetCapabilitiesResponse;
+import io.ashlar.csi.v1.ControllerGetVolumeHealthRequest;
+import io.ashlar.csi.v1.ControllerGetVolumeHealthResponse;
 import io.ashlar.csi.v1.ControllerGetVolumeRequest;
 import io.ashlar.csi.v1.ControllerGetVolumeResponse;
 import io.ashlar.csi.v1.ControllerGrpc;
+import io.ashlar.csi.v1.ControllerListVolumeHealthRequest;
+import io.ashlar.csi.v1.ControllerListVolumeHealthResponse;
 import io.ashlar.csi.v1.ControllerPublishVolumeRequest;
 import io.ashlar.csi.v1.ControllerPublishVolumeResponse;
 import io.ashlar.csi.v1.ControllerServiceCapability;
@@ -65,7 +70,10 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
               RPC.Type.CREATE_DELETE_SNAPSHOT,
               RPC.Type.LIST_SNAPSHOTS,
               RPC.Type.GET_SNAPSHOT,
-              RPC.Type.CLONE_VOLUME));
+              RPC.Type.CLONE_VOLUME,
+              RPC.Type.VOLUME_CONDITION,
+              RPC.Type.GET_VOLUME_HEALTH,
+              RPC.Type.LIST_VOLUME_HEALTH));
 
   private final VolumeWork work;
   private final SpacePolicy space;
@@ -193,7 +201,8 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
           .addEntriesBuilder()
           .setVolume(volume(record))
           .getStatusBuilder()
-          .addAllPublishedNodeIds(publishedNodes(record));
+          .addAllPublishedNodeIds(publishedNodes(record))
+          .setVolumeCondition(HealthMessages.condition(health(record)));
     }
     answer(observer, response.build());
   }
@@ -205,8 +214,46 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
     VolumeRecord record = work.require(request.getVolumeId()).value();
     ControllerGetVolumeResponse.Builder response =
         ControllerGetVolumeResponse.newBuilder().setVolume(volume(record));
-    response.getStatusBuilder().addAllPublishedNodeIds(publishedNodes(record));
+    response
+        .getStatusBuilder()
+        .addAllPublishedNodeIds(publishedNodes(record))
+        .setVolumeCondition(HealthMessages.condition(health(record)));
     answer(observer, response.build());
+  }
+
+  @Override
+  public void controllerGetVolumeHealth(
+      ControllerGetVolumeHealthRequest request,
+      StreamObserver<ControllerGetVolumeHealthResponse> observer) {
+    Requests.requireVolumeId(request.getVolumeId());
+    VolumeRecord record = work.require(request.getVolumeId()).value();
+    answer(
+        observer,
+        ControllerGetVolumeHealthResponse.newBuilder()
+            .setVolumeHealth(HealthMessages.health(record.id(), health(record)))
+            .build());
+  }
+
+  @Override
+  public void controllerListVolumeHealth(
+      ControllerListVolumeHealthRequest request,
+      StreamObserver<ControllerListVolumeHealthResponse> observer) {
+    Pages<Versioned<VolumeRecord>> page =
+        Pages.ofVolumes(
+            work.cluster().volumes().cached().all(),
+            request.getMaxEntries(),
+            request.getStartingToken(),
+            record -> record.visible() && health(record).abnormal());
+    ControllerListVolumeHealthResponse.Builder response =
+        ControllerListVolumeHealthResponse.newBuilder().setNextToken(page.nextToken());
+    for (Versioned<VolumeRecord> volume : page.entries()) {
+      response.addEntries(HealthMessages.health(volume.value().id(), health(volume.value())));
+    }
+    answer(observer, response.build());
+  }
+
+  private HealthReport health(VolumeRecord record) {
+    return work.cluster().health().of(record);
   }
 
   private static List<String> publishedNodes(VolumeRecord record) {

@@ -96,6 +96,7 @@ final class Publishing {
     }
     Optional<Attachment> attachment = record.membership().attachment();
     if (attachment.isEmpty()) {
+      requireNotAbandoned(node.id());
       closeDetachedCoordinator(record, node.id());
       return attach(volume, node, wanted);
     }
@@ -103,6 +104,7 @@ final class Publishing {
       return attachedHere(volume, node, wanted);
     }
     requireUnreachable(record, attachment.get().node());
+    requireNotAbandoned(node.id());
     return takeAway(volume) ? tryAttach(volumeId, node, wanted) : Optional.empty();
   }
 
@@ -124,6 +126,17 @@ final class Publishing {
     return sameBoot
         ? Optional.of(record)
         : swap(volume, attached(record, new Attachment(node.id(), bootId), wanted));
+  }
+
+  /** The attacher republishes revoked attachments, which would stop the volume's repair. */
+  private void requireNotAbandoned(NodeId node) {
+    if (work.cluster().nodes().isAbandoned(node)) {
+      throw new RefusedException(
+          Kind.UNREACHABLE,
+          "node %s has been unreachable for %d s: start it, or use the volume on another node",
+          node,
+          work.cluster().nodes().unreachableFor(node).toSeconds());
+    }
   }
 
   private void requireUnreachable(VolumeRecord record, NodeId holder) {
@@ -229,9 +242,9 @@ final class Publishing {
   private boolean takeAway(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
     NodeId node = record.membership().attachment().orElseThrow().node();
-    boolean fence =
-        record.membership().coordinator().filter(ref -> ref.node().equals(node)).isPresent();
-    Optional<VolumeRecord> next = swap(volume, fence ? record.fencing(node) : record.detached());
+    VolumeRecord revoked = record.revoked();
+    boolean fence = revoked.operations().fencing().isPresent();
+    Optional<VolumeRecord> next = swap(volume, revoked);
     next.ifPresent(
         now ->
             log.info(

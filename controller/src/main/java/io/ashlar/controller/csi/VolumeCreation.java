@@ -18,9 +18,6 @@ import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.Topology;
 import io.ashlar.csi.v1.VolumeContentSource;
 import io.ashlar.csi.v1.VolumeContentSource.TypeCase;
-import io.ashlar.keys.KeyException;
-import io.ashlar.keys.Keyring;
-import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import java.util.HashSet;
@@ -196,7 +193,8 @@ public final class VolumeCreation {
             spec,
             work.cluster().rng().nextLong(),
             members,
-            key(wanted, source, effective.encryption()));
+            new DataKeys(work)
+                .forNew(wanted.request.getSecretsMap(), source, effective.encryption()));
     VolumeRecord record =
         source
             .map(it -> blank.from(it.content(), it.info()))
@@ -218,36 +216,6 @@ public final class VolumeCreation {
     work.cluster().nodes().all().forEach(node -> nodes.add(node.record().id()));
     nodes.removeAll(source.nodes());
     return nodes;
-  }
-
-  /**
-   * A volume from a snapshot has the data key of its source, since it has blocks of that: whoever
-   * asks has to have the wrapping key, too.
-   */
-  private Optional<WrappedKey> key(
-      Wanted wanted, Optional<VolumeSource> source, boolean encrypted) {
-    Optional<WrappedKey> its = source.flatMap(it -> it.volume().key());
-    if (source.isPresent() && its.isPresent() != encrypted) {
-      throw Requests.invalid(
-          "the source is %s: the new one has to be, too (ashlar.io/encryption)",
-          its.isPresent() ? "encrypted" : "not encrypted");
-    }
-    if (!encrypted) {
-      return Optional.empty();
-    }
-    try {
-      Keyring keyring = Keyring.of(wanted.request.getSecretsMap(), work.keyFile());
-      its.ifPresent(keyring::unwrap);
-      return Optional.of(its.orElseGet(keyring::newKey));
-    } catch (KeyException refused) {
-      Kind kind =
-          switch (refused.kind()) {
-            case WRONG -> Kind.NO_KEY;
-            case DENIED -> Kind.FORBIDDEN;
-            case UNREACHABLE -> Kind.UNREACHABLE;
-          };
-      throw new RefusedException(kind, "%s", refused.getMessage());
-    }
   }
 
   private static void requireSame(VolumeRecord existing, Wanted wanted) {

@@ -3,6 +3,7 @@ package io.ashlar.controller.http;
 import io.ashlar.controller.failover.FenceObserver;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.nodes.VolumeHealthView;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.csi.server.CallObserver;
 import io.micrometer.core.instrument.Gauge;
@@ -27,7 +28,7 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
           .register(registry);
   private final MultiGauge inSync =
       MultiGauge.builder("ashlar.volume.copies.in.sync")
-          .description("In-sync copies of a volume, as recorded")
+          .description("In-sync replicas of a volume on reachable nodes")
           .register(registry);
   private final MultiGauge wanted =
       MultiGauge.builder("ashlar.volume.copies.wanted")
@@ -38,7 +39,15 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
           .description("Size of a volume")
           .register(registry);
 
+  private final MultiGauge healthy =
+      MultiGauge.builder("ashlar.volume.healthy")
+          .description("1 unless a volume is degraded, blocked or has a fault")
+          .register(registry);
+  private final VolumeHealthView health;
+  private volatile List<VolumeRecord> volumes = List.of();
+
   public ControllerMetrics(NodeDirectory nodes) {
+    health = new VolumeHealthView(nodes);
     Gauge.builder("ashlar.nodes", nodes, directory -> directory.all().size())
         .description("Registered nodes")
         .register(registry);
@@ -84,12 +93,14 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
     fences.record(took);
   }
 
-  /**
-   * The volumes as they are now; those that are gone lose their series. Not while somebody reads: a
-   * series is replaced by another one with its name, and both are there for a moment.
-   */
-  public synchronized void showVolumes(List<VolumeRecord> volumes) {
-    inSync.register(rows(volumes, record -> record.membership().inSync().size()), true);
+  /** The volumes as they are now; those that are gone lose their series. */
+  public void showVolumes(List<VolumeRecord> current) {
+    volumes = current;
+  }
+
+  private void register(List<VolumeRecord> volumes) {
+    inSync.register(rows(volumes, record -> health.of(record).available()), true);
+    healthy.register(rows(volumes, record -> health.of(record).abnormal() ? 0 : 1), true);
     wanted.register(rows(volumes, record -> record.spec().copies()), true);
     size.register(rows(volumes, record -> record.spec().sizeBytes()), true);
   }
@@ -108,6 +119,7 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
 
   /** In Prometheus' text format. */
   public synchronized String scrape() {
+    register(volumes);
     return registry.scrape();
   }
 }

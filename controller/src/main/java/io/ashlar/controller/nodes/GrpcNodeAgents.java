@@ -91,12 +91,18 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
 
   @Override
   public List<Replica> listReplicas(NodeId node) throws AgentException {
+    return replicaInfos(node).stream().map(GrpcNodeAgents::replica).toList();
+  }
+
+  @Override
+  public boolean leaseExpired(Member member) throws AgentException {
+    return replicaInfos(member.node()).stream()
+        .anyMatch(info -> info.getIncarnation() == member.incarnation() && info.getLeaseExpired());
+  }
+
+  private List<ReplicaInfo> replicaInfos(NodeId node) throws AgentException {
     ListReplicasRequest request = ListReplicasRequest.getDefaultInstance();
-    return call(node, "listing replicas", stub -> stub.listReplicas(request))
-        .getReplicasList()
-        .stream()
-        .map(GrpcNodeAgents::replica)
-        .toList();
+    return call(node, "listing replicas", stub -> stub.listReplicas(request)).getReplicasList();
   }
 
   private static Replica replica(ReplicaInfo info) {

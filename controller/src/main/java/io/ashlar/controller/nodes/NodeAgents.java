@@ -56,6 +56,11 @@ public interface NodeAgents {
 
   List<Replica> listReplicas(NodeId node) throws AgentException;
 
+  /** True only if the replica is known to have no coordinator that holds a lease. */
+  default boolean leaseExpired(Member member) throws AgentException {
+    return false;
+  }
+
   Testimony testimony(NodeId node) throws AgentException;
 
   Promise fence(Member member, VolumeId volume, View view) throws AgentException;

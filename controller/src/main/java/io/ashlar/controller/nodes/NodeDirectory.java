@@ -1,5 +1,7 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.controller.orchestrator.Machine;
+import io.ashlar.controller.orchestrator.Machines;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.RefusedException;
@@ -10,6 +12,7 @@ import io.ashlar.controller.store.UnreadableRecordException;
 import io.ashlar.env.Clock;
 import io.ashlar.model.NodeId;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +41,9 @@ public final class NodeDirectory {
   private final Records<NodeRecord> records;
   private final Clock clock;
   private final Duration silence;
+  private final Duration replaceGrace;
+  private final Optional<Machines> machines;
+  private final ReportedFaults faults = new ReportedFaults();
   private final Map<NodeId, Heard> heard = new ConcurrentSkipListMap<>();
 
   /** Nodes of the records that have not spoken to this controller yet. */
@@ -60,6 +66,21 @@ public final class NodeDirectory {
    * @param silence after which a node counts as unreachable
    */
   public NodeDirectory(Records<NodeRecord> records, Clock clock, Duration silence) {
+    this(records, clock, silence, ChronoUnit.FOREVER.getDuration(), Optional.empty());
+  }
+
+  /**
+   * @param replaceGrace after which an unreachable node counts as abandoned
+   * @param machines the orchestrator's view of the nodes, if there is an orchestrator
+   */
+  public NodeDirectory(
+      Records<NodeRecord> records,
+      Clock clock,
+      Duration silence,
+      Duration replaceGrace,
+      Optional<Machines> machines) {
+    this.replaceGrace = replaceGrace;
+    this.machines = machines;
     this.records = records;
     this.clock = clock;
     this.silence = silence;
@@ -239,7 +260,8 @@ public final class NodeDirectory {
   }
 
   public boolean isReachable(NodeId id) {
-    return find(id).map(NodeStatus::reachable).orElse(false);
+    Heard known = heard.get(id);
+    return known != null && isReachable(known);
   }
 
   /** Whether it has spoken to this controller, and not too long ago. */
@@ -249,14 +271,58 @@ public final class NodeDirectory {
 
   /** For how long it has counted as unreachable; zero if it does not. */
   public Duration unreachableFor(NodeId id) {
-    Heard known = heard.get(id);
-    long spokeAtNanos = known == null ? findUsNanos : known.atNanos();
-    Duration silent = Duration.ofNanos(clock.nanos() - spokeAtNanos);
+    Duration silent = silentFor(id);
     return silent.compareTo(silence) > 0 ? silent.minus(silence) : Duration.ZERO;
   }
 
+  /** Time since its last heartbeat; negative while nodes may still be finding this controller. */
+  public Duration silentFor(NodeId id) {
+    Heard known = heard.get(id);
+    return Duration.ofNanos(clock.nanos() - (known == null ? findUsNanos : known.atNanos()));
+  }
+
+  /** False while some node is only presumed alive because this controller has just started. */
+  public boolean isLivenessKnown() {
+    return silentSoFar.stream().noneMatch(this::isReachable);
+  }
+
+  /** If so, the fault is more likely in this controller or the network than in the nodes. */
+  public boolean mostAreUnreachable() {
+    List<NodeId> existing = heard.keySet().stream().filter(id -> !isDeleted(id)).toList();
+    return 2 * existing.stream().filter(id -> !isReachable(id)).count() > existing.size();
+  }
+
+  /** The orchestrator's cached view of a node; empty if it has none. */
+  public Optional<Machine> machine(NodeId id) {
+    return machines.flatMap(it -> it.cached(id));
+  }
+
+  /** Cordoned in the orchestrator, as the first step of a drain. */
+  public boolean isCordoned(NodeId id) {
+    return machine(id).filter(Machine::cordoned).isPresent();
+  }
+
+  /** Unreachable and removed from the orchestrator, so not worth waiting for. */
+  public boolean isDeleted(NodeId id) {
+    return machines.isPresent() && machine(id).isEmpty() && !isReachable(id);
+  }
+
+  /** Deleted, or unreachable beyond the grace period and not ready for the orchestrator either. */
+  public boolean isAbandoned(NodeId id) {
+    return isDeleted(id)
+        || (unreachableFor(id).compareTo(replaceGrace) > 0
+            && machine(id).filter(Machine::ready).isEmpty());
+  }
+
+  public ReportedFaults faults() {
+    return faults;
+  }
+
   private NodeStatus status(Heard known) {
-    return new NodeStatus(known.node(), isReachable(known));
+    NodeRecord node = known.node();
+    boolean cordoned = node.scheduling() == Scheduling.ACTIVE && isCordoned(node.id());
+    return new NodeStatus(
+        cordoned ? node.withScheduling(Scheduling.CORDONED) : node, isReachable(known));
   }
 
   private boolean isReachable(Heard known) {

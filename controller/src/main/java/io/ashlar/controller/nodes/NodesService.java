@@ -78,6 +78,9 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     boolean known =
         nodes.heartbeat(
             caller, request.getInstance(), ControlMapping.pools(request.getPoolsList()));
+    if (known) {
+      nodes.faults().report(caller, request.getProblemsList());
+    }
     HeartbeatReply.Builder reply =
         HeartbeatReply.newBuilder()
             .setRegister(!known || !isAdmitted(caller, request.getInstance()))

@@ -2,6 +2,7 @@ package io.ashlar.controller.reconcile;
 
 import io.ashlar.controller.nodes.NodeAgents;
 import io.ashlar.controller.nodes.NodeDirectory;
+import io.ashlar.controller.nodes.VolumeHealthView;
 import io.ashlar.controller.placement.Candidates;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.placement.PlacementRequest;
@@ -18,6 +19,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.VolumeId;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -59,10 +61,8 @@ public record Cluster(
    */
   boolean hasSource(VolumeRecord made) {
     return made.source().isEmpty()
-        || VolumeKeys.ofId(made.source().get().volume().value())
-            .flatMap(volumes::get)
+        || volume(made.source().get().volume())
             .map(Versioned::value)
-            .filter(volume -> volume.id().equals(made.source().get().volume()))
             .flatMap(
                 volume ->
                     SnapshotChanges.staying(volume, made.source().get().forCopies().snapshot()))
@@ -83,6 +83,17 @@ public record Cluster(
         .filter(VolumeRecord::needsSource)
         .filter(made -> made.source().orElseThrow().volume().equals(volume))
         .anyMatch(made -> made.replicas().stream().anyMatch(copy -> copy.node().equals(node)));
+  }
+
+  public VolumeHealthView health() {
+    return new VolumeHealthView(nodes);
+  }
+
+  /** A consistent read by id. */
+  public Optional<Versioned<VolumeRecord>> volume(VolumeId id) {
+    return VolumeKeys.ofId(id.value())
+        .flatMap(volumes::get)
+        .filter(found -> found.value().id().equals(id));
   }
 
   /** The volumes with a replica or their attachment on a node, from the cache. */

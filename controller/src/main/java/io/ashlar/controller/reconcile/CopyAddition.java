@@ -13,6 +13,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,20 +58,22 @@ final class CopyAddition {
   /** A node is chosen and noted, if there is one; the sweep asks again otherwise. */
   Step begin(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
-    Set<NodeId> without = avoided(record.id());
-    without.addAll(nodes(record, true));
-    List<Placement.Chosen> chosen =
-        cluster
-            .plan(
-                new PlacementRequest(
-                    1, record.spec().sizeBytes(), nodes(record, false), without, List.of()))
-            .chosen();
+    List<Placement.Chosen> chosen = plan(cluster, record, avoided(record.id())).chosen();
     if (chosen.isEmpty()) {
       return Step.DONE;
     }
     Member member = cluster.newMember(chosen.getFirst());
     cluster.volumes().swap(volume, record.adding(member));
     return Step.AGAIN;
+  }
+
+  /** Where one more replica would go. */
+  static Placement.Plan plan(Cluster cluster, VolumeRecord record, Set<NodeId> avoided) {
+    Set<NodeId> without = new HashSet<>(avoided);
+    without.addAll(nodes(record, true));
+    return cluster.plan(
+        new PlacementRequest(
+            1, record.spec().sizeBytes(), nodes(record, false), without, List.of()));
   }
 
   /** Those that are leaving leave their zones, too: the new copy may take the place. */

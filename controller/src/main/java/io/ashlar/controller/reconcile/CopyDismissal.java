@@ -36,6 +36,7 @@ final class CopyDismissal {
   boolean wanted(VolumeRecord record) {
     return record.exists()
         && (record.copiesMissing() < 0
+            || DrainPolicy.nextToMove(cluster.nodes(), record).isPresent()
             || record.membership().members().stream()
                 .anyMatch(member -> member.leaving() || isDrained(member)));
   }
@@ -62,9 +63,11 @@ final class CopyDismissal {
     if (record.copiesMissing() > 0 && welcome.isPresent()) {
       return Optional.of(mark(volume, welcome.get(), false));
     }
-    return record.copiesMissing() < 0
-        ? Optional.of(mark(volume, surplus(record), true))
-        : Optional.empty();
+    if (record.copiesMissing() < 0) {
+      return Optional.of(mark(volume, surplus(record), true));
+    }
+    return DrainPolicy.nextToMove(cluster.nodes(), record)
+        .map(member -> mark(volume, member, true));
   }
 
   /**
@@ -111,7 +114,9 @@ final class CopyDismissal {
 
   private int cost(VolumeRecord record, Member member) {
     return (member.inSync() ? 4 : 0)
-        + (cluster.nodes().isReachable(member.node()) ? 2 : 0)
+        + (cluster.nodes().isReachable(member.node()) && !cluster.nodes().isCordoned(member.node())
+            ? 2
+            : 0)
         + (record.attachedTo(member.node()) ? 1 : 0);
   }
 

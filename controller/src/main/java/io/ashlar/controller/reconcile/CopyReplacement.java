@@ -60,7 +60,9 @@ final class CopyReplacement {
    */
   private boolean isLost(VolumeRecord record, Member member) {
     Duration silent = cluster.nodes().unreachableFor(member.node());
-    boolean broken = cluster.nodes().hasOnlyFailedPools(member.node());
+    boolean broken =
+        cluster.nodes().hasOnlyFailedPools(member.node())
+            || cluster.nodes().isDeleted(member.node());
     if (member.inSync()) {
       backSinceNanos.remove(member.replica());
       return record.membership().attachment().isEmpty() && (broken || silent.compareTo(grace) > 0);
@@ -80,6 +82,7 @@ final class CopyReplacement {
   boolean mayStay(Member member) {
     return cluster.nodes().isReachable(member.node())
         && !cluster.nodes().isDraining(member.node())
+        && !DrainPolicy.isEvacuating(cluster.nodes(), member.node())
         && !cluster.nodes().hasOnlyFailedPools(member.node())
         && (member.inSync() || !hadItsTime(member));
   }
@@ -95,8 +98,7 @@ final class CopyReplacement {
   }
 
   private static boolean holdsWrites(VolumeRecord record) {
-    return record.membership().inSync().size()
-        < record.spec().failureMode().copiesToWrite(record.spec().replicas());
+    return record.membership().inSync().size() < record.spec().copiesToWrite();
   }
 
   /**

@@ -127,10 +127,7 @@ public final class ReplicaCollector {
   }
 
   private Optional<VolumeRecord> record(VolumeId volume) {
-    return VolumeKeys.ofId(volume.value())
-        .flatMap(cluster.volumes()::get)
-        .map(Versioned::value)
-        .filter(record -> record.id().equals(volume));
+    return cluster.volume(volume).map(Versioned::value);
   }
 
   private boolean delete(NodeId node, VolumeId volume, long replica, long incarnation) {

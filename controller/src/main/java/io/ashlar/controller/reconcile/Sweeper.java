@@ -21,7 +21,7 @@ public final class Sweeper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Sweeper.class);
 
   /** Each has a thread: a slow node delays no other sweep. */
-  private static final int SWEEPS = 5;
+  private static final int SWEEPS = 7;
 
   private final Cluster cluster;
   private final VolumeReconciler reconciler;
@@ -51,6 +51,8 @@ public final class Sweeper implements AutoCloseable {
     every(volumesEvery, this::sweepVolumes);
     every(volumesEvery, reconciler::recoverRecords);
     every(volumesEvery, collector::emptyGraves);
+    every(volumesEvery, reconciler::lookAtRestartedNodes);
+    every(orphansEvery, this::forgetDeletedNodes);
     every(orphansEvery, this::sweepOrphans);
     every(orphansEvery, reconciler::lookForCopies);
     return this;
@@ -86,6 +88,19 @@ public final class Sweeper implements AutoCloseable {
       }
     }
     observer.accept(volumes.stream().map(Versioned::value).toList());
+  }
+
+  /** Their records would pile up under an autoscaler, and hold the feature level back. */
+  private void forgetDeletedNodes() {
+    for (NodeStatus node : cluster.nodes().all()) {
+      String name = node.id().value();
+      if (cluster.nodes().isDeleted(node.id())
+          && cluster.volumesOn(node.id()).isEmpty()
+          && cluster.volumes().listFor("membership", name).stream()
+              .noneMatch(it -> it.value().indexTerms().contains(name))) {
+        cluster.nodes().delete(node.id());
+      }
+    }
   }
 
   private void sweepOrphans() {

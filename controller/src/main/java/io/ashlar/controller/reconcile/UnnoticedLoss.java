@@ -1,9 +1,8 @@
 package io.ashlar.controller.reconcile;
 
-import static java.util.stream.Collectors.groupingBy;
-
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents.Replica;
+import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
@@ -12,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
@@ -22,8 +22,10 @@ import java.util.stream.Collectors;
 final class UnnoticedLoss {
   private final Cluster cluster;
 
-  /** Incarnations of them. */
-  private volatile Set<Long> lost = Set.of();
+  /** By node: the process that was asked, and the incarnations that it lacked. */
+  private final Map<NodeId, Finding> findings = new ConcurrentHashMap<>();
+
+  private record Finding(long instance, Set<Long> lost) {}
 
   UnnoticedLoss(Cluster cluster) {
     this.cluster = cluster;
@@ -31,36 +33,50 @@ final class UnnoticedLoss {
 
   /** Asks all nodes. What the records name was there before that. */
   void look() {
-    Map<NodeId, List<Member>> members =
-        cluster.volumes().cached().all().stream()
-            .map(Versioned::value)
-            .filter(record -> record.exists() && record.membership().attachment().isEmpty())
-            .flatMap(record -> record.membership().members().stream())
-            .filter(member -> member.inSync() && cluster.nodes().isReachable(member.node()))
-            .collect(groupingBy(Member::node));
-    Set<Long> found = new HashSet<>();
-    members.forEach((node, its) -> found.addAll(missing(node, its)));
-    lost = Set.copyOf(found);
+    findings.keySet().removeIf(node -> !cluster.nodes().isReachable(node));
+    cluster.nodes().all().stream().filter(NodeStatus::reachable).forEach(this::ask);
   }
 
-  private Set<Long> missing(NodeId node, List<Member> members) {
-    try {
-      Set<Long> there =
-          cluster.agents().listReplicas(node).stream()
-              .filter(Replica::whole)
-              .map(Replica::incarnation)
-              .collect(Collectors.toSet());
-      return members.stream()
-          .map(Member::incarnation)
-          .filter(incarnation -> !there.contains(incarnation))
-          .collect(Collectors.toSet());
-    } catch (AgentException unknown) {
-      return Set.of();
+  /** Asks the nodes that have restarted since, perhaps as new machines with blank disks. */
+  void lookAtRestarted() {
+    for (NodeStatus node : cluster.nodes().all()) {
+      Finding last = findings.get(node.id());
+      if (node.reachable() && (last == null || last.instance() != node.record().instance())) {
+        ask(node);
+      }
     }
   }
 
+  private void ask(NodeStatus node) {
+    Set<Long> lost =
+        cluster.volumesOn(node.id()).stream()
+            .map(Versioned::value)
+            .filter(record -> record.exists() && record.membership().attachment().isEmpty())
+            .flatMap(record -> record.membership().memberOn(node.id()).stream())
+            .filter(Member::inSync)
+            .map(Member::incarnation)
+            .collect(Collectors.toCollection(HashSet::new));
+    try {
+      if (!lost.isEmpty()) {
+        lost.removeAll(completeReplicas(cluster, node.id()));
+      }
+      findings.put(node.id(), new Finding(node.record().instance(), lost));
+    } catch (AgentException unknown) {
+      findings.remove(node.id());
+    }
+  }
+
+  /** Their incarnations. */
+  static Set<Long> completeReplicas(Cluster cluster, NodeId node) throws AgentException {
+    return cluster.agents().listReplicas(node).stream()
+        .filter(Replica::whole)
+        .map(Replica::incarnation)
+        .collect(Collectors.toSet());
+  }
+
   boolean concerns(Member member) {
-    return member.inSync() && lost.contains(member.incarnation());
+    Finding finding = findings.get(member.node());
+    return member.inSync() && finding != null && finding.lost().contains(member.incarnation());
   }
 
   /** Whether a coordinator can do something about it: another copy is there. */

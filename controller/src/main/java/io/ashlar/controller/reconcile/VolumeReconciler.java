@@ -22,6 +22,7 @@ public final class VolumeReconciler {
   private final AttachedRepair attachedRepair;
   private final SnapshotKeeping snapshots;
   private final Cloning cloning;
+  private final AbandonedAttachment abandoned;
   private final RecordRecovery recovery;
 
   /**
@@ -42,6 +43,7 @@ public final class VolumeReconciler {
     this.attachedRepair = new AttachedRepair(cluster);
     this.snapshots = new SnapshotKeeping(cluster, clock);
     this.cloning = new Cloning(cluster);
+    this.abandoned = new AbandonedAttachment(cluster);
     this.recovery = new RecordRecovery(cluster);
   }
 
@@ -68,7 +70,11 @@ public final class VolumeReconciler {
     if (operations.creating().isPresent()) {
       return creation.step(volume);
     }
-    Step cloned = cloning.step(volume);
+    Step revoked = abandoned.step(volume);
+    if (revoked instanceof Step.Again) {
+      return revoked;
+    }
+    Step cloned = Step.sooner(revoked, cloning.step(volume));
     if (cloned instanceof Step.Again) {
       return cloned;
     }
@@ -135,12 +141,17 @@ public final class VolumeReconciler {
     loss.look();
   }
 
+  void lookAtRestartedNodes() {
+    loss.lookAtRestarted();
+  }
+
   /** Whether the sweep should have this volume looked at. */
   public boolean needsWork(VolumeRecord record) {
     return !cluster.isSure(record)
         || !record.operations().none()
         || record.copiesMissing() > 0
         || dismissal.wanted(record)
+        || abandoned.wanted(record)
         || replacement.wanted(record).isPresent()
         || snapshots.wanted(record)
         || record.needsSource()

@@ -1,9 +1,6 @@
 package io.ashlar.controller.state;
 
 import io.ashlar.model.VolumeId;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -22,13 +19,7 @@ public final class VolumeKeys {
   private VolumeKeys() {}
 
   public static String ofName(String name) {
-    try {
-      byte[] hash =
-          MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(hash).substring(0, KEY_CHARACTERS);
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every JDK has SHA-256", impossible);
-    }
+    return Sha256.hex(name).substring(0, KEY_CHARACTERS);
   }
 
   public static VolumeId newId(String name, int random) {

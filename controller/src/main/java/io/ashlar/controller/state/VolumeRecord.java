@@ -176,6 +176,14 @@ public record VolumeRecord(
     return withMembership(MembershipRules.detached(membership)).withPublication(Optional.empty());
   }
 
+  /** Ends the attachment without the node's help: by a fence if its coordinator is recorded. */
+  public VolumeRecord revoked() {
+    NodeId node = membership.attachment().orElseThrow().node();
+    return membership.coordinator().filter(ref -> ref.node().equals(node)).isPresent()
+        ? fencing(node)
+        : detached();
+  }
+
   /** First half of a fence against {@code node}, in one change of the record. */
   public VolumeRecord fencing(NodeId node) {
     Membership fenced = MembershipRules.fenced(membership);

@@ -41,6 +41,11 @@ public record VolumeSpec(
     return replicas + 1;
   }
 
+  /** In-sync replicas below which writes stall. */
+  public int copiesToWrite() {
+    return failureMode.copiesToWrite(replicas);
+  }
+
   public VolumeSpec withSizeBytes(long next) {
     return new VolumeSpec(name, next, replicas, failureMode, compression, parameters, labels, uses);
   }

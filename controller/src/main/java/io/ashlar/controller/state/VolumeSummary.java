@@ -68,7 +68,7 @@ public record VolumeSummary(State state, int inSync, int copies, Optional<NodeId
       return State.FENCING;
     }
     int inSync = record.membership().inSyncCount();
-    if (inSync < record.spec().failureMode().copiesToWrite(record.spec().replicas())) {
+    if (inSync < record.spec().copiesToWrite()) {
       return State.BLOCKED;
     }
     return inSync < record.spec().copies() ? State.DEGRADED : State.HEALTHY;

@@ -131,6 +131,7 @@ components:
       properties:
         node: {type: string}
         state: {enum: [empty, syncing, in-sync, outdated, failed]}
+        reachable: {type: boolean, description: "Whether its node responds. If not, the replica does not count as in sync."}
         leaving: {type: boolean, description: It goes as soon as the others are as many as wanted.}
         resync:
           type: object

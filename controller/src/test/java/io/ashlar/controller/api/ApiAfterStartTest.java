@@ -52,7 +52,8 @@ final class ApiAfterStartTest {
       assertThat(api.ask("DELETE", "/volumes/" + volume, null).status()).isEqualTo(409);
       assertThat(api.ask("PATCH", "/volumes/" + volume, "{\"promote\":\"node-2\"}").status())
           .isEqualTo(200);
-      assertThat(api.get("/volumes/" + volume).text("state")).isEqualTo("Healthy");
+      assertThat(api.get("/volumes/" + volume).body().path("copies").findValuesAsText("state"))
+          .containsExactly("in-sync", "in-sync", "in-sync");
     }
     assertThat(cluster.replicaCount()).isEqualTo(3);
   }

@@ -84,7 +84,7 @@ final class ControllerSanityTest {
                 .csi()
                 .controllerGetCapabilities(ControllerGetCapabilitiesRequest.getDefaultInstance())
                 .getCapabilitiesList())
-        .hasSize(13)
+        .hasSize(16)
         .allSatisfy(capability -> assertThat(capability.getRpc().getTypeValue()).isPositive());
   }
 

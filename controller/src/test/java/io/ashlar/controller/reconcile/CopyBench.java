@@ -12,6 +12,7 @@ import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.Records;
@@ -19,6 +20,7 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.StoreClock;
 import io.ashlar.controller.store.embedded.EmbeddedStore;
 import io.ashlar.env.Rng;
+import io.ashlar.model.Attachment;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.Compression;
 import io.ashlar.model.CoordinatorRef;
@@ -47,13 +49,14 @@ import java.util.function.UnaryOperator;
  */
 final class CopyBench implements AutoCloseable {
   static final Duration SILENCE = Duration.ofSeconds(10);
+  static final Duration GRACE = Duration.ofMinutes(10);
   static final VolumeId VOLUME = VolumeKeys.newId("pvc", 1);
   static final String KEY = VolumeKeys.ofName("pvc");
   static final long SIZE_BYTES = 1L << 30;
 
   private static final long POOL_BYTES = 100L << 30;
 
-  private final ClusterStore store;
+  final ClusterStore store;
   private final Map<NodeId, List<NodeAgents.Replica>> disks = new HashMap<>();
   final List<View> births = new ArrayList<>();
   final List<Long> deleted = new ArrayList<>();
@@ -68,6 +71,9 @@ final class CopyBench implements AutoCloseable {
   AgentException.Kind trouble;
 
   long now;
+  boolean leasesExpired;
+  long resyncedBytes;
+  final FakeOrchestrator kube = new FakeOrchestrator();
   final NodeDirectory nodes;
   final Cluster cluster;
 
@@ -75,7 +81,11 @@ final class CopyBench implements AutoCloseable {
     store = new EmbeddedStore(folder.resolve("cluster.db"));
     nodes =
         new NodeDirectory(
-            new Records<>(store, Collection.NODES, NodeRecord.class), () -> now, SILENCE);
+            new Records<>(store, Collection.NODES, NodeRecord.class),
+            () -> now,
+            SILENCE,
+            GRACE,
+            Optional.of(kube));
     cluster =
         new Cluster(
             new Records<>(store, Collection.VOLUMES, VolumeRecord.class),
@@ -164,6 +174,49 @@ final class CopyBench implements AutoCloseable {
 
   Versioned<VolumeRecord> change(UnaryOperator<VolumeRecord> change) {
     return cluster.volumes().update(KEY, change).orElseThrow();
+  }
+
+  /** Attached to a node, whose coordinator is open. */
+  void attach(int number) {
+    change(
+        record ->
+            record.attached(
+                new Attachment(node(number), "boot"),
+                new VolumeUse(true, "", "SINGLE_NODE_WRITER"),
+                false));
+    change(
+        record ->
+            record.withMembership(
+                record
+                    .membership()
+                    .withCoordinator(Optional.of(new CoordinatorRef(node(number), number, 1)))));
+  }
+
+  void setState(int number, ReplicaState state) {
+    change(
+        record ->
+            record.withMembership(
+                record
+                    .membership()
+                    .withMember(
+                        record.membership().memberOn(node(number)).orElseThrow().replica(),
+                        member -> member.withState(state))));
+  }
+
+  /** Runs the reconciler until it has to wait. */
+  void reconcile(String key) {
+    VolumeReconciler reconciler =
+        new VolumeReconciler(cluster, () -> now, Duration.ofHours(1), GRACE);
+    Step step = Step.AGAIN;
+    for (int count = 0; count < 20 && step instanceof Step.Again; count++) {
+      step =
+          reconciler.needsWork(cluster.volumes().get(key).orElseThrow().value())
+              ? reconciler.step(key)
+              : Step.DONE;
+    }
+    if (step instanceof Step.Again) {
+      throw new AssertionError("the reconciler does not settle");
+    }
   }
 
   Versioned<VolumeRecord> volume() {
@@ -287,7 +340,12 @@ final class CopyBench implements AutoCloseable {
 
     @Override
     public List<Resync> resyncs(NodeId node, VolumeId volume) {
-      throw new UnsupportedOperationException();
+      return List.of(new Resync(2, resyncedBytes, 1, 1, 1));
+    }
+
+    @Override
+    public boolean leaseExpired(Member member) {
+      return leasesExpired;
     }
   }
 }

@@ -190,6 +190,7 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
         .setView(MembershipMapping.message(meta.promise().view()))
         .setIncomplete(!machine.whole())
         .setClean(machine.clean())
+        .setLeaseExpired(machine.leaseExpired(nanos.getAsLong()))
         .setMappedBytes(store.mappedBlocks() * Blocks.BLOCK_BYTES)
         .setStoredBytes(store.storedBytes())
         .setSizeBytes(meta.sizeBytes())

@@ -3,6 +3,8 @@ package io.ashlar.controller.store.kubernetes;
 import static java.net.HttpURLConnection.HTTP_CONFLICT;
 import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 
+import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.ClusterStore;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceList;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -27,12 +30,14 @@ import java.util.function.Supplier;
 public final class KubernetesStore implements ClusterStore {
   private final KubernetesClient client;
   private final Layout layout;
+  private final VolumeText volumeText = new VolumeText();
 
   /**
    * @param client without retries; closed by its owner, after this store
    */
   public KubernetesStore(KubernetesClient client) {
-    this(client, Map.of(Collection.VOLUMES, new VolumeText()));
+    this.client = client;
+    this.layout = new Layout(Map.of(Collection.VOLUMES, volumeText));
   }
 
   KubernetesStore(KubernetesClient client, Map<Collection, StatusText> texts) {
@@ -119,11 +124,36 @@ public final class KubernetesStore implements ClusterStore {
 
   @Override
   public Subscription mirror(Collection collection, Mirror mirror) {
+    boolean volumes = collection == Collection.VOLUMES;
     return Informers.start(
         client,
         resources(collection),
-        (_, resource) -> mirror.put(layout.entry(resource)),
-        mirror::remove);
+        (key, resource) -> {
+          if (volumes) {
+            volumeText.seen(key, resource);
+          }
+          mirror.put(layout.entry(resource));
+        },
+        key -> {
+          if (volumes) {
+            volumeText.forget(key);
+          }
+          mirror.remove(key);
+        });
+  }
+
+  /** From now on the status of every volume written reflects node liveness. */
+  public void judgeHealthBy(Function<VolumeRecord, HealthReport> health) {
+    volumeText.judgeBy(health);
+  }
+
+  /** Rewrites a mirrored volume unchanged if its status shows another health. */
+  public void refreshStatus(String key, HealthReport health) {
+    if (volumeText.isOutdated(key, health)) {
+      get(Collection.VOLUMES, key)
+          .ifPresent(
+              entry -> compareAndSet(Collection.VOLUMES, key, entry.revision(), entry.value()));
+    }
   }
 
   /** A change that the API server refuses because of the revision has certainly not happened. */

@@ -1,0 +1,87 @@
+package io.ashlar.controller;
+
+import io.ashlar.controller.failover.DeadMountRestarts;
+import io.ashlar.controller.failover.NodeLossDetector;
+import io.ashlar.controller.failover.PodFailover;
+import io.ashlar.controller.health.HealthMonitor;
+import io.ashlar.controller.health.RolloutGate;
+import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.orchestrator.Orchestrator;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.DrainProtection;
+import io.ashlar.controller.state.HealthReport;
+import io.ashlar.env.Clock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/** Wires the periodic work that keeps a cluster running unattended. */
+final class Supervision {
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  private final Cluster cluster;
+  private final Clock clock;
+  private final Optional<Orchestrator> orchestrator;
+  private final Events events;
+  private final BiConsumer<String, HealthReport> status;
+  private final RolloutGate rollouts;
+
+  /** Empty if pods are never deleted. */
+  private final Optional<NodeLossDetector> detector;
+
+  Supervision(
+      Cluster cluster, Backend backend, ControllerConfig.Automation automation, Clock clock) {
+    this.cluster = cluster;
+    this.clock = clock;
+    orchestrator = backend.orchestrator();
+    events = new Events(orchestrator.map(Orchestrator::events));
+    status = backend.showHealth(cluster.health());
+    rollouts = new RolloutGate(cluster, clock);
+    detector =
+        orchestrator
+            .filter(_ -> automation.podFailover())
+            .map(it -> new NodeLossDetector(cluster.nodes(), it.machines(), clock));
+  }
+
+  RolloutGate rollouts() {
+    return rollouts;
+  }
+
+  /** The work of every controller. */
+  void observe(Periodic periodic) {
+    periodic.every(TICK, "node-records", cluster.nodes()::readScheduling);
+    periodic.every(TICK, "rollout-gate", rollouts::step);
+    detector.ifPresent(it -> periodic.every(TICK, "node-loss", it::step));
+  }
+
+  /** The work of one term as the leader. */
+  void lead(Periodic term) {
+    term.every(TICK, "health", new HealthMonitor(cluster, events, status)::step);
+    orchestrator.ifPresent(it -> lead(term, it));
+  }
+
+  private void lead(Periodic term, Orchestrator ports) {
+    // Also when it is turned off, to lift the quarantines from before.
+    PodFailover failover =
+        new PodFailover(cluster, ports.machines(), ports.workloads(), events, clock);
+    term.every(
+        TICK.dividedBy(2),
+        "pod-failover",
+        () -> failover.step(detector.map(NodeLossDetector::losses).orElse(Map.of())));
+    if (detector.isPresent()) {
+      term.every(
+          TICK,
+          "dead-mounts",
+          new DeadMountRestarts(cluster, ports.workloads(), events, clock)::step);
+    }
+    ports
+        .guards()
+        .ifPresent(
+            guards ->
+                term.every(
+                    TICK,
+                    "drain-protection",
+                    new DrainProtection(cluster, ports.machines(), guards, events, clock)::step));
+  }
+}

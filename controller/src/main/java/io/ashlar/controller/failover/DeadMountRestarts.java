@@ -1,0 +1,100 @@
+package io.ashlar.controller.failover;
+
+import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.orchestrator.Workload;
+import io.ashlar.controller.orchestrator.Workloads;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.VolumeKeys;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.env.Clock;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Restarts pods whose node reports a dead mount. The kubelet restarts containers on the same mount;
+ * only a new pod publishes the volume again. Runs on the leader, in one thread.
+ */
+public final class DeadMountRestarts {
+  /** Keeps a mount that breaks again at once from causing a restart loop. */
+  static final Duration BACKOFF = Duration.ofMinutes(2);
+
+  private final Cluster cluster;
+  private final Workloads workloads;
+  private final Events events;
+  private final Clock clock;
+  private final Map<Mount, Long> handledAtNanos = new HashMap<>();
+
+  private record Mount(NodeId node, VolumeId volume) {}
+
+  public DeadMountRestarts(Cluster cluster, Workloads workloads, Events events, Clock clock) {
+    this.cluster = cluster;
+    this.workloads = workloads;
+    this.events = events;
+    this.clock = clock;
+  }
+
+  public void step() {
+    handledAtNanos.values().removeIf(at -> clock.nanos() - at > BACKOFF.toNanos());
+    for (NodeStatus node : cluster.nodes().all()) {
+      List<VolumeId> due =
+          cluster.nodes().faults().deadMounts(node.id()).stream()
+              .flatMap(id -> usable(id).stream())
+              .filter(volume -> !handledAtNanos.containsKey(new Mount(node.id(), volume)))
+              .toList();
+      if (node.reachable() && !due.isEmpty()) {
+        List<Workload> pods = workloads.on(node.id());
+        due.forEach(volume -> restartUsers(new Mount(node.id(), volume), pods));
+      }
+    }
+  }
+
+  /** A new pod could not start on a volume that is not writable. */
+  private Optional<VolumeId> usable(String id) {
+    return VolumeKeys.ofId(id)
+        .flatMap(cluster.volumes().cached()::get)
+        .map(Versioned::value)
+        .filter(
+            record ->
+                record.id().value().equals(id) && cluster.health().of(record).state().writable())
+        .map(VolumeRecord::id);
+  }
+
+  private void restartUsers(Mount mount, List<Workload> pods) {
+    handledAtNanos.put(mount, clock.nanos());
+    for (Workload pod : pods) {
+      if (pod.terminating() || !pod.volumes().contains(mount.volume())) {
+        continue;
+      }
+      Optional<String> exemption = pod.exemption();
+      if (exemption.isEmpty()) {
+        workloads.restart(pod);
+      }
+      events.volume(
+          mount.volume(),
+          exemption
+              .map(
+                  why ->
+                      Events.warning(
+                          "PodRestartNeeded",
+                          "Pod %s has a dead mount on node %s. Delete the pod; Ashlar does not,"
+                              + " because %s",
+                          pod,
+                          mount.node(),
+                          why))
+              .orElseGet(
+                  () ->
+                      Events.warning(
+                          "PodRestarted",
+                          "Deleted pod %s because its mount on node %s is dead",
+                          pod,
+                          mount.node())));
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.ashlar.controller.failover;
+
+import io.ashlar.controller.nodes.NodeDirectory;
+import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.orchestrator.Machine;
+import io.ashlar.controller.orchestrator.Machines;
+import io.ashlar.env.Clock;
+import io.ashlar.model.NodeId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Finds nodes that both Ashlar and the orchestrator have lost. Every controller runs one, so a new
+ * leader can act at once. Time is measured on this controller's monotonic clock, and only while the
+ * orchestrator responds: neither clock skew nor an API outage makes a lease look stale.
+ */
+public final class NodeLossDetector {
+  private static final Duration SUSPECT_AFTER = Duration.ofSeconds(2);
+
+  /** One and a half of the kubelet's default renewal intervals. */
+  static final Duration OBSERVATION_TIME = Duration.ofSeconds(15);
+
+  /** Nodes return one by one from a common outage; the last ones are not lost. */
+  static final Duration MASS_FAILURE_HOLD = Duration.ofSeconds(45);
+
+  private final NodeDirectory nodes;
+  private final Machines machines;
+  private final Clock clock;
+
+  // Confined to the thread that calls step().
+  private Map<NodeId, Suspicion> suspicions = Map.of();
+  private long holdUntilNanos;
+
+  private volatile Map<NodeId, NodeLoss> losses = Map.of();
+
+  private record Suspicion(
+      long sinceNanos, Optional<Machines.NodeLease> lease, long leaseSinceNanos) {}
+
+  public NodeLossDetector(NodeDirectory nodes, Machines machines, Clock clock) {
+    this.nodes = nodes;
+    this.machines = machines;
+    this.clock = clock;
+    this.holdUntilNanos = clock.nanos();
+  }
+
+  /** Any thread. */
+  public Map<NodeId, NodeLoss> losses() {
+    Map<NodeId, NodeLoss> current = new TreeMap<>(losses);
+    current.keySet().removeIf(nodes::isReachable);
+    return current;
+  }
+
+  public void step() {
+    try {
+      if (nodes.mostAreUnreachable()) {
+        holdUntilNanos = clock.nanos() + MASS_FAILURE_HOLD.toNanos();
+        reset();
+      } else {
+        observe();
+      }
+    } catch (RuntimeException outage) {
+      reset();
+      throw outage;
+    }
+  }
+
+  private void reset() {
+    suspicions = Map.of();
+    losses = Map.of();
+  }
+
+  private void observe() {
+    Map<NodeId, Suspicion> suspected = new HashMap<>();
+    Map<NodeId, NodeLoss> lost = new HashMap<>();
+    for (NodeStatus status : nodes.all()) {
+      NodeId node = status.id();
+      if (nodes.silentFor(node).compareTo(SUSPECT_AFTER) > 0) {
+        Suspicion suspicion = updated(node);
+        suspected.put(node, suspicion);
+        verdict(node, suspicion).ifPresent(loss -> lost.put(node, loss));
+      }
+    }
+    suspicions = suspected;
+    losses = clock.nanos() - holdUntilNanos < 0 ? Map.of() : lost;
+  }
+
+  private Suspicion updated(NodeId node) {
+    Optional<Machines.NodeLease> lease = machines.lease(node);
+    long now = clock.nanos();
+    Suspicion old = suspicions.getOrDefault(node, new Suspicion(now, lease, now));
+    return old.lease().equals(lease) ? old : new Suspicion(old.sinceNanos(), lease, now);
+  }
+
+  private Optional<NodeLoss> verdict(NodeId node, Suspicion suspicion) {
+    if (clock.nanos() - suspicion.sinceNanos() < OBSERVATION_TIME.toNanos()) {
+      return Optional.empty();
+    }
+    if (machines.read(node).filter(Machine::ready).isEmpty()) {
+      return Optional.of(NodeLoss.NOT_READY);
+    }
+    // The kubelet renews after a quarter of the duration.
+    long unchangedNanos = clock.nanos() - suspicion.leaseSinceNanos();
+    return suspicion
+        .lease()
+        .filter(
+            lease ->
+                unchangedNanos
+                    >= Math.max(OBSERVATION_TIME.toNanos(), lease.duration().toNanos() * 3 / 8))
+        .map(_ -> NodeLoss.LEASE_STALE);
+  }
+}

@@ -1,0 +1,47 @@
+package io.ashlar.controller.health;
+
+import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.orchestrator.Events.Notice;
+import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.VolumeFault;
+import io.ashlar.controller.state.VolumeSummary.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The events that a change of a volume's health deserves. Pure. */
+final class HealthTransitions {
+  private HealthTransitions() {}
+
+  /**
+   * @param before empty if the volume was healthy or unknown
+   */
+  static List<Notice> between(Optional<HealthReport> before, HealthReport now) {
+    List<Notice> notices = new ArrayList<>();
+    String count = "%d of %d replicas are in sync".formatted(now.available(), now.copies());
+    if (now.impaired()
+        && before
+            .filter(old -> old.state() == now.state() && old.available() <= now.available())
+            .isEmpty()) {
+      notices.add(
+          new Notice(
+              now.state() == State.BLOCKED ? Events.Severity.ERROR : Events.Severity.WARNING,
+              "Volume" + now.state().text(),
+              count + ": " + now.message()));
+    }
+    if (!before.map(HealthReport::resyncing).orElse(List.of()).containsAll(now.resyncing())) {
+      notices.add(
+          Events.normal("VolumeResyncing", "Resyncing to %s", HealthReport.names(now.resyncing())));
+    }
+    if (now.state() == State.HEALTHY && before.filter(HealthReport::impaired).isPresent()) {
+      notices.add(Events.normal("VolumeRecovered", "%s", count));
+    }
+    for (VolumeFault fault : now.faults()) {
+      if (before.filter(old -> old.has(fault.kind())).isEmpty()) {
+        notices.add(
+            new Notice(Events.Severity.ERROR, "Volume" + fault.kind().reason(), fault.detail()));
+      }
+    }
+    return notices;
+  }
+}

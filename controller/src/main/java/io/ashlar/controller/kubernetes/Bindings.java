@@ -1,0 +1,66 @@
+package io.ashlar.controller.kubernetes;
+
+import io.ashlar.controller.state.VolumeKeys;
+import io.ashlar.model.VolumeId;
+import io.fabric8.kubernetes.api.model.ObjectReference;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Which claim each Ashlar volume is bound to, from the PersistentVolumes. */
+final class Bindings implements AutoCloseable {
+  static final String DRIVER = "csi.ashlar.io";
+
+  private final KubernetesClient client;
+  private final Projection<Binding> bindings;
+
+  private record Binding(VolumeId volume, ObjectReference claim) {}
+
+  Bindings(KubernetesClient client) {
+    this.client = client;
+    this.bindings = new Projection<>(client, client.persistentVolumes(), Bindings::binding);
+  }
+
+  private static Optional<Binding> binding(PersistentVolume volume) {
+    ObjectReference claim = volume.getSpec().getClaimRef();
+    return Optional.ofNullable(volume.getSpec().getCsi())
+        .filter(csi -> claim != null && csi.getDriver().equals(DRIVER))
+        .flatMap(csi -> volumeId(csi.getVolumeHandle()))
+        .map(id -> new Binding(id, claim));
+  }
+
+  /** Empty for a handle that Ashlar cannot have issued. */
+  static Optional<VolumeId> volumeId(String handle) {
+    return VolumeKeys.ofId(handle).map(_ -> new VolumeId(handle));
+  }
+
+  /** From the cache. */
+  Map<VolumeId, ObjectReference> claims() {
+    return bindings
+        .all()
+        .collect(Collectors.toMap(Binding::volume, Binding::claim, (first, _) -> first));
+  }
+
+  /** Blocks. Empty if the claim is not bound to an Ashlar volume. */
+  Optional<VolumeId> volumeOf(String namespace, String claim) {
+    return Optional.ofNullable(
+            client.persistentVolumeClaims().inNamespace(namespace).withName(claim).get())
+        .map(it -> it.getSpec().getVolumeName())
+        .flatMap(
+            name ->
+                bindings
+                    .get(name)
+                    .or(
+                        () ->
+                            Optional.ofNullable(client.persistentVolumes().withName(name).get())
+                                .flatMap(Bindings::binding)))
+        .map(Binding::volume);
+  }
+
+  @Override
+  public void close() {
+    bindings.close();
+  }
+}

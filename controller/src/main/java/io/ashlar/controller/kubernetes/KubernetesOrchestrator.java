@@ -1,0 +1,46 @@
+package io.ashlar.controller.kubernetes;
+
+import io.ashlar.controller.orchestrator.DrainGuards;
+import io.ashlar.controller.orchestrator.Orchestrator;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.Optional;
+
+/** Opens and closes the Kubernetes adapters of the {@link Orchestrator} ports. */
+public final class KubernetesOrchestrator implements AutoCloseable {
+  private final KubernetesMachines machines;
+  private final Bindings bindings;
+  private final Optional<KubernetesDrainGuards> guards;
+  private final KubernetesEvents events;
+  private final Orchestrator ports;
+
+  /**
+   * Blocks until the informers are filled.
+   *
+   * @param guardTemplate name of the drain guards' PodTemplate; empty for no drain protection
+   */
+  public KubernetesOrchestrator(
+      KubernetesClient client, String namespace, Optional<String> guardTemplate) {
+    machines = new KubernetesMachines(client, guardTemplate.isPresent());
+    bindings = new Bindings(client);
+    guards = guardTemplate.map(name -> new KubernetesDrainGuards(client, namespace, name));
+    events = new KubernetesEvents(client, bindings);
+    ports =
+        new Orchestrator(
+            machines,
+            new KubernetesWorkloads(client, bindings),
+            guards.map(DrainGuards.class::cast),
+            events);
+  }
+
+  public Orchestrator ports() {
+    return ports;
+  }
+
+  @Override
+  public void close() {
+    events.close();
+    guards.ifPresent(KubernetesDrainGuards::close);
+    bindings.close();
+    machines.close();
+  }
+}

@@ -1,0 +1,14 @@
+package io.ashlar.controller.orchestrator;
+
+/**
+ * A node as the orchestrator sees it.
+ *
+ * @param cordoned by an operator or an autoscaler; the machine may be deleted next
+ * @param drainProtected whether a drain has to wait for its replicas
+ * @param quarantined whether a pod failover has closed it to new pods
+ */
+public record Machine(
+    boolean ready, boolean cordoned, boolean drainProtected, boolean quarantined) {
+  /** Node annotation that turns drain protection off for one node. */
+  public static final String ALLOW_DRAIN = "ashlar.io/allow-drain";
+}

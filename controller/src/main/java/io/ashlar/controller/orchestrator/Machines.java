@@ -1,0 +1,23 @@
+package io.ashlar.controller.orchestrator;
+
+import io.ashlar.model.NodeId;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The orchestrator's nodes. */
+public interface Machines {
+  /** From a cache; does not block. Empty if the node was deleted. */
+  Optional<Machine> cached(NodeId node);
+
+  /** A consistent read; throws if the orchestrator does not respond. */
+  Optional<Machine> read(NodeId node);
+
+  /** The orchestrator's own heartbeat of a node; {@code renewal} changes with every beat. */
+  record NodeLease(String renewal, Duration duration) {}
+
+  /** A consistent read. Empty if there is no lease. */
+  Optional<NodeLease> lease(NodeId node);
+
+  /** Closes a node to new pods, or opens it again. Idempotent. */
+  void quarantine(NodeId node, boolean quarantined);
+}

@@ -1,0 +1,23 @@
+package io.ashlar.controller.orchestrator;
+
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import java.util.List;
+import java.util.Set;
+
+/** The orchestrator's pods and attachments. Calls block, and throw if it does not respond. */
+public interface Workloads {
+  List<Workload> on(NodeId node);
+
+  /** Deletes a pod with its grace period. */
+  void restart(Workload pod);
+
+  /** Deletes a pod without waiting for its node. Its volumes must be fenced. */
+  void forceDelete(Workload pod);
+
+  /** The volumes that the orchestrator believes to be attached to a node. */
+  Set<VolumeId> attachedTo(NodeId node);
+
+  /** Has the orchestrator detach volumes without waiting for the node to unmount them. */
+  void forceDetach(NodeId node, Set<VolumeId> volumes);
+}

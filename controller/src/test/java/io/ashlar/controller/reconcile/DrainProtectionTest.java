@@ -1,0 +1,142 @@
+package io.ashlar.controller.reconcile;
+
+import static io.ashlar.controller.reconcile.CopyBench.KEY;
+import static io.ashlar.controller.reconcile.CopyBench.VOLUME;
+import static io.ashlar.controller.reconcile.CopyBench.node;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.state.NodeRecord;
+import io.ashlar.controller.state.Scheduling;
+import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.model.FailureMode;
+import io.ashlar.model.Member;
+import io.ashlar.model.ReplicaState;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class DrainProtectionTest {
+  private CopyBench bench;
+  private DrainProtection protection;
+
+  @BeforeEach
+  void open(@TempDir Path folder) {
+    bench = new CopyBench(folder);
+    bench.hear(1, 2, 3);
+    bench.create(FailureMode.SOFT);
+    protection =
+        new DrainProtection(
+            bench.cluster, bench.kube, bench.kube, bench.kube.events(), () -> bench.now);
+    protection.step();
+  }
+
+  @AfterEach
+  void close() {
+    bench.close();
+  }
+
+  private void cordon(int... numbers) {
+    Arrays.stream(numbers).mapToObj(CopyBench::node).forEach(bench.kube.cordoned::add);
+    bench.reconcile(KEY);
+    protection.step();
+  }
+
+  @Test
+  void aDrainThatLeavesTheVolumeWritableMovesNothing() {
+    assertThat(bench.kube.guards).containsOnly(node(1), node(2));
+    cordon(1);
+    assertThat(bench.kube.guards).containsOnly(node(2));
+    assertThat(bench.members()).containsExactly(node(1), node(2));
+  }
+
+  @Test
+  void drainingBothNodesWaitsForOneNewReplica() {
+    bench.hear(4);
+    cordon(1, 2);
+    assertThat(bench.kube.guards).containsOnly(node(1), node(2), node(3));
+    assertThat(bench.members()).hasSize(3);
+    bench.setState(3, ReplicaState.SYNCING);
+    bench.setState(3, ReplicaState.IN_SYNC);
+    protection.step();
+    assertThat(bench.kube.guards).containsOnly(node(3));
+  }
+
+  @Test
+  void theNextDrainWaitsForARebootedNodeInsteadOfRebuilding() {
+    bench.setState(1, ReplicaState.OUTDATED);
+    cordon(2);
+    assertThat(bench.kube.guards).contains(node(2));
+    assertThat(bench.members()).hasSize(2);
+  }
+
+  @Test
+  void aReplicaThatOnlyTheRecordHasDoesNotCount() {
+    bench.loseDisk(2);
+    cordon(1);
+    assertThat(bench.kube.guards).contains(node(1));
+  }
+
+  @Test
+  void aReplicaWithoutARunningGuardDoesNotCount() {
+    bench.kube.pendingGuards.add(node(2));
+    cordon(1);
+    assertThat(bench.kube.guards).contains(node(1));
+  }
+
+  @Test
+  void aBlockedDrainSaysWhyAndCanBeOverriddenOrUndone() {
+    cordon(1, 2, 3);
+    assertThat(bench.kube.reasons()).containsOnly("DrainBlocked");
+    assertThat(bench.kube.notices.getFirst().message())
+        .contains("n3: cordoned", "ashlar.io/allow-drain=true");
+    bench.kube.unprotected.add(node(1));
+    protection.step();
+    assertThat(bench.kube.guards).containsOnly(node(2));
+
+    bench.kube.cordoned.clear();
+    bench.reconcile(KEY);
+    assertThat(bench.volume().value().replicas()).hasSize(2).noneMatch(Member::leaving);
+  }
+
+  @Test
+  void anUnreadableRecordKeepsItsReplicasAndBlocksTheDrain() throws AgentException {
+    bench.cluster.bury(VOLUME, CopyBench.member(1));
+    bench.store.compareAndSet(
+        ClusterStore.Collection.VOLUMES, KEY, bench.volume().revision(), "{}");
+    ReplicaCollector collector = new ReplicaCollector(bench.cluster);
+    collector.emptyGraves();
+    collector.collectOrphans(node(1));
+    bench.kube.cordoned.add(node(1));
+    protection.step();
+    assertThat(bench.deleted).isEmpty();
+    assertThat(bench.kube.guards).contains(node(1));
+  }
+
+  @Test
+  void aDeletedNodeGetsNoGracePeriod() {
+    bench.pass(CopyBench.SILENCE.multipliedBy(2));
+    bench.hear(2, 3);
+    cordon(1);
+    assertThat(bench.members()).hasSize(2);
+    bench.kube.deleted.add(node(1));
+    bench.reconcile(KEY);
+    assertThat(bench.members()).contains(node(3));
+  }
+
+  @Test
+  void aNewMachineWithTheOldNameIsSchedulable() {
+    bench.nodes.schedule(node(3), Scheduling.DRAINING);
+    bench.hear(3);
+    assertThat(bench.nodes.isDraining(node(3))).isTrue();
+    bench.pass(CopyBench.SILENCE.multipliedBy(2));
+    bench.nodes.register(
+        new NodeRecord(node(3), 99, 2, "", new TreeMap<>(), List.of(), "a:1", "a:2", 0, ""));
+    assertThat(bench.nodes.isDraining(node(3))).isFalse();
+  }
+}
