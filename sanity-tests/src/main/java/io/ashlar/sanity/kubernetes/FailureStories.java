@@ -197,27 +197,19 @@ final class FailureStories {
     String old = writer.node();
     long since = System.currentTimeMillis();
     kube.machine("poweroff", old);
-    kube.await(
-        "Kubernetes knows that " + old + " is lost",
-        120,
-        () ->
-            !kube.field("node/" + old, ".status.conditions[?(@.type==\"Ready\")].status")
-                .equals("True"));
-    long tainted = System.nanoTime();
-    kube.kubectl("taint", "node", old, "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute");
+
     kube.await(
         "the pod writes elsewhere",
         240,
         () -> writer.acks().lastMillis() > since + 10_000 && !writer.node().equals(old));
     say(
         line(
-            "  written to on %s %.1f s after the taint, %.1f s after the loss",
-            writer.node(),
-            (System.nanoTime() - tainted) / 1e9,
-            (System.currentTimeMillis() - since) / 1e3));
+            "  written to on %s %.1f s after the loss",
+            writer.node(), (System.currentTimeMillis() - since) / 1e3));
+
     writer.verify();
     kube.machine("start", old);
-    kube.kubectl("taint", "node", old, "node.kubernetes.io/out-of-service-");
+
     installation.awaitReady();
     volumes.awaitInSync(volume, "2/2", 240);
     String id = volumes.id(volume);

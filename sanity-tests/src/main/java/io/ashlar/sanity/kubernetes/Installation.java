@@ -5,6 +5,7 @@ import static io.ashlar.sanity.cluster.Report.say;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
@@ -27,11 +28,16 @@ final class Installation {
   }
 
   void install() throws IOException, InterruptedException {
+    install(kube.top());
+  }
+
+  /** The chart of another source tree. */
+  void install(Path tree) throws IOException, InterruptedException {
     long start = System.nanoTime();
     kube.helm(
         "install",
         "ashlar",
-        kube.top().resolve("deploy/helm/ashlar").toString(),
+        tree.resolve("deploy/helm/ashlar").toString(),
         "--set",
         "node.tag=" + tag + "$(NODE_NAME)",
         "--set",
@@ -50,15 +56,24 @@ final class Installation {
    * Another release of the chart: all node pods and controllers are replaced, one after the other.
    */
   void upgrade() throws IOException, InterruptedException {
+    beginUpgrade("node.resources.requests.cpu=90m,controller.resources.requests.cpu=40m");
+    awaitRollout();
+  }
+
+  /**
+   * @param values as for helm's {@code --set}
+   */
+  void beginUpgrade(String values) throws IOException, InterruptedException {
     kube.helm(
         "upgrade",
         "ashlar",
         kube.top().resolve("deploy/helm/ashlar").toString(),
-        "--reuse-values",
+        "--reset-then-reuse-values",
         "--set",
-        "node.resources.requests.cpu=90m",
-        "--set",
-        "controller.resources.requests.cpu=40m");
+        values);
+  }
+
+  void awaitRollout() throws IOException, InterruptedException {
     for (String each : List.of("daemonset/ashlar-node", "deployment/ashlar-controller")) {
       kube.await(
           each + " is rolled out",
@@ -91,7 +106,7 @@ final class Installation {
         60,
         () -> kube.pods("app.kubernetes.io/name=ashlar").isEmpty());
     // A node's mounts begin with those of this machine, which are not the chart's.
-    List<String> hosts = Files.readAllLines(java.nio.file.Path.of("/proc/self/mounts"));
+    List<String> hosts = Files.readAllLines(Path.of("/proc/self/mounts"));
     for (String node : Kube.NODES) {
       String mounts = kube.machine("exec", node, "cat", "/proc/self/mounts");
       requireNone(
@@ -118,7 +133,7 @@ final class Installation {
   }
 
   private Stream<String> loops(String node) throws IOException {
-    try (Stream<java.nio.file.Path> blocks = Files.list(java.nio.file.Path.of("/sys/block"))) {
+    try (Stream<Path> blocks = Files.list(Path.of("/sys/block"))) {
       return blocks
           .map(block -> block.resolve("loop/backing_file"))
           .filter(Files::exists)
@@ -129,7 +144,7 @@ final class Installation {
     }
   }
 
-  private static String content(java.nio.file.Path file) {
+  private static String content(Path file) {
     try {
       return Files.readString(file).strip();
     } catch (IOException gone) {

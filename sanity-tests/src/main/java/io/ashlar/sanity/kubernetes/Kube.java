@@ -13,6 +13,10 @@ final class Kube {
   /** Names of the machines that run pods. */
   static final List<String> NODES = List.of("worker1", "worker2", "worker3");
 
+  /** Kubernetes' default, which the test cluster shortens; a line of a pod spec. */
+  static final String USUAL_TOLERATIONS =
+      "tolerations: [{operator: Exists, effect: NoExecute, tolerationSeconds: 300}]";
+
   private static final long COMMAND_SECONDS = 120;
   private static final long POLL_MILLIS = 200;
 
@@ -31,6 +35,14 @@ final class Kube {
   /** A node's disk as the host sees it: {@code path} is absolute in the node, below /var. */
   Path onNode(String node, String path) {
     return dir.resolve(node).resolve(path.substring(1));
+  }
+
+  /** A line of a pod spec. */
+  static String preferring(String node) {
+    return "affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight:"
+        + " 100, preference: {matchFields: [{key: metadata.name, operator: In, values: ["
+        + node
+        + "]}]}}]}}";
   }
 
   Path top() {

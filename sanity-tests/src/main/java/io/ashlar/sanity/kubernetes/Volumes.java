@@ -12,7 +12,7 @@ final class Volumes {
     this.kube = kube;
   }
 
-  private String field(String volume, String path) throws IOException, InterruptedException {
+  String field(String volume, String path) throws IOException, InterruptedException {
     return kube.kubectl(
         "get",
         "ashlarvolumes",

@@ -17,11 +17,25 @@ final class Writer {
   private final Kube kube;
   private final String name;
   private final boolean block;
+  private String podLabels = "";
+  private String podSpec = "";
 
   Writer(Kube kube, String name, boolean block) {
     this.kube = kube;
     this.name = name;
     this.block = block;
+  }
+
+  /** A label of the pod, as {@code key: "value"}. */
+  Writer labelled(String label) {
+    podLabels += ", " + label;
+    return this;
+  }
+
+  /** Starts on this node, and gives Kubernetes no reason to evict it when the node is lost. */
+  Writer preferring(String node) {
+    podSpec = Kube.preferring(node) + "\n      " + Kube.USUAL_TOLERATIONS;
+    return this;
   }
 
   /**
@@ -85,8 +99,9 @@ final class Writer {
       strategy: {type: Recreate}
       selector: {matchLabels: {writer: %1$s}}
       template:
-        metadata: {labels: {writer: %1$s, test: writer}}
+        metadata: {labels: {writer: %1$s, test: writer%5$s}}
         spec:
+          %6$s
           terminationGracePeriodSeconds: 2
           containers:
             - name: writer
@@ -101,7 +116,7 @@ final class Writer {
             - {name: data, persistentVolumeClaim: {claimName: %1$s}}
             - {name: acks, hostPath: {path: /var/log/ashlar-acks, type: DirectoryOrCreate}}
     """
-        .formatted(name, dataPath(), use, mount);
+        .formatted(name, dataPath(), use, mount, podLabels, podSpec);
   }
 
   private String dataPath() {

@@ -1,0 +1,87 @@
+package io.ashlar.sanity.kubernetes;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+
+/** Base of the scenarios that {@code sanity-tests/kubernetes/run --scenarios} gives a cluster. */
+@Tag("server")
+abstract class KubernetesScenario {
+  static final Duration SETTLE = Duration.ofMinutes(4);
+
+  final Kube kube =
+      new Kube(
+          Path.of(System.getProperty("ashlar.top")),
+          Path.of(System.getenv("ASHLAR_KUBERNETES_DIR")));
+  final Installation installation = new Installation(kube);
+  final Volumes volumes = new Volumes(kube);
+
+  final void ensureInstalled() throws Exception {
+    if (kube.field("daemonset/ashlar-node", ".metadata.name").isEmpty()) {
+      installation.install();
+    }
+    installation.awaitReady();
+  }
+
+  /** Generous, and no measure of speed. Returns the seconds that it took. */
+  final double await(String what, Callable<Boolean> condition) throws Exception {
+    return kube.await(what, SETTLE.toSeconds(), condition);
+  }
+
+  final void awaitState(String volume, String state) throws Exception {
+    await(volume + " is " + state, () -> volumes.field(volume, ".status.state").equals(state));
+  }
+
+  /** Returns the messages. */
+  final String awaitEvent(String object, String reason) throws Exception {
+    await("event " + reason + " on " + object, () -> !events(object, reason).isEmpty());
+    return events(object, reason);
+  }
+
+  final String events(String object, String reason) throws Exception {
+    return kube.kubectl(
+        "get",
+        "events",
+        "--field-selector=involvedObject.name=%s,reason=%s".formatted(object, reason),
+        "-o",
+        "jsonpath={.items[*].message}");
+  }
+
+  final String leader() throws Exception {
+    return "pod/" + kube.field("lease/ashlar-controller", ".spec.holderIdentity");
+  }
+
+  final String leaderNode() throws Exception {
+    await("a controller leads", () -> !kube.field(leader(), ".spec.nodeName").isEmpty());
+    return kube.field(leader(), ".spec.nodeName");
+  }
+
+  final String ashlar(String... arguments) throws Exception {
+    return kube.kubectl(
+        Stream.concat(
+                Stream.of("exec", leader(), "-c", "controller", "--", "ashlar"),
+                Stream.of(arguments))
+            .toArray(String[]::new));
+  }
+
+  final boolean isReady(String node) throws Exception {
+    return kube.field("node/" + node, ".status.conditions[?(@.type==\"Ready\")].status")
+        .equals("True");
+  }
+
+  static List<String> nodesOtherThan(String node) {
+    return Kube.NODES.stream().filter(other -> !other.equals(node)).toList();
+  }
+
+  /** It writes now, and has lost nothing. */
+  final void verify(Writer writer) throws Exception {
+    writer.awaitAcksSince(System.currentTimeMillis(), SETTLE.toSeconds());
+    await(
+        writer.name() + " is the only pod, and running",
+        () -> kube.pods("writer=" + writer.name()).equals(List.of(writer.pod())));
+    writer.verify();
+  }
+}
