@@ -474,9 +474,9 @@ public final class Attachments implements AutoCloseable {
 
   /** What is attached, with its device; for the CSI service. */
   public Optional<FuseVolume> find(VolumeId volume) {
-    return attached.containsKey(volume)
-        ? fuse.find(volume).filter(FuseVolume::isConnected)
-        : Optional.empty();
+    Attached current = attached.get(volume);
+    return fuse.find(volume)
+        .filter(it -> current != null && it.generation() == current.generation && it.isConnected());
   }
 
   DeviceState deviceState(VolumeId volume) {

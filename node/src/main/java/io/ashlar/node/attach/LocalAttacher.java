@@ -7,6 +7,8 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.frontend.fuse.FuseVolume;
+import io.ashlar.protocol.CoordinatorMachine;
+import io.ashlar.protocol.CoordinatorState;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  * The CSI service's door to attachments, coordinators and the controller. Blocks; platform threads
  * only.
  */
-public final class LocalAttacher implements VolumeAttacher {
+public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
   private final Attachments attachments;
   private final Coordinators coordinators;
   private final ControllerClient controller;
@@ -97,5 +99,28 @@ public final class LocalAttacher implements VolumeAttacher {
                 .setState(state)
                 .setGeneration(generation)
                 .build());
+  }
+
+  @Override
+  public IoStatus ioStatus(VolumeId volume) {
+    return CompletableFuture.supplyAsync(() -> ioStatusOnLoop(volume), loop).join();
+  }
+
+  private IoStatus ioStatusOnLoop(VolumeId volume) {
+    var machine = coordinators.find(volume).map(it -> it.machine());
+    return machine
+        .flatMap(it -> it.view())
+        .map(
+            view ->
+                new IoStatus(
+                    stalledOn(machine.get()), view.membership().inSyncCount(), view.replicas() + 1))
+        .orElse(new IoStatus("the coordinator is starting", 0, 0));
+  }
+
+  /** A coordinator that waits for the controller gives no reason. */
+  private static String stalledOn(CoordinatorMachine machine) {
+    return machine.waitingFor().isEmpty() && machine.state() != CoordinatorState.SERVING
+        ? "the coordinator is " + machine.state()
+        : machine.waitingFor();
   }
 }

@@ -29,19 +29,37 @@ final class Measuring {
   private final VolumeAttacher attacher;
   private final NodeMounts mounts;
   private final FileSystems fileSystems;
+  private final MountInspector inspector;
+  private final NodeVolumeHealth health;
 
-  Measuring(VolumeAttacher attacher, NodeMounts mounts, FileSystems fileSystems) {
+  Measuring(
+      VolumeAttacher attacher,
+      NodeMounts mounts,
+      FileSystems fileSystems,
+      MountInspector inspector,
+      NodeVolumeHealth health) {
     this.attacher = attacher;
     this.mounts = mounts;
     this.fileSystems = fileSystems;
+    this.inspector = inspector;
+    this.health = health;
   }
 
   NodeGetVolumeStatsResponse stats(NodeGetVolumeStatsRequest request) throws IOException {
     VolumeId volume = Requests.existing(request.getVolumeId());
-    attacher.view(volume);
+    long sizeBytes = attacher.view(volume).getSizeBytes();
     Path path = Path.of(request.getVolumePath());
-    MountEntry entry = mountAt(volume, path);
     NodeGetVolumeStatsResponse.Builder response = NodeGetVolumeStatsResponse.newBuilder();
+    Optional<MountFault> fault = faultAt(volume, path);
+    if (fault.isPresent()) {
+      // A kubelet that does not read conditions rejects a response without usage.
+      return response
+          .setVolumeCondition(NodeVolumeHealth.condition(fault.get()))
+          .addUsage(usage(VolumeUsage.Unit.BYTES).setTotal(sizeBytes))
+          .build();
+    }
+    MountEntry entry = mountAt(volume, path);
+    response.setVolumeCondition(health.condition(volume, path));
     if (mounts.isNode(volume, entry)) {
       long total = attached(volume).sizeBytes();
       return response.addUsage(usage(VolumeUsage.Unit.BYTES).setTotal(total)).build();
@@ -59,6 +77,11 @@ final class Measuring {
                 .setUsed(usage.usedInodes())
                 .setAvailable(usage.freeInodes()))
         .build();
+  }
+
+  private Optional<MountFault> faultAt(VolumeId volume, Path path) throws IOException {
+    Optional<MountEntry> there = MountTable.read().at(path);
+    return there.isPresent() ? inspector.fault(volume, there.get()) : Optional.empty();
   }
 
   private static VolumeUsage.Builder usage(VolumeUsage.Unit unit) {
@@ -95,6 +118,16 @@ final class Measuring {
     attacher.view(volume);
     Path path = Path.of(request.getVolumePath());
     MountEntry entry = mountAt(volume, path);
+    Optional<MountFault> fault = inspector.fault(volume, entry);
+    if (fault.isPresent()) {
+      // resize2fs would work on the volume's new device, not on the one under this mount.
+      throw new RefusedException(
+          Kind.UNREACHABLE,
+          "volume %s cannot be expanded at %s: %s; restart the pod",
+          volume,
+          path,
+          fault.get().message());
+    }
     AttachedVolume grown = attacher.resize(volume);
     requireRange(request, grown.sizeBytes());
     if (!mounts.isNode(volume, entry) && !entry.isFileSystemReadOnly()) {

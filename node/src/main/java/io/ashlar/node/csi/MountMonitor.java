@@ -38,6 +38,9 @@ final class MountMonitor implements AutoCloseable {
           Thread.ofPlatform().name("mount-monitor").daemon().factory());
   private volatile List<DeadMount> dead = List.of();
 
+  /** A scan is about to report a new dead mount. */
+  private volatile boolean confirming;
+
   MountMonitor(NodeMounts mounts, MountInspector inspector, StageRecords records) {
     this.mounts = mounts;
     this.inspector = inspector;
@@ -63,15 +66,25 @@ final class MountMonitor implements AutoCloseable {
 
   /** The volume's mounts changed. A stale report could get a healthy replacement pod restarted. */
   void changed(VolumeId volume) {
-    if (!of(volume).isEmpty()) {
+    if (confirming || !of(volume).isEmpty()) {
       refresh();
     }
   }
 
-  private synchronized void refresh() {
+  private void refresh() {
+    try {
+      update();
+    } catch (IOException | RuntimeException failed) {
+      rare.warn("mount_scan_failed", "event=mount_scan_failed reason=\"{}\"", failed.toString());
+    }
+  }
+
+  /** Scans now. A failure keeps the previous result. */
+  synchronized void update() throws IOException {
     try {
       List<DeadMount> found = scan();
       if (!dead.containsAll(found)) {
+        confirming = true;
         // A scan is not atomic: a volume that is unstaged during it seems to have lost its device.
         found.retainAll(scan());
       }
@@ -85,8 +98,8 @@ final class MountMonitor implements AutoCloseable {
         }
       }
       dead = List.copyOf(found);
-    } catch (IOException | RuntimeException failed) {
-      rare.warn("mount_scan_failed", "event=mount_scan_failed reason=\"{}\"", failed.toString());
+    } finally {
+      confirming = false;
     }
   }
 

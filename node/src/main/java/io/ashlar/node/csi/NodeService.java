@@ -7,6 +7,8 @@ import io.ashlar.csi.v1.NodeGetCapabilitiesRequest;
 import io.ashlar.csi.v1.NodeGetCapabilitiesResponse;
 import io.ashlar.csi.v1.NodeGetInfoRequest;
 import io.ashlar.csi.v1.NodeGetInfoResponse;
+import io.ashlar.csi.v1.NodeGetVolumeHealthRequest;
+import io.ashlar.csi.v1.NodeGetVolumeHealthResponse;
 import io.ashlar.csi.v1.NodeGetVolumeStatsRequest;
 import io.ashlar.csi.v1.NodeGetVolumeStatsResponse;
 import io.ashlar.csi.v1.NodeGrpc;
@@ -21,6 +23,7 @@ import io.ashlar.csi.v1.NodeUnpublishVolumeResponse;
 import io.ashlar.csi.v1.NodeUnstageVolumeRequest;
 import io.ashlar.csi.v1.NodeUnstageVolumeResponse;
 import io.ashlar.csi.v1.Topology;
+import io.ashlar.csi.v1.VolumeHealth;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.mount.FileSystems;
@@ -28,9 +31,12 @@ import io.ashlar.node.mount.Mounter;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * CSI Node. Each method checks the fields, then runs or joins the operation; failures are thrown
@@ -45,6 +51,8 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
           RPC.Type.GET_VOLUME_STATS,
           RPC.Type.EXPAND_VOLUME,
           RPC.Type.SINGLE_NODE_MULTI_WRITER);
+  private static final List<RPC.Type> HEALTH_CAPABILITIES =
+      List.of(RPC.Type.VOLUME_CONDITION, RPC.Type.GET_VOLUME_HEALTH);
 
   private final CsiNodeOptions options;
   private final Staging staging;
@@ -52,6 +60,8 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   private final Measuring measuring;
   private final VolumeTasks tasks;
   private final MountMonitor monitor;
+  private final NodeVolumeHealth health;
+  private final Thread sweeper;
 
   public NodeService(CsiNodeOptions options, VolumeAttacher attacher) {
     NodeMounts mounts = new NodeMounts(options.deviceDir());
@@ -61,10 +71,18 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
     StageRecords records = new StageRecords(options.deviceDir());
     this.options = options;
     this.staging = new Staging(attacher, mounts, mounter, fileSystems, options.fileSystem());
-    this.publishing = new Publishing(attacher, mounts, mounter, options.fileSystem());
-    this.measuring = new Measuring(attacher, mounts, fileSystems);
-    this.tasks = new VolumeTasks(options.longestWait());
+    this.publishing =
+        new Publishing(
+            attacher, mounts, mounter, options.fileSystem(), staging, inspector, records);
     this.monitor = new MountMonitor(mounts, inspector, records);
+    this.health = new NodeVolumeHealth(attacher, mounts, monitor, records);
+    this.measuring = new Measuring(attacher, mounts, fileSystems, inspector, health);
+    this.tasks = new VolumeTasks(options.longestWait());
+    this.sweeper =
+        Thread.ofPlatform()
+            .name("stage-record-sweeper")
+            .daemon()
+            .start(new StageRecordSweeper(options.node(), attacher, mounts, records, tasks));
     monitor.start();
   }
 
@@ -92,6 +110,27 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
     }
   }
 
+  private interface MountOperation {
+    void run() throws IOException;
+  }
+
+  /** Runs a stage or a publish, and keeps its outcome for volume health. */
+  private void mounting(String volumeId, MountOperation operation) throws IOException {
+    VolumeId volume = Requests.existing(volumeId);
+    try {
+      operation.run();
+    } catch (IOException | RuntimeException failed) {
+      health.mountFailed(volume, failed);
+      throw failed;
+    }
+    settled(volume);
+  }
+
+  private void settled(VolumeId volume) {
+    health.clearFailure(volume);
+    monitor.changed(volume);
+  }
+
   @Override
   public void nodeStageVolume(
       NodeStageVolumeRequest request, StreamObserver<NodeStageVolumeResponse> observer) {
@@ -104,7 +143,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
         NodeStageVolumeResponse.class,
         observer,
         () -> {
-          staging.stage(request);
+          mounting(request.getVolumeId(), () -> staging.stage(request));
           return NodeStageVolumeResponse.getDefaultInstance();
         });
   }
@@ -121,6 +160,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
         observer,
         () -> {
           staging.unstage(request);
+          Requests.volumeId(request.getVolumeId()).ifPresent(this::settled);
           return NodeUnstageVolumeResponse.getDefaultInstance();
         });
   }
@@ -137,7 +177,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
         NodePublishVolumeResponse.class,
         observer,
         () -> {
-          publishing.publish(request);
+          mounting(request.getVolumeId(), () -> publishing.publish(request));
           return NodePublishVolumeResponse.getDefaultInstance();
         });
   }
@@ -154,6 +194,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
         observer,
         () -> {
           publishing.unpublish(request);
+          Requests.volumeId(request.getVolumeId()).ifPresent(monitor::changed);
           return NodeUnpublishVolumeResponse.getDefaultInstance();
         });
   }
@@ -169,6 +210,23 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
         NodeGetVolumeStatsResponse.class,
         observer,
         () -> measuring.stats(request));
+  }
+
+  /** Not queued behind the volume's operations: it has to respond while one of them hangs. */
+  @Override
+  public void nodeGetVolumeHealth(
+      NodeGetVolumeHealthRequest request, StreamObserver<NodeGetVolumeHealthResponse> observer) {
+    Requests.requireVolumeId(request.getVolumeId());
+    Optional<Path> target =
+        Requests.optionalPath("volume_publish_path", request.getVolumePublishPath());
+    var _ = Requests.optionalPath("staging_target_path", request.getStagingTargetPath());
+    try {
+      VolumeHealth found = health.of(Requests.existing(request.getVolumeId()), target);
+      observer.onNext(NodeGetVolumeHealthResponse.newBuilder().setVolumeHealth(found).build());
+      observer.onCompleted();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 
   @Override
@@ -188,7 +246,11 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   public void nodeGetCapabilities(
       NodeGetCapabilitiesRequest request, StreamObserver<NodeGetCapabilitiesResponse> observer) {
     NodeGetCapabilitiesResponse.Builder response = NodeGetCapabilitiesResponse.newBuilder();
-    CAPABILITIES.forEach(
+    List<RPC.Type> types = new ArrayList<>(CAPABILITIES);
+    if (health.isSupported()) {
+      types.addAll(HEALTH_CAPABILITIES);
+    }
+    types.forEach(
         type ->
             response.addCapabilities(
                 NodeServiceCapability.newBuilder().setRpc(RPC.newBuilder().setType(type))));
@@ -213,6 +275,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
 
   @Override
   public void close() {
+    sweeper.interrupt();
     monitor.close();
     tasks.close();
   }

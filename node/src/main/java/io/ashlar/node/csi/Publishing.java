@@ -3,7 +3,9 @@ package io.ashlar.node.csi;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.csi.v1.NodePublishVolumeRequest;
 import io.ashlar.csi.v1.NodeUnpublishVolumeRequest;
+import io.ashlar.keys.KeyException;
 import io.ashlar.model.VolumeId;
+import io.ashlar.node.attach.DeviceState;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.csi.RefusedException.Kind;
 import io.ashlar.node.mount.FileSystemKind;
@@ -11,6 +13,7 @@ import io.ashlar.node.mount.MountEntry;
 import io.ashlar.node.mount.MountTable;
 import io.ashlar.node.mount.Mounter;
 import io.ashlar.node.mount.PathState;
+import io.ashlar.sys.DeviceNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,13 +40,25 @@ final class Publishing {
   private final NodeMounts mounts;
   private final Mounter mounter;
   private final FileSystemKind defaultKind;
+  private final Staging staging;
+  private final MountInspector inspector;
+  private final StageRecords records;
 
   Publishing(
-      VolumeAttacher attacher, NodeMounts mounts, Mounter mounter, FileSystemKind defaultKind) {
+      VolumeAttacher attacher,
+      NodeMounts mounts,
+      Mounter mounter,
+      FileSystemKind defaultKind,
+      Staging staging,
+      MountInspector inspector,
+      StageRecords records) {
     this.attacher = attacher;
     this.mounts = mounts;
     this.mounter = mounter;
     this.defaultKind = defaultKind;
+    this.staging = staging;
+    this.inspector = inspector;
+    this.records = records;
   }
 
   void publish(NodePublishVolumeRequest request) throws IOException {
@@ -51,7 +66,7 @@ final class Publishing {
     VolumeView view = attacher.view(volume);
     VolumeUse use = Requests.use(request.getVolumeCapability(), defaultKind).of(view);
     Path target = Path.of(request.getTargetPath());
-    Path source = staged(volume, use, request.getStagingTargetPath());
+    Path source = workingSource(volume, view, use, request);
     boolean readOnly = request.getReadonly() || use.readerOnly();
     if (isPublished(volume, use, target, readOnly)) {
       return;
@@ -70,24 +85,75 @@ final class Publishing {
     log.info("published volume={} target={} readOnly={}", volume, target, readOnly);
   }
 
-  /** What is to be bound: the staging path, or the device. */
-  private Path staged(VolumeId volume, VolumeUse use, String stagingPath) throws IOException {
-    if (stagingPath.isEmpty()) {
+  /**
+   * What is to be bound: the staging path, or the device. It is repaired here if it has died,
+   * because the kubelet does not stage again while any pod on the node wants the volume.
+   */
+  private Path workingSource(
+      VolumeId volume, VolumeView view, VolumeUse use, NodePublishVolumeRequest request)
+      throws IOException {
+    if (request.getStagingTargetPath().isEmpty()) {
       throw new RefusedException(Kind.WRONG_STATE, "staging_target_path is required");
     }
-    Path path = Path.of(stagingPath);
-    Optional<MountEntry> there = MountTable.read().at(path);
-    if (use.block()) {
-      if (attacher.find(volume).isEmpty() || there.isPresent()) {
-        throw notStaged(volume, path, "block");
+    Path path = Path.of(request.getStagingTargetPath());
+    StageRecords.Stage stage = requireStaged(volume, use, path);
+    records.staged(volume, stage); // a repair that fails halfway leaves no other trace of it
+    try {
+      staging.repair(
+          volume,
+          view,
+          stage.readOnly() ? use.asReader() : use.asWriter(),
+          path,
+          request.getSecretsMap());
+    } catch (KeyException locked) {
+      if (locked.kind() != KeyException.Kind.WRONG || request.getSecretsCount() > 0) {
+        throw locked;
       }
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "encrypted volume %s lost its device and its key on this node, and NodePublishVolume has"
+              + " no secret to unlock it: stop all its pods on this node so that it is unstaged and"
+              + " staged again. Volumes whose StorageClass sets"
+              + " csi.storage.k8s.io/node-publish-secret-name recover without that",
+          volume);
+    }
+    if (use.block()) {
       return mounts.device(volume);
     }
-    MountEntry entry = there.orElseThrow(() -> notStaged(volume, path, "mount"));
-    if (!mounts.isFileSystemOf(volume, entry) || !mounts.isAlive(volume, entry)) {
-      throw notStaged(volume, path, "mount");
+    boolean mustBeWritable = !request.getReadonly() && !use.readerOnly() && !stage.readOnly();
+    MountEntry entry =
+        MountTable.read().at(path).orElseThrow(() -> notStaged(volume, path, "mount"));
+    if (mustBeWritable && entry.isReadOnly()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "volume %s was remounted read-only at %s and is in use: remount it read-write, or stop"
+              + " its other pods on this node",
+          volume,
+          path);
     }
     return path;
+  }
+
+  /** How it was staged, whether or not that still works. */
+  private StageRecords.Stage requireStaged(VolumeId volume, VolumeUse use, Path path)
+      throws IOException {
+    Optional<MountEntry> there = MountTable.read().at(path);
+    Optional<StageRecords.Stage> recorded = records.stage(volume);
+    if (use.block()) {
+      boolean staged =
+          recorded.isPresent()
+              ? recorded.get().equals(StageRecords.Stage.BLOCK)
+              : attacher.deviceState(volume) != DeviceState.ABSENT || !mounts.all(volume).isEmpty();
+      if (!staged || there.isPresent()) {
+        throw notStaged(volume, path, "block");
+      }
+      return StageRecords.Stage.BLOCK;
+    }
+    recorded = recorded.filter(stage -> stage.isAt(path));
+    if (!there.map(entry -> mounts.isFileSystemOf(volume, entry)).orElse(recorded.isPresent())) {
+      throw notStaged(volume, path, "mount");
+    }
+    return recorded.orElse(StageRecords.Stage.of(there));
   }
 
   private static RefusedException notStaged(VolumeId volume, Path path, String as) {
@@ -107,6 +173,10 @@ final class Publishing {
           Kind.CONFLICT, "%s has something else mounted: %s", target, entry.source());
     }
     if (!mounts.isAlive(volume, entry)) {
+      records.rebound(
+          volume,
+          target,
+          mounts.isNode(volume, entry) ? DeviceNodes.numberOf(target).toString() : entry.device());
       mounter.unmountDead(target);
       return false;
     }
@@ -124,10 +194,10 @@ final class Publishing {
     if (!use.singleTarget()) {
       return;
     }
-    Optional<MountEntry> staging = MountTable.read().at(Path.of(stagingPath));
+    Optional<MountEntry> staged = MountTable.read().at(Path.of(stagingPath));
     Optional<MountEntry> other =
         mounts.all(volume).stream()
-            .filter(entry -> staging.isEmpty() || staging.get().id() != entry.id())
+            .filter(entry -> staged.isEmpty() || staged.get().id() != entry.id())
             .findFirst();
     if (other.isPresent()) {
       throw new RefusedException(
@@ -176,11 +246,15 @@ final class Publishing {
           volume,
           there.get().source());
     }
-    if (there.isPresent() && mounts.isAlive(volume, there.get())) {
+    if (there.isPresent() && inspector.fault(volume, there.get()).isEmpty()) {
       mounter.unmount(target);
     } else if (there.isPresent()) {
+      if (mounts.isNode(volume, there.get())) {
+        records.staged(volume, StageRecords.Stage.BLOCK); // an older release wrote no record
+      }
       mounter.unmountDead(target);
     }
+    records.unpublished(volume, target);
     removeTarget(target);
     log.info("unpublished volume={} target={}", volume, target);
   }

@@ -52,6 +52,17 @@ final class Requests {
     }
   }
 
+  static Optional<Path> optionalPath(String field, String path) {
+    if (path.isEmpty()) {
+      return Optional.empty();
+    }
+    Path parsed = requirePath(field, path);
+    if (!parsed.isAbsolute()) {
+      throw new RefusedException(Kind.INVALID, "%s must be an absolute path: '%s'", field, path);
+    }
+    return Optional.of(parsed);
+  }
+
   /** The form of a capability; whether we can do it says {@link #use}. */
   static void requireCapability(boolean present, VolumeCapability capability) {
     if (!present) {

@@ -1,6 +1,7 @@
 package io.ashlar.node.csi;
 
 import io.ashlar.model.VolumeId;
+import io.ashlar.node.mount.MountEntry;
 import io.ashlar.node.mount.MountTable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What the mount table cannot tell once a mount has died: how the volume was staged, and which
@@ -32,14 +36,20 @@ final class StageRecords {
   record Stage(String path, boolean readOnly) {
     static final Stage BLOCK = new Stage("", false);
 
-    static Stage of(VolumeUse use, Path path) {
-      return use.block() ? BLOCK : new Stage(MountTable.normal(path), use.readerOnly());
+    /** Raw block volumes have no staging mount. */
+    static Stage of(Optional<MountEntry> mount) {
+      return mount.map(it -> new Stage(it.mountPoint(), it.isReadOnly())).orElse(BLOCK);
+    }
+
+    boolean isAt(Path stagingPath) {
+      return path.equals(MountTable.normal(stagingPath));
     }
   }
 
   private static final String PATH = "path";
   private static final String READ_ONLY = "readOnly";
   private static final String REBOUND = "rebound.";
+  private static final Pattern FILE_NAME = Pattern.compile("\\.(.+)\\.(stage|new)");
 
   private final Path folder;
 
@@ -63,7 +73,20 @@ final class StageRecords {
   }
 
   void unstaged(VolumeId volume) throws IOException {
+    Files.deleteIfExists(temporary(volume));
     Files.deleteIfExists(file(volume));
+  }
+
+  List<VolumeId> volumes() throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files
+          .map(file -> FILE_NAME.matcher(file.getFileName().toString()))
+          .filter(Matcher::matches)
+          .flatMap(name -> Requests.volumeId(name.group(1)).stream())
+          .toList();
+    } catch (NoSuchFileException none) {
+      return List.of();
+    }
   }
 
   /** The numbers of the dead devices that this target showed before it was rebound. */
@@ -100,7 +123,8 @@ final class StageRecords {
     if (Map.copyOf(record).equals(before)) {
       return;
     }
-    Path next = Files.createDirectories(folder).resolve("." + volume + ".new");
+    Files.createDirectories(folder);
+    Path next = temporary(volume);
     try (OutputStream out = Files.newOutputStream(next)) {
       record.store(out, null);
     }
@@ -109,5 +133,9 @@ final class StageRecords {
 
   private Path file(VolumeId volume) {
     return folder.resolve("." + volume + ".stage");
+  }
+
+  private Path temporary(VolumeId volume) {
+    return folder.resolve("." + volume + ".new");
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.node.csi;
 
+import io.ashlar.control.v1.FormatState;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.csi.v1.NodeStageVolumeRequest;
 import io.ashlar.csi.v1.NodeUnstageVolumeRequest;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +36,9 @@ final class Staging {
   private final FileSystems fileSystems;
   private final Formatter formatter;
   private final FileSystemKind defaultKind;
+  private final MountInspector inspector;
+  private final StageRecords records;
+  private final DeviceRevocation devices;
 
   Staging(
       VolumeAttacher attacher,
@@ -47,6 +52,9 @@ final class Staging {
     this.fileSystems = fileSystems;
     this.formatter = new Formatter(attacher, fileSystems);
     this.defaultKind = defaultKind;
+    this.inspector = new MountInspector(attacher, mounts);
+    this.records = new StageRecords(mounts.deviceDir());
+    this.devices = new DeviceRevocation(attacher, mounts, mounter);
   }
 
   void stage(NodeStageVolumeRequest request) throws IOException {
@@ -56,15 +64,74 @@ final class Staging {
     VolumeUse use = Requests.use(request.getVolumeCapability(), defaultKind).of(view);
     requireDirectory(volume, path);
     boolean attachedBefore = attacher.find(volume).isPresent();
-    AttachedVolume attached = attacher.attach(volume, request.getSecretsMap());
+    AttachedVolume attached = devices.attach(volume, request.getSecretsMap());
     try {
-      stageAttached(volume, view, attached, use, path);
+      stageAttached(volume, view, withoutBrokenFileSystem(volume, attached, use), use, path);
     } catch (IOException | RuntimeException failed) {
       if (!attachedBefore && !isLeftInUse(volume, failed)) {
         detachAfter(failed, volume);
       }
       throw failed;
     }
+    records.staged(volume, StageRecords.Stage.of(MountTable.read().at(path)));
+  }
+
+  /**
+   * Makes sure that a volume that was staged here still works, and stages it again if not. A
+   * failure leaves it attached: detaching would drop the key of an encrypted volume.
+   */
+  void repair(
+      VolumeId volume, VolumeView view, VolumeUse use, Path path, Map<String, String> secrets)
+      throws IOException {
+    AttachedVolume attached = devices.attach(volume, secrets);
+    if (use.block()) {
+      return;
+    }
+    attached = withoutBrokenFileSystem(volume, attached, use);
+    Optional<MountEntry> there = MountTable.read().at(path);
+    if (there.isPresent() && mounts.isAlive(volume, there.get())) {
+      return;
+    }
+    if (view.getFormat() != FormatState.FORMATTED) {
+      throw new RefusedException(
+          Kind.WRONG_STATE, "volume %s has no file system: call NodeStageVolume first", volume);
+    }
+    requireDirectory(volume, path);
+    stageAttached(volume, view, attached, use, path);
+    log.warn("event=mount_repaired volume={} path={}", volume, path);
+  }
+
+  /** Mounting the same device again would only join the broken or leaked file system instance. */
+  private AttachedVolume withoutBrokenFileSystem(
+      VolumeId volume, AttachedVolume attached, VolumeUse use) throws IOException {
+    if (use.block()) {
+      return attached; // a file system on it belongs to the workload
+    }
+    Optional<MountFault> fault =
+        inspector.faults(volume).values().stream()
+            .filter(it -> it != MountFault.DEVICE_LOST)
+            .findFirst();
+    if (fault.isPresent()) {
+      return devices.replace(volume, fault.get().message());
+    }
+    if (isUnusedAndWronglyReadOnly(volume, use)) {
+      return devices.replace(volume, MountFault.READ_ONLY.message());
+    }
+    if (devices.leakedFileSystem(volume).isPresent()) {
+      return devices.replace(volume, "it is still mounted in another namespace");
+    }
+    return attached;
+  }
+
+  /** After "mount -o remount,ro" the mount table looks as if it had been staged read-only. */
+  private boolean isUnusedAndWronglyReadOnly(VolumeId volume, VolumeUse use) throws IOException {
+    List<MountEntry> alive = mounts.alive(volume);
+    return !use.readerOnly()
+        && alive.size() == 1
+        && alive.getFirst().isReadOnly()
+        && records
+            .stage(volume)
+            .equals(Optional.of(new StageRecords.Stage(alive.getFirst().mountPoint(), false)));
   }
 
   /**
@@ -86,7 +153,9 @@ final class Staging {
       return;
     }
     if (!staged) {
-      formatter.prepare(volume, view, attached, use);
+      if (!hasLostOnlyStagingMount(volume, path)) {
+        formatter.prepare(volume, view, attached, use);
+      }
       mount(volume, attached, use, path);
       log.info("staged volume={} fsType={} path={}", volume, use.kind().type(), path);
     }
@@ -94,6 +163,12 @@ final class Staging {
     if (use.kind() == FileSystemKind.XFS && !use.readerOnly()) {
       fileSystems.grow(use.kind(), attached.devicePath(), path);
     }
+  }
+
+  /** Its file system is in use by published targets, so it neither can nor needs to be checked. */
+  private boolean hasLostOnlyStagingMount(VolumeId volume, Path path) throws IOException {
+    return records.stage(volume).filter(stage -> stage.isAt(path)).isPresent()
+        && !mounts.alive(volume).isEmpty();
   }
 
   /**
@@ -190,7 +265,12 @@ final class Staging {
           volume,
           left.getFirst().mountPoint());
     }
-    attacher.detach(volume);
+    StageRecords.Stage stage = records.stage(volume).orElse(StageRecords.Stage.of(there));
+    if (stage.isAt(path) && !stage.readOnly()) {
+      devices.quiesceIfLeaked(volume, path);
+    }
+    devices.detach(volume);
+    records.unstaged(volume);
     log.info("unstaged volume={} path={}", volume, path);
   }
 
@@ -203,8 +283,10 @@ final class Staging {
           volume,
           entry.source());
     }
-    if (mounts.isAlive(volume, entry)) {
+    if (!inspector.hasLostDevice(volume, entry)) {
       attacher.requireAnswer(volume);
+    }
+    if (inspector.fault(volume, entry).isEmpty()) {
       mounter.unmount(path);
     } else {
       mounter.unmountDead(path);

@@ -26,6 +26,16 @@ record VolumeUse(
     return new VolumeUse(block, kind, flags, mode, view.getReadOnly());
   }
 
+  VolumeUse asReader() {
+    return new VolumeUse(
+        block, kind, flags, AccessMode.Mode.SINGLE_NODE_READER_ONLY, readOnlyDevice);
+  }
+
+  VolumeUse asWriter() {
+    List<String> writable = flags.stream().filter(flag -> !flag.equals("ro")).toList();
+    return new VolumeUse(block, kind, writable, AccessMode.Mode.SINGLE_NODE_WRITER, readOnlyDevice);
+  }
+
   boolean readerOnly() {
     return readOnlyDevice
         || mode == AccessMode.Mode.SINGLE_NODE_READER_ONLY
