@@ -114,6 +114,10 @@ podFailover:
 drainProtection:
   enabled: true
 
+# Moves replicas gradually when a zone returns or a node joins.
+rebalance:
+  enabled: true
+
 # Holds the cluster feature level, so that "helm rollback" stays possible after an upgrade. With 0 the level rises as soon as
 # every daemon supports it. "ashlar cluster get" shows the current level.
 maxFeatureLevel: 0

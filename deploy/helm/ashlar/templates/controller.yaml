@@ -85,6 +85,9 @@ spec:
             {{- if include "ashlar.enabled" .Values.drainProtection }}
             - --drain-guard-template=ashlar-drain-guard
             {{- end }}
+            {{- if not (include "ashlar.enabled" .Values.rebalance) }}
+            - --rebalance=false
+            {{- end }}
             {{- with .Values.maxFeatureLevel }}
             - --max-feature-level={{ . }}
             {{- end }}

@@ -63,11 +63,15 @@ public record ControllerConfig(
    * @param maxFeatureLevel the cluster feature level does not rise above it
    * @param podFailover whether pods on lost nodes or with dead mounts are deleted
    * @param drainGuardTemplate the PodTemplate of drain guards; empty for no drain protection
+   * @param rebalance whether replicas move when a zone returns or a node joins
    */
   public record Automation(
-      int maxFeatureLevel, boolean podFailover, Optional<String> drainGuardTemplate) {
+      int maxFeatureLevel,
+      boolean podFailover,
+      Optional<String> drainGuardTemplate,
+      boolean rebalance) {
     public static final Automation DEFAULT =
-        new Automation(FeatureLevel.SUPPORTED, true, Optional.empty());
+        new Automation(FeatureLevel.SUPPORTED, true, Optional.empty(), true);
 
     public Automation {
       require(

@@ -218,6 +218,14 @@ final class ControllerOptions {
       description = "PodTemplate of the pods that make a Kubernetes drain wait for replicas.")
   private String drainGuardTemplate;
 
+  @Option(
+      names = "--rebalance",
+      arity = "1",
+      paramLabel = "true|false",
+      defaultValue = "true",
+      description = "Move replicas gradually when a zone returns or a node joins.")
+  private boolean rebalance;
+
   /** {@code 500ms}, {@code 5s} or {@code 2m}. */
   static final class Time implements ITypeConverter<Duration> {
     @Override
@@ -256,7 +264,7 @@ final class ControllerOptions {
             apiRemote()),
         Optional.ofNullable(keyFile),
         new ControllerConfig.Automation(
-            maxFeatureLevel, podFailover, Optional.ofNullable(drainGuardTemplate)));
+            maxFeatureLevel, podFailover, Optional.ofNullable(drainGuardTemplate), rebalance));
   }
 
   private Optional<ApiServer.Remote> apiRemote() {

@@ -25,7 +25,7 @@ final class ControllerOptionsTest {
                 + " reservePercent=5], api=ApiConfig[socket=/var/lib/ashlar/controller/api.sock,"
                 + " remote=Optional.empty], keyFile=Optional.empty,"
                 + " automation=Automation[maxFeatureLevel=2, podFailover=true,"
-                + " drainGuardTemplate=Optional.empty]]");
+                + " drainGuardTemplate=Optional.empty, rebalance=true]]");
   }
 
   @Test
