@@ -369,6 +369,8 @@
             </goals>
             <configuration>
               <version>[25,)</version>
+              <!-- Select a toolchain even if Maven runs on JDK 25: the formatter would take "java" from the PATH. -->
+              <useJdk>Never</useJdk>
             </configuration>
           </execution>
         </executions>
