@@ -1,0 +1,17 @@
+package io.ashlar.sanity.packages;
+
+import java.nio.file.Path;
+import java.util.Objects;
+
+/** The packages and tools that {@code deploy/dev/checks/66-packages} passes to its tests. */
+final class Inputs {
+  private Inputs() {}
+
+  static Path path(String name) {
+    String property = "ashlar." + name;
+    return Path.of(
+        Objects.requireNonNull(
+            System.getProperty(property),
+            property + " is not set: run deploy/dev/verify packages"));
+  }
+}
