@@ -33,6 +33,7 @@ public final class Main {
   }
 
   static CommandLine commandLine() {
-    return new CommandLine(new Main()).setExecutionExceptionHandler(new Failures());
+    return ParameterHelp.addTo(new CommandLine(new Main()))
+        .setExecutionExceptionHandler(new Failures());
   }
 }

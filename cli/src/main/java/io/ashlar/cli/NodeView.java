@@ -26,7 +26,9 @@ final class NodeView implements View {
   private static String state(JsonNode node) {
     String state = node.path("reachable").asBoolean() ? "reachable" : "silent";
     String scheduling = node.path("scheduling").asText();
-    return scheduling.equals("active") ? state : state + ", " + scheduling;
+    return state
+        + (scheduling.equals("active") ? "" : ", " + scheduling)
+        + (node.path("computeOnly").asBoolean() ? ", compute-only" : "");
   }
 
   private static long sum(JsonNode node, String field) {

@@ -16,6 +16,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = {
       "Creates a volume; one that is there already with the same properties is as good.",
+      "A clone or restore inherits the parameters of its source, except those given here.",
       "Example: ashlar volume create data --size 10G replicas=2 compression=lz4",
       "Example: ashlar volume create copy --from-snapshot monday"
     })
@@ -23,7 +24,7 @@ final class VolumeCreate extends VolumeVerb {
   @Option(
       names = "--size",
       description = {
-        "As in 512M, 10G or 1T, powers of 1024; rounded up to the next MiB.",
+        "As in 512M, 10GiB or 1.5T, all powers of 1024; rounded up to the next MiB.",
         "Not needed for a volume that is made from something."
       })
   private String size;

@@ -13,8 +13,6 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = {
       "Changes parameters of a volume, also while it is in use.",
-      "These are replicas=0..5, failure-mode=soft|hard|alwayson|0..5, and"
-          + " compression=lz4|zstd|none for what is written from then on.",
       "Example: ashlar volume set data replicas=2 --wait"
     })
 final class VolumeSet extends VolumeVerb {

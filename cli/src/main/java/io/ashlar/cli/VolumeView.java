@@ -57,6 +57,13 @@ final class VolumeView implements View {
     lines.add(List.of("Replicas:", volume.path("replicas").asText()));
     lines.add(List.of("Failure mode:", volume.path("failureMode").asText()));
     lines.add(List.of("Compression:", volume.path("compression").asText()));
+    if (volume.has("encrypted")) {
+      lines.add(List.of("Encrypted:", volume.path("encrypted").asText()));
+    }
+    volume
+        .path("settings")
+        .forEachEntry((key, value) -> lines.add(List.of("Setting:", key + "=" + value.asText())));
+    volume.path("warnings").forEach(warning -> lines.add(List.of("Warning:", warning.asText())));
     String title = "Copies:";
     for (JsonNode copy : volume.path("copies")) {
       lines.add(List.of(title, copy.path("node").asText() + " " + copyState(copy)));

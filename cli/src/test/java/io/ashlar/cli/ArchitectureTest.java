@@ -6,7 +6,10 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/** The command line knows the API, and of our own code only how sizes and certificates are read. */
+/**
+ * The command line knows the API, and of our own code only how sizes, parameters and certificates
+ * are read.
+ */
 final class ArchitectureTest {
   @Test
   void itIsAClientAndNothingElse() {
@@ -19,7 +22,8 @@ final class ArchitectureTest {
                     type.getPackageName().startsWith("io.ashlar.")
                         && !type.getPackageName().startsWith("io.ashlar.cli")
                         && !type.getName()
-                            .matches("io.ashlar.(model.(ByteSizes|Invariants)|tls.Pem)")))
+                            .matches(
+                                "io.ashlar.(model.(ByteSizes|VolumeParameter.*|ParameterType|Invariants)|tls.Pem)")))
         .check(
             new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())

@@ -107,4 +107,14 @@ final class MainTest {
     assertThat(out.toString().replaceAll("\\s", ""))
         .isEqualTo("{\"items\":[{\"name\":\"a\"},{\"name\":\"b\"}]}");
   }
+
+  @Test
+  void helpListsTheParametersThatACommandTakes() {
+    assertThat(run("volume", "set", "--help")).isZero();
+    assertThat(out.toString())
+        .contains("node-selector", "Copies besides")
+        .doesNotContain("encryption");
+    assertThat(run("volume", "create", "--help")).isZero();
+    assertThat(out.toString()).contains("encryption");
+  }
 }

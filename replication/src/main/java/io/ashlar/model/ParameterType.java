@@ -1,0 +1,62 @@
+package io.ashlar.model;
+
+import java.util.Locale;
+import java.util.Optional;
+
+/** The values that a {@link VolumeParameter} takes, and their spellings. */
+public enum ParameterType {
+  FLAG("true or false"),
+  COUNT("a number from 0 to 5"),
+  CODEC("lz4, zstd or none"),
+  MODE("soft, hard, alwayson or a number from 0 to 5"),
+  LABEL_KEY("a node label key"),
+  SELECTOR("a label selector such as disk=ssd,rack in (a,b)"),
+  NODE("a node name"),
+  TEXT("any text");
+
+  private final String expected;
+
+  ParameterType(String expected) {
+    this.expected = expected;
+  }
+
+  /** For help and error messages. */
+  public String expected() {
+    return expected;
+  }
+
+  /** The spelling that is stored; empty if the value is invalid. */
+  public Optional<String> canonical(String value) {
+    String text = value.strip();
+    String lower = text.toLowerCase(Locale.ROOT);
+    return switch (this) {
+      case FLAG -> flag(text).map(String::valueOf);
+      case COUNT -> matching(text.replaceFirst("^\\+?0*(?=[0-9])", ""), "[0-5]");
+      case CODEC ->
+          flag(text)
+              .map(on -> on ? Compression.LZ4 : Compression.NONE)
+              .or(() -> Compression.of(lower.replace("zstandard", "zstd")))
+              .map(Compression::text);
+      case MODE ->
+          matching(lower.replaceFirst("always[-_ ]on", "alwayson"), "soft|hard|alwayson")
+              .or(() -> COUNT.canonical(text));
+      case LABEL_KEY -> matching(text, LabelSelector.KEY);
+      case SELECTOR -> LabelSelector.parse(text).map(_ -> text);
+      case NODE -> matching(text, "\\S+");
+      case TEXT -> Optional.of(text);
+    };
+  }
+
+  /** Empty if the value is no spelling of true or false. */
+  public static Optional<Boolean> flag(String value) {
+    return switch (value.toLowerCase(Locale.ROOT)) {
+      case "true", "yes", "on", "enabled", "1" -> Optional.of(true);
+      case "false", "no", "off", "disabled", "0" -> Optional.of(false);
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<String> matching(String text, String pattern) {
+    return Optional.of(text).filter(it -> it.matches(pattern));
+  }
+}

@@ -1,0 +1,213 @@
+package io.ashlar.model;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The table of volume parameters. It drives validation, CLI help and the reference page. */
+public enum VolumeParameter {
+  COMPRESSION(
+      Support.MUTABLE, ParameterType.CODEC, "none", "Compresses new writes; true means lz4."),
+  ENCRYPTION(
+      Support.IMMUTABLE,
+      ParameterType.FLAG,
+      "false",
+      "Encrypts data before it leaves the attached node."),
+  FAILURE_MODE(
+      Support.MUTABLE,
+      ParameterType.MODE,
+      "soft",
+      "In-sync copies that writes need: all but one (soft), all (hard), one (alwayson), or N + 1."),
+  NOCOMPRESS(
+      Support.MUTABLE,
+      ParameterType.FLAG,
+      "",
+      "Sets compression: true means none, false means lz4."),
+  REPLICAS(Support.MUTABLE, ParameterType.COUNT, "1", "Copies besides the first."),
+  FAILURE_TOLERANCE(
+      Support.MUTABLE,
+      ParameterType.COUNT,
+      "",
+      "Copies that may fail: turns failure-mode soft into the number replicas - N."),
+  TOPOLOGY_AWARE(
+      Support.MUTABLE, ParameterType.FLAG, "true", "Spreads replicas over failure domains."),
+  TOPOLOGY_KEY(
+      Support.MUTABLE,
+      ParameterType.LABEL_KEY,
+      "topology.kubernetes.io/zone",
+      "The node label that names the failure domain."),
+  FIXED_TOPOLOGY(
+      Support.MUTABLE,
+      ParameterType.FLAG,
+      "false",
+      "Keeps replicas within the allowedTopologies of the StorageClass."),
+  NODE_SELECTOR(
+      Support.MUTABLE,
+      ParameterType.SELECTOR,
+      "",
+      "Keeps replicas on matching nodes; empty for any node."),
+  AUTOMATIC_DATA_LOCALITY(
+      Support.MUTABLE,
+      ParameterType.FLAG,
+      "false",
+      "Moves a replica to the node where the volume is attached."),
+  HINT_PRIMARY(
+      Support.IMMUTABLE,
+      ParameterType.NODE,
+      "",
+      "Places the first replica on this node if possible."),
+  NOCACHE(Support.IGNORED, ParameterType.TEXT, "", "There is no per-volume read cache."),
+  SPOT_INSTANCES(
+      Support.IGNORED, ParameterType.TEXT, "", "Use node-selector to avoid spot instances."),
+  FENCED(Support.IGNORED, ParameterType.TEXT, "", "This label belongs on the pod."),
+  POOL(Support.IGNORED, ParameterType.TEXT, "", "Each node has one pool; use node-selector."),
+  DESCRIPTION(Support.IGNORED, ParameterType.TEXT, "", "Only StorageOS 1 used it."),
+  ADMIN_SECRET_NAME(Support.IGNORED, ParameterType.TEXT, "", "Only StorageOS 1 used it."),
+  ADMIN_SECRET_NAMESPACE(Support.IGNORED, ParameterType.TEXT, "", "Only StorageOS 1 used it."),
+  NFS_SQUASH(
+      Support.IGNORED, ParameterType.TEXT, "", "ReadWriteMany volumes are not available yet."),
+  THROTTLE(Support.IGNORED, ParameterType.TEXT, "", "I/O limits are not available yet."),
+  IOPS_LIMIT(Support.IGNORED, ParameterType.TEXT, "", "I/O limits are not available yet."),
+  IOPS_READ_LIMIT(Support.IGNORED, ParameterType.TEXT, "", "I/O limits are not available yet."),
+  IOPS_WRITE_LIMIT(Support.IGNORED, ParameterType.TEXT, "", "I/O limits are not available yet."),
+  BANDWIDTH_LIMIT(Support.IGNORED, ParameterType.TEXT, "", "I/O limits are not available yet."),
+  BANDWIDTH_READ_LIMIT(
+      Support.IGNORED, ParameterType.TEXT, "", "I/O limits are not available yet."),
+  BANDWIDTH_WRITE_LIMIT(
+      Support.IGNORED, ParameterType.TEXT, "", "I/O limits are not available yet."),
+  DISK_SELECTOR(
+      Support.REFUSED,
+      ParameterType.TEXT,
+      "",
+      "Replicas use all disks of a node; use node-selector."),
+  DURABILITY(Support.REFUSED, ParameterType.TEXT, "", "Writes are durable once flushed.");
+
+  public static final String PREFIX = "ashlar.io/";
+
+  /** Ondat's prefix, accepted wherever {@link #PREFIX} is. */
+  public static final String ONDAT_PREFIX = "storageos.com/";
+
+  /** What setting a parameter does. */
+  public enum Support {
+    /** Can be changed while the volume is in use. */
+    MUTABLE,
+    /** Can be set at creation only. */
+    IMMUTABLE,
+    /** Has no effect, and is accepted with a warning. */
+    IGNORED,
+    /** Not implemented, and unsafe to ignore. */
+    REFUSED
+  }
+
+  private final String key = PREFIX + text();
+  private final Support support;
+  private final ParameterType type;
+  private final String defaultValue;
+  private final String description;
+
+  VolumeParameter(Support support, ParameterType type, String defaultValue, String description) {
+    this.support = support;
+    this.type = type;
+    this.defaultValue = defaultValue;
+    this.description = description;
+  }
+
+  /** The name without a prefix. */
+  public String text() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  public String key() {
+    return key;
+  }
+
+  public Support support() {
+    return support;
+  }
+
+  public ParameterType type() {
+    return type;
+  }
+
+  /** Empty if there is none. */
+  public String defaultValue() {
+    return defaultValue;
+  }
+
+  public String description() {
+    return description;
+  }
+
+  /** Its value among normalised parameters, or the default. */
+  public String in(Map<String, String> values) {
+    return values.getOrDefault(key, defaultValue);
+  }
+
+  public boolean isTrueIn(Map<String, String> values) {
+    return Boolean.parseBoolean(in(values));
+  }
+
+  /** Its name, then Ondat's if that differs by more than case and separators. */
+  public List<String> names() {
+    return switch (this) {
+      case HINT_PRIMARY -> List.of(text(), "hint.master");
+      case FIXED_TOPOLOGY -> List.of(text(), "fixed-topologies");
+      default -> List.of(text());
+    };
+  }
+
+  /** In the order of the table. */
+  public static List<VolumeParameter> with(Support... supports) {
+    return Stream.of(values()).filter(it -> List.of(supports).contains(it.support)).toList();
+  }
+
+  public static boolean hasPrefix(String key) {
+    return key.startsWith(PREFIX) || key.startsWith(ONDAT_PREFIX);
+  }
+
+  /** Case and separators do not matter. Only the keys of StorageOS 1 classes need no prefix. */
+  public static Optional<VolumeParameter> find(String key) {
+    String name = folded(hasPrefix(key) ? withoutPrefix(key) : key);
+    Stream<VolumeParameter> candidates =
+        hasPrefix(key)
+            ? Stream.of(values())
+            : Stream.of(POOL, DESCRIPTION, ADMIN_SECRET_NAME, ADMIN_SECRET_NAMESPACE);
+    return candidates
+        .filter(it -> it.names().stream().map(VolumeParameter::folded).anyMatch(name::equals))
+        .findFirst();
+  }
+
+  /** The accepted parameter with the smallest edit distance to a misspelt key. */
+  public static VolumeParameter nearest(String key) {
+    String name = folded(withoutPrefix(key));
+    return Collections.min(
+        with(Support.MUTABLE, Support.IMMUTABLE, Support.IGNORED),
+        Comparator.comparingInt(it -> editDistance(name, folded(it.text()))));
+  }
+
+  private static String withoutPrefix(String key) {
+    return key.substring(key.indexOf('/') + 1);
+  }
+
+  private static String folded(String name) {
+    return name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "").replace(".", "");
+  }
+
+  private static int editDistance(String from, String to) {
+    int[] row = IntStream.rangeClosed(0, to.length()).toArray();
+    for (int i = 0; i < from.length(); i++) {
+      int[] above = row.clone();
+      row[0] = i + 1;
+      for (int j = 0; j < to.length(); j++) {
+        int substitution = above[j] + (from.charAt(i) == to.charAt(j) ? 0 : 1);
+        row[j + 1] = Math.min(substitution, 1 + Math.min(row[j], above[j + 1]));
+      }
+    }
+    return row[to.length()];
+  }
+}
