@@ -1,4 +1,4 @@
-# A claim whose labels say more than its class: they win. They are read once, when the volume is made.
+# A claim whose labels say more than its class: they win. Editing a label changes the volume; removing it does not.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -1,5 +1,6 @@
 package io.ashlar.controller;
 
+import io.ashlar.controller.csi.LabelSync;
 import io.ashlar.controller.failover.DeadMountRestarts;
 import io.ashlar.controller.failover.NodeLossDetector;
 import io.ashlar.controller.failover.PodFailover;
@@ -9,6 +10,8 @@ import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.DrainProtection;
+import io.ashlar.controller.reconcile.ParameterWarnings;
+import io.ashlar.controller.reconcile.Rebalancer;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.env.Clock;
 import java.time.Duration;
@@ -26,6 +29,7 @@ final class Supervision {
   private final Events events;
   private final BiConsumer<String, HealthReport> status;
   private final RolloutGate rollouts;
+  private final boolean rebalance;
 
   /** Empty if pods are never deleted. */
   private final Optional<NodeLossDetector> detector;
@@ -38,6 +42,7 @@ final class Supervision {
     events = new Events(orchestrator.map(Orchestrator::events));
     status = backend.showHealth(cluster.health());
     rollouts = new RolloutGate(cluster, clock);
+    rebalance = automation.rebalance();
     detector =
         orchestrator
             .filter(_ -> automation.podFailover())
@@ -58,10 +63,18 @@ final class Supervision {
   /** The work of one term as the leader. */
   void lead(Periodic term) {
     term.every(TICK, "health", new HealthMonitor(cluster, events, status)::step);
+    term.every(
+        TICK.multipliedBy(5), "rebalance", new Rebalancer(cluster, events, clock, rebalance)::step);
+    term.every(
+        TICK.multipliedBy(5), "parameter-warnings", new ParameterWarnings(cluster, events)::step);
     orchestrator.ifPresent(it -> lead(term, it));
   }
 
   private void lead(Periodic term, Orchestrator ports) {
+    term.every(
+        TICK.multipliedBy(2),
+        "label-sync",
+        new LabelSync(cluster, ports.claims(), events, clock)::step);
     // Also when it is turned off, to lift the quarantines from before.
     PodFailover failover =
         new PodFailover(cluster, ports.machines(), ports.workloads(), events, clock);

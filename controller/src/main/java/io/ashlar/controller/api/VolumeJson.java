@@ -13,6 +13,7 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 
 /**
@@ -35,6 +36,9 @@ record VolumeJson(
     String compression,
     SortedMap<String, String> parameters,
     SortedMap<String, String> labels,
+    boolean encrypted,
+    Map<String, String> settings,
+    List<String> warnings,
     String node,
     String rollbackTo,
     List<Copy> copies) {
@@ -78,6 +82,9 @@ record VolumeJson(
         spec.compression().text(),
         spec.parameters(),
         spec.labels(),
+        record.key().isPresent(),
+        spec.settings(),
+        spec.warnings(),
         summary.node().map(NodeId::value).orElse(null),
         record.membership().rollback() == 0
             ? null

@@ -16,6 +16,7 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSummary;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -112,9 +113,13 @@ final class VolumesResource implements Resource {
 
   private void create(Context exchange) {
     NewVolume wanted = Json.read(exchange, NewVolume.class);
-    VolumeRecord created =
-        creation.create(
-            wanted.toCsi(snapshots::requireByIdOrName, volume -> require(volume).value()));
+    CreateVolumeRequest request =
+        wanted.toCsi(snapshots::requireByIdOrName, volume -> require(volume).value());
+    Optional<VolumeRecord> source =
+        Optional.ofNullable(wanted.fromSnapshot())
+            .map(snapshot -> snapshots.requireByIdOrName(snapshot).volume())
+            .or(() -> Optional.ofNullable(wanted.fromVolume()).map(it -> require(it).value()));
+    VolumeRecord created = creation.create(request, source);
     answer(exchange, created.id().value());
   }
 

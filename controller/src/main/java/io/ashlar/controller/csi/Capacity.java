@@ -1,37 +1,52 @@
 package io.ashlar.controller.csi;
 
+import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.placement.Candidate;
 import io.ashlar.controller.placement.Candidates;
+import io.ashlar.controller.placement.Placement;
+import io.ashlar.controller.placement.PlacementRequest;
+import io.ashlar.controller.placement.PlacementRules;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.reconcile.Cluster;
-import io.ashlar.controller.state.Scheduling;
+import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.csi.v1.GetCapacityRequest;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeParameter;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * GetCapacity. Volumes can be reached from everywhere, so topology does not narrow it; the number
- * of copies does. Where nodes are missing, CreateVolume makes fewer copies if the failure mode
- * allows it, and so there is room: where there is none, the scheduler starts no pod.
+ * GetCapacity. Volumes can be reached from every node with a plugin, so topology does not narrow it
+ * further; the number of copies does. Where nodes are missing, CreateVolume makes fewer copies if
+ * the failure mode allows it, and so there is room: where there is none, the scheduler starts no
+ * pod.
  *
  * @param availableBytes sum of the sizes that volumes of this kind may still have
  * @param volumeBytesMax largest single one
  */
 record Capacity(long availableBytes, long volumeBytesMax) {
+  /** The provisioner polls, so a zero reported during a restart would outlast the restart. */
+  private static final Duration RESTART_GRACE = Duration.ofSeconds(30);
+
   static Capacity of(Cluster cluster, SpacePolicy space, GetCapacityRequest request) {
     request.getVolumeCapabilitiesList().forEach(Uses::require);
-    Parameters parameters =
-        Parameters.of(Parameters.ofClass(request.getParametersMap()), Parameters.ofClaim(Map.of()));
+    Parameters parameters = parameters(request);
     cluster.nodes().readScheduling();
+    String node = request.getAccessibleTopology().getSegmentsOrDefault(PlacementRequest.NODE, "");
+    if (!node.isEmpty() && lacksPlugin(cluster.nodes(), new NodeId(node))) {
+      return new Capacity(0, 0);
+    }
     List<Long> headrooms =
-        candidates(cluster).stream()
-            .filter(candidate -> candidate.node().reachable())
-            .filter(candidate -> candidate.node().record().scheduling() == Scheduling.ACTIVE)
+        eligible(cluster, parameters).stream()
+            .filter(candidate -> candidate.node().inService())
             .filter(candidate -> hasSpace(space, candidate))
             .map(space::headroomBytes)
             .sorted(Comparator.reverseOrder())
@@ -43,6 +58,69 @@ record Capacity(long availableBytes, long volumeBytesMax) {
     long sum = headrooms.stream().mapToLong(Long::longValue).sum();
     long largest = Math.min(headrooms.get(copies - 1), Blocks.VOLUME_BYTES_MAX);
     return new Capacity(wholeBlocks(sum / copies), wholeBlocks(largest));
+  }
+
+  /**
+   * An invalid class has capacity. Otherwise the scheduler would report a lack of storage, and
+   * CreateVolume, whose error becomes an event on the claim, would never be called.
+   */
+  private static Parameters parameters(GetCapacityRequest request) {
+    try {
+      return Parameters.of(Parameters.ofClass(request.getParametersMap()), Map.of());
+    } catch (RefusedException invalid) {
+      return Parameters.of(Map.of(VolumeParameter.REPLICAS.key(), "0"), Map.of());
+    }
+  }
+
+  /** A selector that matches too few nodes is left for CreateVolume to report, too. */
+  private static List<Candidate> eligible(Cluster cluster, Parameters parameters) {
+    PlacementRules rules = PlacementRules.of(parameters.settings(), List.of());
+    List<Candidate> storage =
+        candidates(cluster).stream().filter(it -> !it.node().computeOnly()).toList();
+    List<Candidate> selected =
+        storage.stream().filter(it -> rules.violation(it.node()).isEmpty()).toList();
+    return selected.size() < parameters.failureMode().copiesToWrite(parameters.replicas())
+        ? storage
+        : selected;
+  }
+
+  /**
+   * Kubernetes asks only about nodes whose plugin has registered with the kubelet, so one that is
+   * unknown here is starting. The scheduler avoids nodes that are not ready by itself.
+   */
+  private static boolean lacksPlugin(NodeDirectory nodes, NodeId node) {
+    return nodes
+        .machine(node)
+        .map(
+            machine ->
+                machine.ready()
+                    && nodes.find(node).isPresent()
+                    && nodes.unreachableFor(node).compareTo(RESTART_GRACE) > 0)
+        .orElseGet(() -> !nodes.isReachable(node));
+  }
+
+  /** Refuses a change after which writes would wait for replicas that no node can take. */
+  static void requireWritable(Cluster cluster, VolumeRecord record, VolumeSpec next) {
+    Set<NodeId> holders =
+        record.replicas().stream()
+            .map(Member::node)
+            .filter(cluster.nodes()::isReachable)
+            .collect(Collectors.toSet());
+    int missing = next.copiesToWrite() - holders.size();
+    if (missing <= 0 || next.copiesToWrite() <= record.spec().copiesToWrite()) {
+      return;
+    }
+    Placement.Plan plan = cluster.plan(PlacementRequest.more(missing, next, holders, Set.of()));
+    if (plan.chosen().size() < missing) {
+      throw Requests.invalid(
+          "writes would stop: %d replicas with failure mode %s need %d nodes, and %d are available;"
+              + " add nodes or ask for less (%.400s)",
+          next.replicas(),
+          next.failureMode().text(),
+          next.copiesToWrite(),
+          holders.size() + plan.chosen().size(),
+          plan.reasons());
+    }
   }
 
   private static boolean hasSpace(SpacePolicy space, Candidate candidate) {

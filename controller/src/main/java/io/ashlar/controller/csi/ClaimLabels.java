@@ -15,4 +15,12 @@ public interface ClaimLabels {
    *     WRONG_STATE if there is no such claim
    */
   Map<String, String> of(String namespace, String name);
+
+  /**
+   * False if the claim's class is known to have no allowedTopologies. The provisioner then lists
+   * all current nodes as requisite, which must not exclude future nodes. Blocks.
+   */
+  default boolean restrictsTopology(String namespace, String name) {
+    return true;
+  }
 }

@@ -18,6 +18,8 @@ import io.ashlar.csi.v1.ControllerGetVolumeResponse;
 import io.ashlar.csi.v1.ControllerGrpc;
 import io.ashlar.csi.v1.ControllerListVolumeHealthRequest;
 import io.ashlar.csi.v1.ControllerListVolumeHealthResponse;
+import io.ashlar.csi.v1.ControllerModifyVolumeRequest;
+import io.ashlar.csi.v1.ControllerModifyVolumeResponse;
 import io.ashlar.csi.v1.ControllerPublishVolumeRequest;
 import io.ashlar.csi.v1.ControllerPublishVolumeResponse;
 import io.ashlar.csi.v1.ControllerServiceCapability;
@@ -64,6 +66,7 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
               RPC.Type.LIST_VOLUMES_PUBLISHED_NODES,
               RPC.Type.GET_CAPACITY,
               RPC.Type.EXPAND_VOLUME,
+              RPC.Type.MODIFY_VOLUME,
               RPC.Type.GET_VOLUME,
               RPC.Type.PUBLISH_READONLY,
               RPC.Type.SINGLE_NODE_MULTI_WRITER,
@@ -304,6 +307,14 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
             .setCapacityBytes(sizeBytes)
             .setNodeExpansionRequired(true)
             .build());
+  }
+
+  @Override
+  public void controllerModifyVolume(
+      ControllerModifyVolumeRequest request,
+      StreamObserver<ControllerModifyVolumeResponse> observer) {
+    changes.modify(request);
+    answer(observer, ControllerModifyVolumeResponse.getDefaultInstance());
   }
 
   @Override

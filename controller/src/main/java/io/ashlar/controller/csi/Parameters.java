@@ -1,210 +1,142 @@
 package io.ashlar.controller.csi;
 
-import io.ashlar.controller.state.RefusedException;
+import static io.ashlar.model.VolumeParameter.COMPRESSION;
+import static io.ashlar.model.VolumeParameter.ENCRYPTION;
+import static io.ashlar.model.VolumeParameter.FAILURE_MODE;
+import static io.ashlar.model.VolumeParameter.FAILURE_TOLERANCE;
+import static io.ashlar.model.VolumeParameter.HINT_PRIMARY;
+import static io.ashlar.model.VolumeParameter.REPLICAS;
+
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
+import io.ashlar.model.VolumeParameter;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
- * What StorageClass parameters and labels of a claim say; the label wins. Keys are {@code
- * ashlar.io/x}, with {@code storageos.com/x} as an alias that loses against it in the same place.
- * Nothing is ignored silently but what sidecars add under {@code csi.storage.k8s.io/}, and labels
- * that are not ours.
+ * The effective parameters of a volume.
  *
- * <p>{@code nocompress} says less than {@code compression} and the other way round; it is read as
- * the latter before a claim is compared with its class, so that the claim wins with either word.
+ * @param settings all others, unless they have their default value
  */
 record Parameters(
-    int replicas, FailureMode failureMode, Compression compression, boolean encryption) {
-  static final int REPLICAS_MAX = 5;
-
-  private static final String PREFIX = "ashlar.io/";
-  private static final String ALIAS = "storageos.com/";
-  private static final String SIDECARS = "csi.storage.k8s.io/";
-  private static final String REPLICAS = "replicas";
-  private static final String FAILURE_MODE = "failure-mode";
-  private static final String COMPRESSION = "compression";
-  private static final String NOCOMPRESS = "nocompress";
-  private static final String ENCRYPTION = "encryption";
-
-  private static final SortedSet<String> BUILT =
-      new TreeSet<>(Set.of(REPLICAS, FAILURE_MODE, COMPRESSION, NOCOMPRESS, ENCRYPTION));
-
-  private static final SortedSet<String> CHANGEABLE =
-      new TreeSet<>(Set.of(REPLICAS, FAILURE_MODE, COMPRESSION));
-
-  /** Known to the product; each leaves this list when its feature comes. */
-  private static final SortedSet<String> NOT_YET =
-      new TreeSet<>(
-          Set.of(
-              "topology-aware",
-              "topology-key",
-              "fixed-topology",
-              "pool",
-              "disk-selector",
-              "node-selector",
-              "automatic-data-locality",
-              "iops-limit",
-              "iops-read-limit",
-              "iops-write-limit",
-              "bandwidth-limit",
-              "bandwidth-read-limit",
-              "bandwidth-write-limit",
-              "durability",
-              "hint-primary",
-              "nfs-squash"));
-
-  /** Parameters of a class, normalised to {@code ashlar.io/} keys. */
+    int replicas,
+    FailureMode failureMode,
+    Compression compression,
+    boolean encryption,
+    Map<String, String> settings) {
+  /** Parameters of a class, normalised. */
   static SortedMap<String, String> ofClass(Map<String, String> parameters) {
     Requests.requireSmall("parameters", parameters);
-    return normalise("parameter", parameters);
+    return ParameterParser.normalise("parameter", parameters);
   }
 
-  /** Those of a claim's labels that are meant for us, normalised alike. */
+  /** Parameters of a VolumeAttributesClass or of a change, normalised. */
+  static SortedMap<String, String> mutable(Map<String, String> parameters) {
+    SortedMap<String, String> values = ofClass(parameters);
+    ParameterParser.requireMutable(values);
+    return values;
+  }
+
+  /** Those of a claim's labels that are volume parameters, normalised. */
   static SortedMap<String, String> ofClaim(Map<String, String> labels) {
     SortedMap<String, String> ours = new TreeMap<>(labels);
-    ours.keySet().removeIf(key -> !key.startsWith(PREFIX) && !key.startsWith(ALIAS));
-    return normalise("label", ours);
+    ours.keySet().removeIf(key -> !VolumeParameter.hasPrefix(key));
+    return ParameterParser.normalise("label", ours);
   }
 
-  static Parameters of(SortedMap<String, String> ofClass, SortedMap<String, String> ofClaim) {
-    SortedMap<String, String> given = new TreeMap<>(ofClass);
-    given.putAll(ofClaim);
-    int replicas = replicas(given.getOrDefault(PREFIX + REPLICAS, "1"));
-    FailureMode mode = failureMode(given.getOrDefault(PREFIX + FAILURE_MODE, "soft"));
-    requirePossible(mode, replicas);
-    Compression compression = compression(given.getOrDefault(PREFIX + COMPRESSION, "none"));
-    boolean encryption = flag(ENCRYPTION, given.getOrDefault(PREFIX + ENCRYPTION, "false"));
-    return new Parameters(replicas, mode, compression, encryption);
+  /** The current values of a volume, normalised. */
+  static SortedMap<String, String> ofVolume(VolumeRecord volume) {
+    SortedMap<String, String> values = ofSpec(volume.spec());
+    values.put(ENCRYPTION.key(), String.valueOf(volume.key().isPresent()));
+    return values;
   }
 
-  /** More copies than there are cannot be needed for writing. */
-  static void requirePossible(FailureMode mode, int replicas) {
-    if (mode.kind() == FailureMode.Kind.TOLERATE && mode.tolerance() > replicas) {
+  static SortedMap<String, String> ofSpec(VolumeSpec spec) {
+    SortedMap<String, String> values = new TreeMap<>(spec.settings());
+    values.put(REPLICAS.key(), String.valueOf(spec.replicas()));
+    values.put(FAILURE_MODE.key(), spec.failureMode().text());
+    values.put(COMPRESSION.key(), spec.compression().text());
+    return values;
+  }
+
+  /** The values of a clone's source, except where the clone has its own. */
+  static SortedMap<String, String> inherited(VolumeRecord source, Map<String, String> own) {
+    SortedMap<String, String> values = ofVolume(source);
+    values.remove(HINT_PRIMARY.key());
+    values.putAll(own);
+    if (!own.containsKey(FAILURE_MODE.key())
+        && source.spec().failureMode().tolerance() > Integer.parseInt(REPLICAS.in(values))) {
+      values.put(FAILURE_MODE.key(), REPLICAS.in(values));
+    }
+    return values;
+  }
+
+  /** Merges two sets of normalised values. */
+  static Parameters of(Map<String, String> base, Map<String, String> overrides) {
+    SortedMap<String, String> values = new TreeMap<>(base);
+    values.putAll(overrides);
+    int replicas = Integer.parseInt(REPLICAS.in(values));
+    FailureMode mode = failureMode(FAILURE_MODE.in(values));
+    // A new tolerance also replaces the number that an earlier one was turned into.
+    boolean replacesNumber =
+        mode.kind() == FailureMode.Kind.TOLERATE
+            && overrides.containsKey(FAILURE_TOLERANCE.key())
+            && !overrides.containsKey(FAILURE_MODE.key());
+    if (values.containsKey(FAILURE_TOLERANCE.key())
+        && (mode.equals(FailureMode.SOFT) || replacesNumber)) {
+      mode =
+          new FailureMode(
+              FailureMode.Kind.TOLERATE,
+              Math.max(0, replicas - Integer.parseInt(FAILURE_TOLERANCE.in(values))));
+    }
+    if (mode.tolerance() > replicas) {
       throw Requests.invalid(
-          "%s%s %d needs %d copies, a volume with %d replicas has %d",
-          PREFIX,
-          FAILURE_MODE,
+          "%s %d needs %d copies, a volume with %d replicas has %d",
+          FAILURE_MODE.key(),
           mode.tolerance(),
           mode.copiesToWrite(replicas),
           replicas,
           replicas + 1);
     }
+    return new Parameters(
+        replicas,
+        mode,
+        Compression.of(COMPRESSION.in(values)).orElseThrow(),
+        ENCRYPTION.isTrueIn(values),
+        settingsIn(values));
   }
 
-  /** Of a volume that is there. */
+  private static Map<String, String> settingsIn(Map<String, String> values) {
+    Map<String, String> settings = new TreeMap<>(values);
+    Stream.of(REPLICAS, FAILURE_MODE, FAILURE_TOLERANCE, COMPRESSION, ENCRYPTION)
+        .forEach(it -> settings.remove(it.key()));
+    Stream.of(VolumeParameter.values()).forEach(it -> settings.remove(it.key(), it.defaultValue()));
+    return settings;
+  }
+
+  /** Validates a change of an existing volume. */
   static ParameterChanges changes(Map<String, String> parameters) {
-    SortedMap<String, String> given = ofClass(parameters);
-    given.keySet().stream()
-        .filter(key -> !CHANGEABLE.contains(key.substring(PREFIX.length())))
-        .findFirst()
-        .ifPresent(
-            key -> {
-              throw Requests.invalid(
-                  "parameter '%s' cannot be changed yet once a volume is there; after %s these can:"
-                      + " %s",
-                  key, PREFIX, String.join(", ", CHANGEABLE));
-            });
-    return new ParameterChanges(
-        Optional.ofNullable(given.get(PREFIX + REPLICAS)).map(Parameters::replicas),
-        Optional.ofNullable(given.get(PREFIX + FAILURE_MODE)).map(Parameters::failureMode),
-        Optional.ofNullable(given.get(PREFIX + COMPRESSION)).map(Parameters::compression));
+    SortedMap<String, String> rest = mutable(parameters);
+    Optional<Integer> replicas =
+        Optional.ofNullable(rest.remove(REPLICAS.key())).map(Integer::valueOf);
+    Optional<FailureMode> mode =
+        Optional.ofNullable(rest.remove(FAILURE_MODE.key())).map(Parameters::failureMode);
+    Optional<Compression> compression =
+        Optional.ofNullable(rest.remove(COMPRESSION.key())).flatMap(Compression::of);
+    return new ParameterChanges(replicas, mode, compression, rest);
   }
 
-  private static SortedMap<String, String> normalise(String what, Map<String, String> parameters) {
-    SortedMap<String, String> given = new TreeMap<>();
-    for (Map.Entry<String, String> entry : new TreeMap<>(parameters).entrySet()) {
-      String key = entry.getKey();
-      if (key.startsWith(SIDECARS)) {
-        continue;
-      }
-      if (key.startsWith(PREFIX)) {
-        given.put(PREFIX + known(what, key, key.substring(PREFIX.length())), entry.getValue());
-      } else if (key.startsWith(ALIAS)) {
-        given.putIfAbsent(
-            PREFIX + known(what, key, key.substring(ALIAS.length())), entry.getValue());
-      } else {
-        throw unknown(what, key);
-      }
-    }
-    readNocompress(what, given);
-    return given;
-  }
-
-  /** Puts {@code compression} in the place of {@code nocompress}. */
-  private static void readNocompress(String what, SortedMap<String, String> given) {
-    String off = given.remove(PREFIX + NOCOMPRESS);
-    if (off == null) {
-      return;
-    }
-    boolean none = flag(NOCOMPRESS, off);
-    String kind =
-        given.putIfAbsent(PREFIX + COMPRESSION, (none ? Compression.NONE : Compression.LZ4).text());
-    if (kind != null && none != (compression(kind) == Compression.NONE)) {
-      throw Requests.invalid(
-          "%s '%s%s' is '%s' and '%s%s' is '%s': one says the opposite of the other",
-          what, PREFIX, NOCOMPRESS, off, PREFIX, COMPRESSION, kind);
-    }
-  }
-
-  private static String known(String what, String key, String name) {
-    if (NOT_YET.contains(name)) {
-      throw Requests.invalid(
-          "%s '%s' is not available yet; available are, after %s: %s",
-          what, key, PREFIX, String.join(", ", BUILT));
-    }
-    if (!BUILT.contains(name)) {
-      throw unknown(what, key);
-    }
-    return name;
-  }
-
-  private static RefusedException unknown(String what, String key) {
-    return Requests.invalid(
-        "%s '%s' is not known; known are, after %s (or %s): %s; not available yet: %s",
-        what, key, PREFIX, ALIAS, String.join(", ", BUILT), String.join(", ", NOT_YET));
-  }
-
-  private static int replicas(String value) {
-    if (!value.matches("[0-5]")) {
-      throw Requests.invalid(
-          "'%s%s' is '%s': want a number from 0 to %d", PREFIX, REPLICAS, value, REPLICAS_MAX);
-    }
-    return Integer.parseInt(value);
-  }
-
-  private static boolean flag(String name, String value) {
-    if (!value.equals("true") && !value.equals("false")) {
-      throw Requests.invalid("'%s%s' is '%s': want true or false", PREFIX, name, value);
-    }
-    return value.equals("true");
-  }
-
-  private static Compression compression(String value) {
-    return Compression.of(value)
-        .orElseThrow(
-            () ->
-                Requests.invalid(
-                    "'%s%s' is '%s': want lz4, zstd or none", PREFIX, COMPRESSION, value));
-  }
-
-  private static FailureMode failureMode(String value) {
-    return switch (value) {
+  private static FailureMode failureMode(String canonical) {
+    return switch (canonical) {
       case "soft" -> FailureMode.SOFT;
       case "hard" -> FailureMode.HARD;
       case "alwayson" -> FailureMode.ALWAYSON;
-      case "0", "1", "2", "3", "4", "5" ->
-          new FailureMode(FailureMode.Kind.TOLERATE, Integer.parseInt(value));
-      default ->
-          throw Requests.invalid(
-              "'%s%s' is '%s': want soft, hard, alwayson or a number from 0 to 5",
-              PREFIX, FAILURE_MODE, value);
+      default -> new FailureMode(FailureMode.Kind.TOLERATE, Integer.parseInt(canonical));
     };
   }
 }

@@ -11,6 +11,7 @@ import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.ControllerExpandVolumeRequest;
+import io.ashlar.csi.v1.ControllerModifyVolumeRequest;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
@@ -47,8 +48,7 @@ public final class VolumeChanges {
     }
 
     private VolumeRecord applied(VolumeRecord record) {
-      VolumeSpec next = applied(record.spec());
-      return next.equals(record.spec()) ? record : record.respecified(next);
+      return record.withSpec(applied(record.spec()));
     }
 
     private VolumeSpec applied(VolumeSpec spec) {
@@ -69,6 +69,15 @@ public final class VolumeChanges {
     }
     Change larger = new Change(Optional.of(request.getCapacityRange()), ParameterChanges.NONE);
     return change(request.getVolumeId(), larger, OptionalLong.empty()).spec().sizeBytes();
+  }
+
+  /** ControllerModifyVolume. Returns before new replicas are in sync. */
+  void modify(ControllerModifyVolumeRequest request) {
+    Requests.requireVolumeId(request.getVolumeId());
+    Change wanted = Change.of(Optional.empty(), request.getMutableParamsMap());
+    VolumeRecord record = work.require(request.getVolumeId()).value();
+    Capacity.requireWritable(work.cluster(), record, wanted.applied(record.spec()));
+    var _ = change(request.getVolumeId(), wanted, OptionalLong.empty());
   }
 
   /**

@@ -2,6 +2,7 @@ package io.ashlar.controller.csi;
 
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.placement.PlacementRequest;
+import io.ashlar.controller.placement.PlacementRules;
 import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.Operations.Deleting;
 import io.ashlar.controller.state.RefusedException;
@@ -15,7 +16,6 @@ import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.CreateVolumeRequest;
-import io.ashlar.csi.v1.Topology;
 import io.ashlar.csi.v1.VolumeContentSource;
 import io.ashlar.csi.v1.VolumeContentSource.TypeCase;
 import io.ashlar.model.Member;
@@ -26,18 +26,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** CreateVolume: idempotent by name; after a final error nothing is left behind. */
 public final class VolumeCreation {
   private static final Logger log = LoggerFactory.getLogger(VolumeCreation.class);
-
-  /** What {@code --extra-create-metadata} of external-provisioner adds. */
-  private static final String CLAIM_NAME = "csi.storage.k8s.io/pvc/name";
-
-  private static final String CLAIM_NAMESPACE = "csi.storage.k8s.io/pvc/namespace";
 
   private final VolumeWork work;
   private final Snapshots snapshots;
@@ -52,29 +46,22 @@ public final class VolumeCreation {
       String name,
       List<VolumeUse> uses,
       SortedMap<String, String> parameters,
-      CreateVolumeRequest request) {
-    VolumeSpec spec(long sizeBytes, SortedMap<String, String> labels, Parameters effective) {
-      return new VolumeSpec(
-          name,
-          sizeBytes,
-          effective.replicas(),
-          effective.failureMode(),
-          effective.compression(),
-          parameters,
-          labels,
-          uses);
-    }
-  }
+      CreateVolumeRequest request) {}
 
   /** Answers when the volume is there. */
   public VolumeRecord create(CreateVolumeRequest request) {
+    return create(request, Optional.empty());
+  }
+
+  /** Likewise, with the settings of {@code template} in place of the defaults. */
+  public VolumeRecord create(CreateVolumeRequest request, Optional<VolumeRecord> template) {
     Wanted wanted = wanted(request);
     String key = VolumeKeys.ofName(wanted.name);
     CallDeadline deadline = work.deadline();
     while (true) {
       Optional<VolumeRecord> existing = work.cluster().volumes().get(key).map(Versioned::value);
       if (existing.isEmpty()) {
-        existing = begin(key, wanted);
+        existing = begin(key, wanted, template);
       }
       if (existing.isPresent() && existing.get().operations().deleting().isEmpty()) {
         requireSame(existing.get(), wanted);
@@ -92,13 +79,9 @@ public final class VolumeCreation {
         && request.getVolumeContentSource().getTypeCase() == TypeCase.TYPE_NOT_SET) {
       throw Requests.invalid("volume_content_source has to name a snapshot or a volume");
     }
-    if (request.getMutableParamsCount() > 0) {
-      throw Requests.invalid(
-          "mutable parameters %s are not available yet",
-          request.getMutableParamsMap().keySet().stream().sorted().toList());
-    }
-    return new Wanted(
-        request.getName(), uses, Parameters.ofClass(request.getParametersMap()), request);
+    SortedMap<String, String> parameters = Parameters.ofClass(request.getParametersMap());
+    parameters.putAll(Parameters.mutable(request.getMutableParamsMap()));
+    return new Wanted(request.getName(), uses, parameters, request);
   }
 
   /** Of another volume a snapshot is taken first, which goes when nobody needs it any more. */
@@ -135,33 +118,10 @@ public final class VolumeCreation {
     return Sizes.forNew(atLeast, uses);
   }
 
-  /** Of the claim that external-provisioner names, if it does ({@code --extra-create-metadata}). */
-  private SortedMap<String, String> labels(CreateVolumeRequest request) {
-    String namespace = request.getParametersOrDefault(CLAIM_NAMESPACE, "");
-    String name = request.getParametersOrDefault(CLAIM_NAME, "");
-    return namespace.isEmpty() || name.isEmpty()
-        ? Parameters.ofClaim(Map.of())
-        : Parameters.ofClaim(work.claims().of(namespace, name));
-  }
-
-  /**
-   * Best first. The volume can be reached from everywhere: topology says where it should be local.
-   */
-  private static List<Map<String, String>> preferred(CreateVolumeRequest request) {
-    return Stream.concat(
-            request.getAccessibilityRequirements().getPreferredList().stream(),
-            request.getAccessibilityRequirements().getRequisiteList().stream())
-        .map(Topology::getSegmentsMap)
-        .toList();
-  }
-
-  /** Places the copies and writes the record; empty if another call was faster. */
-  private Optional<VolumeRecord> begin(String key, Wanted wanted) {
-    SortedMap<String, String> labels = labels(wanted.request);
-    Parameters effective = Parameters.of(wanted.parameters, labels);
-    Optional<VolumeSource> source = source(wanted);
-    VolumeSpec spec =
-        wanted.spec(sizeBytes(wanted.request, wanted.uses, source), labels, effective);
+  /** A clone has to begin on a node of its source. If its rules allow none, it is moved later. */
+  private Placement.Plan place(
+      VolumeSpec spec, Optional<VolumeSource> source, List<Map<String, String>> preferred) {
+    Set<NodeId> excluded = source.map(this::nodesWithout).orElse(Set.of());
     Placement.Plan plan =
         work.cluster()
             .plan(
@@ -169,8 +129,22 @@ public final class VolumeCreation {
                     spec.copies(),
                     spec.sizeBytes(),
                     Set.of(),
-                    source.map(this::nodesWithout).orElse(Set.of()),
-                    preferred(wanted.request)));
+                    excluded,
+                    preferred,
+                    PlacementRules.of(spec)));
+    return plan.chosen().isEmpty() && source.isPresent()
+        ? work.cluster()
+            .plan(new PlacementRequest(1, spec.sizeBytes(), Set.of(), excluded, preferred))
+        : plan;
+  }
+
+  /** Places the copies and writes the record; empty if another call was faster. */
+  private Optional<VolumeRecord> begin(String key, Wanted wanted, Optional<VolumeRecord> template) {
+    NewVolumeSettings settings =
+        new NewVolumeSettings(work, wanted.request, wanted.parameters, template);
+    Optional<VolumeSource> source = source(wanted);
+    VolumeSpec spec = settings.spec(sizeBytes(wanted.request, wanted.uses, source), wanted.uses);
+    Placement.Plan plan = place(spec, source, settings.preferred());
     // A volume from a snapshot begins where that is; further copies are made of it then.
     int needed = source.isPresent() ? 1 : spec.failureMode().copiesToWrite(spec.replicas());
     if (plan.chosen().size() < needed) {
@@ -194,7 +168,7 @@ public final class VolumeCreation {
             work.cluster().rng().nextLong(),
             members,
             new DataKeys(work)
-                .forNew(wanted.request.getSecretsMap(), source, effective.encryption()));
+                .forNew(wanted.request.getSecretsMap(), source, settings.encryption()));
     VolumeRecord record =
         source
             .map(it -> blank.from(it.content(), it.info()))

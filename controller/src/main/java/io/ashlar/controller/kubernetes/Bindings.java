@@ -43,6 +43,14 @@ final class Bindings implements AutoCloseable {
         .collect(Collectors.toMap(Binding::volume, Binding::claim, (first, _) -> first));
   }
 
+  /** From the cache. Empty unless the PersistentVolume is bound to the claim with this uid. */
+  Optional<VolumeId> boundTo(String persistentVolume, String claimUid) {
+    return bindings
+        .get(persistentVolume)
+        .filter(it -> claimUid.equals(it.claim().getUid()))
+        .map(Binding::volume);
+  }
+
   /** Blocks. Empty if the claim is not bound to an Ashlar volume. */
   Optional<VolumeId> volumeOf(String namespace, String claim) {
     return Optional.ofNullable(

@@ -45,7 +45,8 @@ final class KubernetesMachines implements Machines, AutoCloseable {
         drainProtection
             && !Pods.isTrue(
                 node.getMetadata().getAnnotations().getOrDefault(Machine.ALLOW_DRAIN, "")),
-        taints.contains(QUARANTINE_TAINT));
+        taints.contains(QUARANTINE_TAINT),
+        node.getMetadata().getLabels());
   }
 
   @Override

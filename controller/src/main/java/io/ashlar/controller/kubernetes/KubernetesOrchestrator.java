@@ -9,6 +9,7 @@ import java.util.Optional;
 public final class KubernetesOrchestrator implements AutoCloseable {
   private final KubernetesMachines machines;
   private final Bindings bindings;
+  private final KubernetesClaims claims;
   private final Optional<KubernetesDrainGuards> guards;
   private final KubernetesEvents events;
   private final Orchestrator ports;
@@ -22,6 +23,7 @@ public final class KubernetesOrchestrator implements AutoCloseable {
       KubernetesClient client, String namespace, Optional<String> guardTemplate) {
     machines = new KubernetesMachines(client, guardTemplate.isPresent());
     bindings = new Bindings(client);
+    claims = new KubernetesClaims(client, bindings);
     guards = guardTemplate.map(name -> new KubernetesDrainGuards(client, namespace, name));
     events = new KubernetesEvents(client, bindings);
     ports =
@@ -29,7 +31,8 @@ public final class KubernetesOrchestrator implements AutoCloseable {
             machines,
             new KubernetesWorkloads(client, bindings),
             guards.map(DrainGuards.class::cast),
-            events);
+            events,
+            claims);
   }
 
   public Orchestrator ports() {
@@ -40,6 +43,7 @@ public final class KubernetesOrchestrator implements AutoCloseable {
   public void close() {
     events.close();
     guards.ifPresent(KubernetesDrainGuards::close);
+    claims.close();
     bindings.close();
     machines.close();
   }

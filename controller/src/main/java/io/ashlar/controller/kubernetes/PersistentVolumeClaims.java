@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.Map;
+import java.util.Optional;
 
 /** Labels of the claim that a volume is made for. */
 public final class PersistentVolumeClaims implements ClaimLabels {
@@ -30,6 +31,25 @@ public final class PersistentVolumeClaims implements ClaimLabels {
       throw new RefusedException(
           Kind.UNREACHABLE,
           "labels of claim %s/%s cannot be read now: %s",
+          namespace,
+          name,
+          failed.getMessage());
+    }
+  }
+
+  @Override
+  public boolean restrictsTopology(String namespace, String name) {
+    try {
+      return Optional.ofNullable(
+              client.persistentVolumeClaims().inNamespace(namespace).withName(name).get())
+          .map(claim -> claim.getSpec().getStorageClassName())
+          .map(className -> client.storage().v1().storageClasses().withName(className).get())
+          .map(storageClass -> !storageClass.getAllowedTopologies().isEmpty())
+          .orElse(true);
+    } catch (KubernetesClientException failed) {
+      throw new RefusedException(
+          Kind.UNREACHABLE,
+          "the StorageClass of claim %s/%s cannot be read now: %s",
           namespace,
           name,
           failed.getMessage());

@@ -322,7 +322,9 @@ public final class NodeDirectory {
     NodeRecord node = known.node();
     boolean cordoned = node.scheduling() == Scheduling.ACTIVE && isCordoned(node.id());
     return new NodeStatus(
-        cordoned ? node.withScheduling(Scheduling.CORDONED) : node, isReachable(known));
+        cordoned ? node.withScheduling(Scheduling.CORDONED) : node,
+        isReachable(known),
+        machine(node.id()).map(Machine::labels).orElse(Map.of()));
   }
 
   private boolean isReachable(Heard known) {

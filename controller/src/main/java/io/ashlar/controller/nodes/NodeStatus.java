@@ -1,11 +1,49 @@
 package io.ashlar.controller.nodes;
 
 import io.ashlar.controller.state.NodeRecord;
+import io.ashlar.controller.state.Scheduling;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.ParameterType;
+import java.util.Map;
+import java.util.Optional;
 
-/** A node as it registered, with its latest pools, and whether it was heard of lately. */
-public record NodeStatus(NodeRecord record, boolean reachable) {
+/**
+ * A node as it registered, with its latest pools, and whether it was heard of lately.
+ *
+ * @param labels from the orchestrator
+ */
+public record NodeStatus(NodeRecord record, boolean reachable, Map<String, String> labels) {
+  public NodeStatus(NodeRecord record, boolean reachable) {
+    this(record, reachable, Map.of());
+  }
+
   public NodeId id() {
     return record.id();
+  }
+
+  /** The topology that the daemon was started with overrides the orchestrator's labels. */
+  public Optional<String> label(String key) {
+    return Optional.ofNullable(record.topology().getOrDefault(key, labels.get(key)));
+  }
+
+  /** Whether it has all of these topology segments. */
+  public boolean isIn(Map<String, String> segments) {
+    return segments.entrySet().stream()
+        .allMatch(it -> label(it.getKey()).equals(Optional.of(it.getValue())));
+  }
+
+  /** Attaches volumes, but stores no replicas. */
+  public boolean computeOnly() {
+    return record.pools().isEmpty()
+        || label("ashlar.io/computeonly")
+            .or(() -> label("ashlar.io/compute-only"))
+            .or(() -> label("storageos.com/computeonly"))
+            .flatMap(ParameterType::flag)
+            .orElseGet(() -> label("storageos.com/deployment").equals(Optional.of("computeonly")));
+  }
+
+  /** Reachable, and neither cordoned nor draining. */
+  public boolean inService() {
+    return reachable && record.scheduling() == Scheduling.ACTIVE;
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.controller.orchestrator;
 
+import java.util.Map;
+
 /**
  * A node as the orchestrator sees it.
  *
@@ -8,7 +10,15 @@ package io.ashlar.controller.orchestrator;
  * @param quarantined whether a pod failover has closed it to new pods
  */
 public record Machine(
-    boolean ready, boolean cordoned, boolean drainProtected, boolean quarantined) {
+    boolean ready,
+    boolean cordoned,
+    boolean drainProtected,
+    boolean quarantined,
+    Map<String, String> labels) {
   /** Node annotation that turns drain protection off for one node. */
   public static final String ALLOW_DRAIN = "ashlar.io/allow-drain";
+
+  public Machine {
+    labels = Map.copyOf(labels);
+  }
 }

@@ -8,4 +8,8 @@ import java.util.Optional;
  * @param guards empty if drain protection is off
  */
 public record Orchestrator(
-    Machines machines, Workloads workloads, Optional<DrainGuards> guards, Events.Sink events) {}
+    Machines machines,
+    Workloads workloads,
+    Optional<DrainGuards> guards,
+    Events.Sink events,
+    Claims claims) {}

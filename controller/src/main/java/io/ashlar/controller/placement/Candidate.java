@@ -25,6 +25,6 @@ public record Candidate(NodeStatus node, long provisionedBytes, int copies) {
   }
 
   public String zone() {
-    return node.record().topology().getOrDefault(PlacementRequest.ZONE, "");
+    return PlacementRules.DEFAULT.domain(node);
   }
 }

@@ -44,6 +44,7 @@ public final class Placement {
     this.space = space;
     this.filters =
         List.of(
+            new PlacementFilter("rules", (request, it) -> request.rules().violation(it.node())),
             new PlacementFilter("reachable", Placement::unreachable),
             new PlacementFilter("schedulable", Placement::cordoned),
             new PlacementFilter("one-copy-per-node", Placement::holdsCopy),
@@ -68,7 +69,7 @@ public final class Placement {
     return new Plan(choose(request, passed, candidates), rejected);
   }
 
-  private Optional<String> rejection(PlacementRequest request, Candidate candidate) {
+  Optional<String> rejection(PlacementRequest request, Candidate candidate) {
     return filters.stream()
         .map(filter -> filter.check().rejection(request, candidate))
         .flatMap(Optional::stream)
@@ -127,14 +128,15 @@ public final class Placement {
     Map<String, Integer> copiesInZone = new HashMap<>();
     all.stream()
         .filter(candidate -> request.holders().contains(candidate.id()))
-        .forEach(holder -> copiesInZone.merge(holder.zone(), 1, Integer::sum));
+        .forEach(
+            holder -> copiesInZone.merge(request.rules().domain(holder.node()), 1, Integer::sum));
     List<Candidate> rest = new ArrayList<>(passed);
     List<Chosen> chosen = new ArrayList<>();
     while (chosen.size() < request.copies() && !rest.isEmpty()) {
       boolean first = chosen.isEmpty() && request.holders().isEmpty();
       Candidate best = rest.stream().min(order(request, copiesInZone, first)).orElseThrow();
       rest.remove(best);
-      copiesInZone.merge(best.zone(), 1, Integer::sum);
+      copiesInZone.merge(request.rules().domain(best.node()), 1, Integer::sum);
       chosen.add(new Chosen(best.id(), best.pool().orElseThrow().name()));
     }
     return List.copyOf(chosen);
@@ -146,7 +148,8 @@ public final class Placement {
     Comparator<Candidate> local =
         Comparator.comparingInt(candidate -> first ? preference(request, candidate) : 0);
     return local
-        .thenComparingInt(candidate -> copiesInZone.getOrDefault(candidate.zone(), 0))
+        .thenComparingInt(
+            candidate -> copiesInZone.getOrDefault(request.rules().domain(candidate.node()), 0))
         .thenComparingInt(Candidate::copies)
         .thenComparing(
             Comparator.comparingLong(
@@ -158,7 +161,7 @@ public final class Placement {
   private static int preference(PlacementRequest request, Candidate candidate) {
     for (int index = 0; index < request.preferred().size(); index++) {
       Map<String, String> segments = request.preferred().get(index);
-      if (candidate.node().record().topology().entrySet().containsAll(segments.entrySet())) {
+      if (candidate.node().isIn(segments)) {
         return index;
       }
     }

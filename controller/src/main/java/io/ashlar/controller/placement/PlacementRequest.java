@@ -1,5 +1,6 @@
 package io.ashlar.controller.placement;
 
+import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.model.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -17,13 +18,34 @@ public record PlacementRequest(
     long sizeBytes,
     Set<NodeId> holders,
     Set<NodeId> excluded,
-    List<Map<String, String>> preferred) {
-  /** The failure domain that copies are spread over. */
+    List<Map<String, String>> preferred,
+    PlacementRules rules) {
+  /** The failure domain that copies are spread over by default. */
   public static final String ZONE = "topology.kubernetes.io/zone";
+
+  /** The topology key under which every node reports its name. */
+  public static final String NODE = "topology.ashlar.io/node";
 
   public PlacementRequest {
     holders = Set.copyOf(holders);
     excluded = Set.copyOf(excluded);
     preferred = List.copyOf(preferred);
+  }
+
+  /** Under the default rules. */
+  public PlacementRequest(
+      int copies,
+      long sizeBytes,
+      Set<NodeId> holders,
+      Set<NodeId> excluded,
+      List<Map<String, String>> preferred) {
+    this(copies, sizeBytes, holders, excluded, preferred, PlacementRules.DEFAULT);
+  }
+
+  /** For more replicas of an existing volume. */
+  public static PlacementRequest more(
+      int copies, VolumeSpec spec, Set<NodeId> holders, Set<NodeId> excluded) {
+    return new PlacementRequest(
+        copies, spec.sizeBytes(), holders, excluded, List.of(), PlacementRules.of(spec));
   }
 }

@@ -71,9 +71,7 @@ final class CopyAddition {
   static Placement.Plan plan(Cluster cluster, VolumeRecord record, Set<NodeId> avoided) {
     Set<NodeId> without = new HashSet<>(avoided);
     without.addAll(nodes(record, true));
-    return cluster.plan(
-        new PlacementRequest(
-            1, record.spec().sizeBytes(), nodes(record, false), without, List.of()));
+    return cluster.plan(PlacementRequest.more(1, record.spec(), nodes(record, false), without));
   }
 
   /** Those that are leaving leave their zones, too: the new copy may take the place. */

@@ -1,6 +1,6 @@
 package io.ashlar.controller.reconcile;
 
-import io.ashlar.controller.placement.PlacementRequest;
+import io.ashlar.controller.placement.PlacementRules;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
@@ -86,8 +86,8 @@ final class CopyDismissal {
   }
 
   /**
-   * The one whose loss costs least: not in sync, on a silent node, not where the volume is used. Of
-   * several such, one that is not alone in its zone.
+   * The one whose loss costs least: not in sync, on a silent node, against the placement rules, not
+   * where the volume is used. Of several such, one that is not alone in its zone.
    */
   private Member surplus(VolumeRecord record) {
     List<Member> staying =
@@ -95,28 +95,33 @@ final class CopyDismissal {
     return staying.stream()
         .min(
             Comparator.comparingInt((Member member) -> cost(record, member))
-                .thenComparing(member -> isAlone(member, staying)))
+                .thenComparing(
+                    member -> isAlone(PlacementRules.of(record.spec()), member, staying)))
         .orElseThrow();
   }
 
-  private boolean isAlone(Member member, List<Member> staying) {
+  private boolean isAlone(PlacementRules rules, Member member, List<Member> staying) {
     return staying.stream()
-        .noneMatch(other -> !other.equals(member) && zone(other).equals(zone(member)));
+        .noneMatch(
+            other -> !other.equals(member) && zone(rules, other).equals(zone(rules, member)));
   }
 
-  private String zone(Member member) {
-    return cluster
-        .nodes()
-        .find(member.node())
-        .map(node -> node.record().topology().get(PlacementRequest.ZONE))
-        .orElse("");
+  private String zone(PlacementRules rules, Member member) {
+    return cluster.nodes().find(member.node()).map(rules::domain).orElse("");
   }
 
   private int cost(VolumeRecord record, Member member) {
-    return (member.inSync() ? 4 : 0)
+    boolean misplaced =
+        cluster
+            .nodes()
+            .find(member.node())
+            .flatMap(PlacementRules.of(record.spec())::violation)
+            .isPresent();
+    return (member.inSync() ? 8 : 0)
         + (cluster.nodes().isReachable(member.node()) && !cluster.nodes().isCordoned(member.node())
-            ? 2
+            ? 4
             : 0)
+        + (misplaced ? 0 : 2)
         + (record.attachedTo(member.node()) ? 1 : 0);
   }
 

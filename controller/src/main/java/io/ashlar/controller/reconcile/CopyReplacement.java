@@ -147,7 +147,7 @@ final class CopyReplacement {
     Set<NodeId> holders = record.replicas().stream().map(Member::node).collect(Collectors.toSet());
     boolean possible =
         !cluster
-            .plan(new PlacementRequest(1, record.spec().sizeBytes(), holders, Set.of(), List.of()))
+            .plan(PlacementRequest.more(1, record.spec(), holders, Set.of()))
             .chosen()
             .isEmpty();
     if (!possible) {
@@ -185,7 +185,10 @@ final class CopyReplacement {
     List<Member> members = record.membership().members();
     Optional<Member> unfinished =
         members.stream().filter(each -> !each.leaving() && !hasBeenInSync(each)).findFirst();
-    if (!record.exists() || record.copiesMissing() != 0 || unfinished.isEmpty()) {
+    if (!record.exists()
+        || record.copiesMissing() != 0
+        || unfinished.isEmpty()
+        || record.operations().moving().isPresent()) {
       return Optional.empty();
     }
     return members.stream()

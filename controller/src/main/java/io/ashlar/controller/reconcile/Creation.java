@@ -138,6 +138,6 @@ final class Creation {
     excluded.add(member.node());
     Set<NodeId> holders = new HashSet<>();
     rest.forEach(each -> holders.add(each.node()));
-    return new PlacementRequest(1, record.spec().sizeBytes(), holders, excluded, List.of());
+    return PlacementRequest.more(1, record.spec(), holders, excluded);
   }
 }

@@ -106,6 +106,10 @@ public final class VolumeReconciler {
     if (record.operations().adding().isPresent()) {
       return addition.finish(volume);
     }
+    if (MoveProgress.isOver(cluster.nodes(), record)) {
+      cluster.volumes().swap(volume, record.notMoving());
+      return Step.AGAIN;
+    }
     Optional<Step> changed = replacement.takeBack(volume).or(() -> dismissal.step(volume));
     if (changed.isPresent()) {
       return changed.get();

@@ -5,6 +5,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.StoredAs;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -16,11 +17,33 @@ public record Operations(
     @StoredAs("deleting") Optional<Deleting> deleting,
     @StoredAs("fencing") Optional<Fencing> fencing,
     @StoredAs("adding") Optional<Adding> adding,
-    @StoredAs("expanding") Optional<Expanding> expanding) {
+    @StoredAs("expanding") Optional<Expanding> expanding,
+    @StoredAs(value = "moving", since = Moving.LEVEL) Optional<Moving> moving) {
 
   public static final Operations NONE =
       new Operations(
           Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+  public Operations {
+    moving = Objects.requireNonNullElse(moving, Optional.empty());
+  }
+
+  /** With no move in progress. */
+  public Operations(
+      Optional<Creating> creating,
+      Optional<Deleting> deleting,
+      Optional<Fencing> fencing,
+      Optional<Adding> adding,
+      Optional<Expanding> expanding) {
+    this(creating, deleting, fencing, adding, expanding, Optional.empty());
+  }
+
+  /** Replica {@code from} is healthy, and leaves once replica {@code to} is in sync. */
+  public record Moving(
+      @StoredAs("from") long from, @StoredAs(value = "to", identity = true) long to) {
+    /** The feature level that moves need. */
+    public static final int LEVEL = 2;
+  }
 
   /** Replicas are being made on the members. {@code excluded}: nodes that could not. */
   public record Creating(@StoredAs("excluded") List<NodeId> excluded) {
@@ -59,7 +82,7 @@ public record Operations(
   }
 
   public Operations withCreating(Optional<Creating> next) {
-    return new Operations(next, deleting, fencing, adding, expanding);
+    return new Operations(next, deleting, fencing, adding, expanding, moving);
   }
 
   /** Deletion ends whatever else was in progress, except a fence: data may still be written. */
@@ -68,15 +91,19 @@ public record Operations(
   }
 
   public Operations withFencing(Optional<Fencing> next) {
-    return new Operations(creating, deleting, next, adding, expanding);
+    return new Operations(creating, deleting, next, adding, expanding, moving);
   }
 
   public Operations withAdding(Optional<Adding> next) {
-    return new Operations(creating, deleting, fencing, next, expanding);
+    return new Operations(creating, deleting, fencing, next, expanding, moving);
   }
 
   public Operations withExpanding(Optional<Expanding> next) {
-    return new Operations(creating, deleting, fencing, adding, next);
+    return new Operations(creating, deleting, fencing, adding, next, moving);
+  }
+
+  public Operations withMoving(Optional<Moving> next) {
+    return new Operations(creating, deleting, fencing, adding, expanding, next);
   }
 
   public boolean none() {

@@ -220,12 +220,34 @@ public record VolumeRecord(
     return withOperations(operations.withAdding(Optional.empty()));
   }
 
+  /** Begins to replace a healthy replica, which stays in sync until the new one is. */
+  public VolumeRecord moving(Member from, Member to) {
+    return withMembership(MembershipRules.leaving(membership, from.replica(), true))
+        .withOperations(
+            operations.withMoving(Optional.of(new Operations.Moving(from.replica(), to.replica()))))
+        .adding(to);
+  }
+
+  public VolumeRecord notMoving() {
+    return withOperations(operations.withMoving(Optional.empty()));
+  }
+
   /** A lost copy is given up; it is not in sync. */
   public VolumeRecord without(long replica) {
     return withMembership(MembershipRules.without(membership, replica));
   }
 
-  /** Something else is wanted of a volume that is there: its replicas and coordinator are told. */
+  /** Changes the spec, and notifies replicas and coordinator only if the change concerns them. */
+  public VolumeRecord withSpec(VolumeSpec next) {
+    boolean notify =
+        next.sizeBytes() != spec.sizeBytes()
+            || next.replicas() != spec.replicas()
+            || !next.failureMode().equals(spec.failureMode())
+            || next.compression() != spec.compression();
+    return notify ? respecified(next) : respecified(next).withOperations(operations);
+  }
+
+  /** Changes the spec, and notifies replicas and coordinator. */
   public VolumeRecord respecified(VolumeSpec next) {
     check(next.sizeBytes() >= spec.sizeBytes(), "%s can only grow", id);
     List<Long> all = replicas().stream().map(Member::replica).toList();

@@ -3,8 +3,12 @@ package io.ashlar.controller.state;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.StoredAs;
+import io.ashlar.model.VolumeParameter;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -16,9 +20,12 @@ import java.util.TreeMap;
  *     there was a choice, says nothing
  * @param parameters of the class, normalised to their {@code ashlar.io/} keys; compared when a
  *     creation is repeated
- * @param labels of the claim, normalised alike; they win. Read once, when the volume is created:
- *     taking a label away changes nothing.
+ * @param labels of the claim, normalised alike; those that were applied
  * @param uses how the volume is meant to be used; compared too
+ * @param settings current values of the parameters that have no field here, unless they are the
+ *     default
+ * @param allowedTopologies of the class; a node has to match one of them under fixed-topology
+ * @param claim as last processed: only labels that differ from these are applied
  */
 public record VolumeSpec(
     @StoredAs("name") String name,
@@ -28,13 +35,45 @@ public record VolumeSpec(
     @StoredAs("compression") Compression compression,
     @StoredAs("parameters") SortedMap<String, String> parameters,
     @StoredAs("labels") SortedMap<String, String> labels,
-    @StoredAs("uses") List<VolumeUse> uses) {
+    @StoredAs("uses") List<VolumeUse> uses,
+    @StoredAs(value = "settings", since = 2) Map<String, String> settings,
+    @StoredAs(value = "allowedTopologies", since = 2) List<Map<String, String>> allowedTopologies,
+    @StoredAs(value = "claim", since = 2) Optional<ClaimState> claim) {
+  /** The feature level that settings, allowed topologies and the claim need. */
+  public static final int SETTINGS_LEVEL = 2;
 
   public VolumeSpec {
     compression = Objects.requireNonNullElse(compression, Compression.NONE);
     parameters = new TreeMap<>(parameters);
     labels = new TreeMap<>(labels);
     uses = List.copyOf(uses);
+    settings = new TreeMap<>(Objects.requireNonNullElse(settings, Map.of()));
+    allowedTopologies = List.copyOf(Objects.requireNonNullElse(allowedTopologies, List.of()));
+    claim = Objects.requireNonNullElse(claim, Optional.empty());
+  }
+
+  /** With default placement and no claim. */
+  public VolumeSpec(
+      String name,
+      long sizeBytes,
+      int replicas,
+      FailureMode failureMode,
+      Compression compression,
+      SortedMap<String, String> parameters,
+      SortedMap<String, String> labels,
+      List<VolumeUse> uses) {
+    this(
+        name,
+        sizeBytes,
+        replicas,
+        failureMode,
+        compression,
+        parameters,
+        labels,
+        uses,
+        Map.of(),
+        List.of(),
+        Optional.empty());
   }
 
   public int copies() {
@@ -47,15 +86,100 @@ public record VolumeSpec(
   }
 
   public VolumeSpec withSizeBytes(long next) {
-    return new VolumeSpec(name, next, replicas, failureMode, compression, parameters, labels, uses);
+    return new VolumeSpec(
+        name,
+        next,
+        replicas,
+        failureMode,
+        compression,
+        parameters,
+        labels,
+        uses,
+        settings,
+        allowedTopologies,
+        claim);
   }
 
   public VolumeSpec withCopies(int nextReplicas, FailureMode nextMode) {
     return new VolumeSpec(
-        name, sizeBytes, nextReplicas, nextMode, compression, parameters, labels, uses);
+        name,
+        sizeBytes,
+        nextReplicas,
+        nextMode,
+        compression,
+        parameters,
+        labels,
+        uses,
+        settings,
+        allowedTopologies,
+        claim);
   }
 
   public VolumeSpec withCompression(Compression next) {
-    return new VolumeSpec(name, sizeBytes, replicas, failureMode, next, parameters, labels, uses);
+    return new VolumeSpec(
+        name,
+        sizeBytes,
+        replicas,
+        failureMode,
+        next,
+        parameters,
+        labels,
+        uses,
+        settings,
+        allowedTopologies,
+        claim);
+  }
+
+  public VolumeSpec withSettings(Map<String, String> next) {
+    return new VolumeSpec(
+        name,
+        sizeBytes,
+        replicas,
+        failureMode,
+        compression,
+        parameters,
+        labels,
+        uses,
+        next,
+        allowedTopologies,
+        claim);
+  }
+
+  /** Records that the labels of a claim were processed, and which of them were applied. */
+  public VolumeSpec withClaim(ClaimState next, Map<String, String> applied) {
+    SortedMap<String, String> all = new TreeMap<>(labels);
+    all.putAll(applied);
+    return new VolumeSpec(
+        name,
+        sizeBytes,
+        replicas,
+        failureMode,
+        compression,
+        parameters,
+        all,
+        uses,
+        settings,
+        allowedTopologies,
+        Optional.of(next));
+  }
+
+  /** One message for each setting that has no effect. */
+  public List<String> warnings() {
+    if (settings.isEmpty()) {
+      return List.of();
+    }
+    List<String> warnings = new ArrayList<>();
+    for (VolumeParameter ignored : VolumeParameter.with(VolumeParameter.Support.IGNORED)) {
+      if (settings.containsKey(ignored.key())) {
+        warnings.add(
+            "Parameter %s has no effect. %s".formatted(ignored.text(), ignored.description()));
+      }
+    }
+    if (VolumeParameter.FIXED_TOPOLOGY.isTrueIn(settings) && allowedTopologies.isEmpty()) {
+      warnings.add(
+          "Parameter fixed-topology has no effect. No allowedTopologies were recorded when the"
+              + " volume was created; use node-selector.");
+    }
+    return warnings;
   }
 }

@@ -72,6 +72,8 @@ components:
         maxVolumes: {type: integer, description: That can be attached there at once; 0 for no limit.}
         pools: {type: array, items: {$ref: "#/components/schemas/Pool"}}
         topology: {type: object, additionalProperties: {type: string}}
+        zone: {type: string, description: From its topology or its Node label; empty if it has none.}
+        computeOnly: {type: boolean, description: Whether a label or the lack of a pool keeps replicas off it.}
         agentAddress: {type: string}
         replicationAddress: {type: string}
     NodeChange:

@@ -77,7 +77,7 @@ components:
         sizeBytes: {type: integer, minimum: 1, description: No less than it has.}
         parameters:
           $ref: "#/components/schemas/Parameters"
-          description: ashlar.io/replicas, failure-mode and, for blocks that are written from then on, compression.
+          description: Any mutable parameters, such as ashlar.io/replicas.
         rollbackTo:
           type: string
           description: "Id or name of a snapshot of the volume. Whoever attaches it next finds what that has; newer snapshots stay.
@@ -121,6 +121,9 @@ components:
         compression: {enum: [none, lz4, zstd]}
         parameters: {$ref: "#/components/schemas/Parameters", description: With which it was created.}
         labels: {$ref: "#/components/schemas/Parameters", description: Those of its claim that were heeded.}
+        encrypted: {type: boolean}
+        settings: {$ref: "#/components/schemas/Parameters", description: Current non-default values of all other parameters.}
+        warnings: {type: array, items: {type: string}, description: One message for each setting that has no effect.}
         node: {type: string, description: Where it is attached; missing if nowhere.}
         rollbackTo: {type: string, description: Id of the snapshot whose content it has when it is attached next.}
         copies: {type: array, items: {$ref: "#/components/schemas/Copy"}}

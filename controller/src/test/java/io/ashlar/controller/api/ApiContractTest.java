@@ -2,6 +2,7 @@ package io.ashlar.controller.api;
 
 import static io.ashlar.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.control.v1.CompareAndSetReply;
@@ -17,6 +18,7 @@ import io.ashlar.controller.TestCluster;
 import io.ashlar.controller.api.ApiClient.Answer;
 import io.ashlar.controller.api.Resource.Route;
 import io.ashlar.controller.csi.VolumeWork;
+import io.ashlar.csi.v1.ControllerModifyVolumeRequest;
 import io.ashlar.csi.v1.ControllerPublishVolumeRequest;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.GetCapacityRequest;
@@ -593,5 +595,25 @@ final class ApiContractTest {
   void onlyItsOwnUserMayOpenTheSocket() throws Exception {
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(cluster.apiSocket())))
         .isEqualTo("rw-------");
+  }
+
+  @Test
+  void modifyVolumeAppliesAllParametersOrNone() throws Exception {
+    String id = create("modified").body().path("id").asText();
+    ControllerModifyVolumeRequest.Builder request =
+        ControllerModifyVolumeRequest.newBuilder()
+            .setVolumeId(id)
+            .putMutableParams("ashlar.io/compression", "true")
+            .putMutableParams("ashlar.io/replicas", "5");
+    assertThatThrownBy(() -> cluster.csi().controllerModifyVolume(request.build()))
+        .hasMessageContaining("INVALID_ARGUMENT: writes would stop");
+    assertThat(api.get("/volumes/modified").body().path("compression").asText()).isEqualTo("none");
+
+    var _ =
+        cluster
+            .csi()
+            .controllerModifyVolume(request.removeMutableParams("ashlar.io/replicas").build());
+    assertThat(api.get("/volumes/modified").body().path("compression").asText()).isEqualTo("lz4");
+    api.ask("DELETE", "/volumes/modified", null);
   }
 }

@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.control.v1.GetVolumeRequest;
 import io.ashlar.control.v1.WrappedKey;
 import io.ashlar.controller.TestCluster;
+import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.csi.v1.ControllerGetCapabilitiesRequest;
 import io.ashlar.csi.v1.ControllerGetVolumeRequest;
 import io.ashlar.csi.v1.ControllerPublishVolumeRequest;
@@ -41,6 +42,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What csi-sanity asserts of a controller, over the real socket, against fake nodes. */
 final class ControllerSanityTest {
@@ -84,7 +87,7 @@ final class ControllerSanityTest {
                 .csi()
                 .controllerGetCapabilities(ControllerGetCapabilitiesRequest.getDefaultInstance())
                 .getCapabilitiesList())
-        .hasSize(16)
+        .hasSize(17)
         .allSatisfy(capability -> assertThat(capability.getRpc().getTypeValue()).isPositive());
   }
 
@@ -498,5 +501,19 @@ final class ControllerSanityTest {
                 .csi()
                 .listVolumes(
                     ListVolumesRequest.newBuilder().setStartingToken("invalid-token").build()));
+  }
+
+  @Test
+  void anInvalidClassHasCapacitySoThatCreateVolumeReportsIt() {
+    assertThat(capacity("many", "soft")).isPositive();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"node-1,true", "no-plugin,false"})
+  void onlyNodesWithAPluginHaveCapacity(String node, boolean expected) {
+    GetCapacityRequest.Builder request = GetCapacityRequest.newBuilder();
+    request.getAccessibleTopologyBuilder().putSegments(PlacementRequest.NODE, node);
+    assertThat(cluster.csi().getCapacity(request.build()).getAvailableCapacity() > 0)
+        .isEqualTo(expected);
   }
 }

@@ -36,6 +36,10 @@ final class ParametersTest {
   @ParameterizedTest
   @CsvSource({
     "ashlar.io/compression,lz4,LZ4",
+    "ashlar.io/compression,LZ4,LZ4",
+    "ashlar.io/compression,true,LZ4",
+    "ashlar.io/compression,Off,NONE",
+    "ashlar.io/noCompress,False,LZ4",
     "ashlar.io/compression,zstd,ZSTD",
     "ashlar.io/compression,none,NONE",
     "storageos.com/compression,zstd,ZSTD",
@@ -56,7 +60,7 @@ final class ParametersTest {
       assertThat(encryption(Map.of(key, "true"), Map.of(key, "false"))).isFalse();
     }
     assertThat(encryption(NOTHING, NOTHING)).isFalse();
-    for (String value : new String[] {"", "True", "yes", "aes"}) {
+    for (String value : new String[] {"", "truee", "2", "aes"}) {
       assertRefused(
           Map.of("ashlar.io/encryption", value),
           "'ashlar.io/encryption' is '" + value + "': want true or false");
@@ -68,7 +72,7 @@ final class ParametersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "LZ4", "brotli", "true"})
+  @ValueSource(strings = {"", "lz5", "brotli", "2"})
   void otherCompressionIsRefused(String value) {
     assertRefused(
         Map.of("ashlar.io/compression", value),
@@ -76,7 +80,7 @@ final class ParametersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "True", "lz4"})
+  @ValueSource(strings = {"", "2", "lz4"})
   void otherNocompressIsRefused(String value) {
     assertRefused(
         Map.of("storageos.com/nocompress", value),
@@ -147,5 +151,20 @@ final class ParametersTest {
   void theTwoKeysAreTheSameWishWhenACreationIsRepeated() {
     assertThat(Parameters.ofClass(Map.of("storageos.com/nocompress", "false")))
         .isEqualTo(Parameters.ofClass(Map.of("ashlar.io/compression", "lz4")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"failure.mode,Always-On,alwayson", "failureMode,HARD,hard", "failure.tolerance,1,2"})
+  void ondatFailureKeysAreMapped(String key, String value, String mode) {
+    Map<String, String> given =
+        Map.of("storageos.com/" + key, value, "storageos.com/replicas", " 03");
+    assertThat(Parameters.of(Parameters.ofClass(given), NOTHING).failureMode().text())
+        .isEqualTo(mode);
+  }
+
+  @Test
+  void twoSpellingsMustAgree() {
+    assertRefused(
+        Map.of("ashlar.io/failure-mode", "hard", "ashlar.io/failureMode", "soft"), "two spellings");
   }
 }

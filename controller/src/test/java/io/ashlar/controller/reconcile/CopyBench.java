@@ -25,6 +25,7 @@ import io.ashlar.model.CloneSource;
 import io.ashlar.model.Compression;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.FailureMode;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
@@ -71,6 +72,7 @@ final class CopyBench implements AutoCloseable {
   AgentException.Kind trouble;
 
   long now;
+  int featureLevel = FeatureLevel.SUPPORTED;
   boolean leasesExpired;
   long resyncedBytes;
   final FakeOrchestrator kube = new FakeOrchestrator();
@@ -88,7 +90,8 @@ final class CopyBench implements AutoCloseable {
             Optional.of(kube));
     cluster =
         new Cluster(
-            new Records<>(store, Collection.VOLUMES, VolumeRecord.class),
+            new Records<>(
+                store, Collection.VOLUMES, VolumeRecord.class, level -> level <= featureLevel),
             new Records<>(store, Collection.GRAVES, Grave.class),
             new StoreClock(store),
             nodes,
@@ -122,7 +125,10 @@ final class CopyBench implements AutoCloseable {
             number,
             1,
             "boot",
-            new TreeMap<>(Map.of(PlacementRequest.ZONE, zone)),
+            new TreeMap<>(
+                zone.isEmpty()
+                    ? Map.of(PlacementRequest.NODE, node(number).value())
+                    : Map.of(PlacementRequest.ZONE, zone)),
             List.of(new PoolState("default", POOL_BYTES, POOL_BYTES, broken)),
             "a:1",
             "a:2",
@@ -143,7 +149,7 @@ final class CopyBench implements AutoCloseable {
     return create("other", FailureMode.SOFT, List.of(member(1)));
   }
 
-  private Versioned<VolumeRecord> create(String name, FailureMode mode, List<Member> members) {
+  Versioned<VolumeRecord> create(String name, FailureMode mode, List<Member> members) {
     VolumeSpec spec =
         new VolumeSpec(
             name,
@@ -154,7 +160,7 @@ final class CopyBench implements AutoCloseable {
             new TreeMap<>(),
             new TreeMap<>(),
             List.of());
-    members.forEach(this::put);
+    members.forEach(member -> put(VolumeKeys.newId(name, 1), member));
     VolumeRecord record =
         VolumeRecord.wanted(VolumeKeys.newId(name, 1), spec, 7, members, Optional.empty())
             .created();
@@ -231,12 +237,12 @@ final class CopyBench implements AutoCloseable {
     return cluster.graves().list().stream().map(grave -> grave.value().replica()).toList();
   }
 
-  private void put(Member member) {
+  private void put(VolumeId volume, Member member) {
     disks
         .computeIfAbsent(member.node(), ignored -> new ArrayList<>())
         .add(
             new NodeAgents.Replica(
-                VOLUME, member.replica(), member.incarnation(), 1, 7, false, true));
+                volume, member.replica(), member.incarnation(), 1, 7, false, true));
   }
 
   /** The node comes back with a blank disk. */
@@ -246,7 +252,7 @@ final class CopyBench implements AutoCloseable {
 
   /** The blank disk was the wrong one. */
   void putBack(int number) {
-    put(member(number));
+    put(VOLUME, member(number));
   }
 
   @Override
@@ -275,7 +281,7 @@ final class CopyBench implements AutoCloseable {
         throws AgentException {
       answer(member.node());
       births.add(view);
-      put(member);
+      put(volume, member);
     }
 
     @Override

@@ -10,8 +10,10 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -29,6 +31,7 @@ final class FakeOrchestrator implements Machines, Workloads, DrainGuards, Events
   final List<Workload> pods = new ArrayList<>();
   final List<String> actions = new ArrayList<>();
   final List<Events.Notice> notices = new ArrayList<>();
+  final Map<NodeId, Map<String, String>> labels = new HashMap<>();
   boolean apiDown;
   private int renewals;
 
@@ -49,7 +52,8 @@ final class FakeOrchestrator implements Machines, Workloads, DrainGuards, Events
                 !notReady.contains(node),
                 cordoned.contains(node),
                 !unprotected.contains(node),
-                quarantined.contains(node)));
+                quarantined.contains(node),
+                labels.getOrDefault(node, Map.of())));
   }
 
   @Override

@@ -1,0 +1,112 @@
+package io.ashlar.controller.csi;
+
+import io.ashlar.controller.placement.PlacementRequest;
+import io.ashlar.controller.state.ClaimState;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.VolumeUse;
+import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.csi.v1.Topology;
+import io.ashlar.model.VolumeParameter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** Resolves the settings of a new volume from its source, its classes and its claim, which wins. */
+final class NewVolumeSettings {
+  /** Added by {@code --extra-create-metadata} of external-provisioner. */
+  private static final String CLAIM_NAME = "csi.storage.k8s.io/pvc/name";
+
+  private static final String CLAIM_NAMESPACE = "csi.storage.k8s.io/pvc/namespace";
+
+  private final VolumeWork work;
+  private final CreateVolumeRequest request;
+  private final SortedMap<String, String> parameters;
+  private final Optional<VolumeRecord> template;
+  private final Optional<ClaimState> claim;
+  private final SortedMap<String, String> labels;
+  private final Parameters effective;
+
+  /**
+   * Reads the claim, and validates the result.
+   *
+   * @param parameters of the request, normalised
+   * @param template the volume whose settings are inherited
+   */
+  NewVolumeSettings(
+      VolumeWork work,
+      CreateVolumeRequest request,
+      SortedMap<String, String> parameters,
+      Optional<VolumeRecord> template) {
+    this.work = work;
+    this.request = request;
+    this.parameters = parameters;
+    this.template = template;
+    String namespace = request.getParametersOrDefault(CLAIM_NAMESPACE, "");
+    String name = request.getParametersOrDefault(CLAIM_NAME, "");
+    claim =
+        namespace.isEmpty() || name.isEmpty()
+            ? Optional.empty()
+            : Optional.of(new ClaimState(namespace, name, work.claims().of(namespace, name)));
+    labels = Parameters.ofClaim(claim.map(ClaimState::labels).orElse(Map.of()));
+    effective =
+        Parameters.of(
+            template.map(it -> Parameters.inherited(it, parameters)).orElse(parameters), labels);
+  }
+
+  boolean encryption() {
+    return effective.encryption();
+  }
+
+  VolumeSpec spec(long sizeBytes, List<VolumeUse> uses) {
+    boolean upgraded = work.cluster().volumes().allowsLevel(VolumeSpec.SETTINGS_LEVEL);
+    return new VolumeSpec(
+        request.getName(),
+        sizeBytes,
+        effective.replicas(),
+        effective.failureMode(),
+        effective.compression(),
+        parameters,
+        labels,
+        uses,
+        effective.settings(),
+        upgraded ? allowedTopologies() : List.of(),
+        claim.filter(_ -> upgraded));
+  }
+
+  /**
+   * Zones are always recorded, so that fixed-topology can be turned on later; node lists are not.
+   */
+  private List<Map<String, String>> allowedTopologies() {
+    if (template.isPresent()) {
+      return template.get().spec().allowedTopologies();
+    }
+    List<Map<String, String>> requisite =
+        segments(request.getAccessibilityRequirements().getRequisiteList());
+    boolean recorded =
+        requisite.stream().noneMatch(it -> it.containsKey(PlacementRequest.NODE))
+            || (VolumeParameter.FIXED_TOPOLOGY.isTrueIn(effective.settings())
+                && claim
+                    .map(it -> work.claims().restrictsTopology(it.namespace(), it.name()))
+                    .orElse(true));
+    return recorded ? requisite : List.of();
+  }
+
+  /** Where the first replica should be, best first. */
+  List<Map<String, String>> preferred() {
+    List<Map<String, String>> preferred = new ArrayList<>();
+    String hint = VolumeParameter.HINT_PRIMARY.in(effective.settings());
+    if (!hint.isEmpty()) {
+      preferred.add(Map.of(PlacementRequest.NODE, hint));
+    }
+    preferred.addAll(segments(request.getAccessibilityRequirements().getPreferredList()));
+    preferred.addAll(segments(request.getAccessibilityRequirements().getRequisiteList()));
+    return preferred;
+  }
+
+  private static List<Map<String, String>> segments(List<Topology> topologies) {
+    return topologies.stream().map(it -> Map.copyOf(it.getSegmentsMap())).toList();
+  }
+}

@@ -1,0 +1,15 @@
+package io.ashlar.controller.orchestrator;
+
+import io.ashlar.controller.state.ClaimState;
+import io.ashlar.model.VolumeId;
+import java.util.Map;
+import java.util.Optional;
+
+/** The claims that volumes are bound to. */
+public interface Claims {
+  /** From a cache; does not block. */
+  Map<VolumeId, ClaimState> bound();
+
+  /** A consistent read. Empty if the claim is no longer bound to the volume. */
+  Optional<ClaimState> reread(VolumeId volume, ClaimState claim);
+}

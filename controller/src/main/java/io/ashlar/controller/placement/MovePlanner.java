@@ -1,0 +1,177 @@
+package io.ashlar.controller.placement;
+
+import io.ashlar.controller.placement.Move.Reason;
+import io.ashlar.controller.state.PoolState;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeParameter;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds a move that improves the placement of a volume. Pure.
+ *
+ * <p>Every move lowers one of (rule violations, volumes without their local replica, replica pairs
+ * that share a domain, sum of squared replica counts of the nodes) and raises none before it, so
+ * moves converge.
+ */
+public final class MovePlanner {
+  /** Nodes are balanced while their replica counts differ by less than either threshold. */
+  private static final int LOAD_GAP_MIN = 4;
+
+  private static final int LOAD_GAP_PERCENT = 20;
+
+  private final Placement placement;
+  private final Map<NodeId, Candidate> nodes = new HashMap<>();
+  private final Function<NodeId, Duration> stableFor;
+
+  /**
+   * @param crowding change in the number of replica pairs that share a failure domain
+   */
+  private record Option(Candidate from, Candidate to, long crowding) {
+    int loadGap() {
+      return from.copies() - to.copies();
+    }
+  }
+
+  /**
+   * @param stableFor how long a node has been in service and unchanged
+   */
+  public MovePlanner(
+      Placement placement, List<Candidate> candidates, Function<NodeId, Duration> stableFor) {
+    this.placement = placement;
+    this.stableFor = stableFor;
+    candidates.forEach(it -> nodes.put(it.id(), it));
+  }
+
+  /** Describes a replica that breaks the volume's rules, if there is one. */
+  public Optional<String> violation(VolumeRecord volume) {
+    PlacementRules rules = PlacementRules.of(volume.spec());
+    for (Member member : volume.membership().members()) {
+      Optional<String> why =
+          Optional.ofNullable(nodes.get(member.node())).flatMap(it -> rules.violation(it.node()));
+      if (why.isPresent()) {
+        return Optional.of(member.node() + " " + why.get());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Whether a replica should follow the attachment, and has not yet. */
+  public static boolean lacksLocalReplica(VolumeRecord volume) {
+    return followsPod(volume)
+        && volume
+            .membership()
+            .attachment()
+            .filter(at -> volume.membership().memberOn(at.node()).isEmpty())
+            .isPresent();
+  }
+
+  private static boolean followsPod(VolumeRecord volume) {
+    return VolumeParameter.AUTOMATIC_DATA_LOCALITY.isTrueIn(volume.spec().settings());
+  }
+
+  /** Whether all nodes with a replica have been stable for the reason's delay. */
+  public boolean isDue(VolumeRecord volume, Reason reason) {
+    return volume.replicas().stream().allMatch(it -> isStable(it.node(), reason));
+  }
+
+  private boolean isStable(NodeId node, Reason reason) {
+    return nodes.containsKey(node) && stableFor.apply(node).compareTo(reason.delay()) >= 0;
+  }
+
+  public Optional<Move> plan(VolumeRecord volume, Reason reason) {
+    if (!isDue(volume, reason)) {
+      return Optional.empty();
+    }
+    Set<NodeId> holders = volume.replicas().stream().map(Member::node).collect(Collectors.toSet());
+    PlacementRequest request = PlacementRequest.more(1, volume.spec(), holders, Set.of());
+    return holders.stream()
+        .map(nodes::get)
+        .filter(from -> mayLeave(volume, request.rules(), from, reason))
+        .flatMap(from -> options(request, from))
+        .filter(it -> improves(volume, it, reason) && isStable(it.to().id(), reason))
+        .filter(it -> placement.rejection(request, it.to()).isEmpty() && fits(volume, it))
+        .min(
+            Comparator.comparingLong(Option::crowding)
+                .thenComparingInt(it -> -it.loadGap())
+                .thenComparing(it -> it.from().id())
+                .thenComparing(it -> it.to().id()))
+        .map(
+            it ->
+                new Move(
+                    reason,
+                    it.from().id(),
+                    new Placement.Chosen(it.to().id(), it.to().pool().orElseThrow().name())));
+  }
+
+  private Stream<Option> options(PlacementRequest request, Candidate from) {
+    PlacementRules rules = request.rules();
+    List<String> others =
+        request.holders().stream()
+            .filter(id -> !id.equals(from.id()))
+            .map(id -> rules.domain(nodes.get(id).node()))
+            .toList();
+    long before = Collections.frequency(others, rules.domain(from.node()));
+    return nodes.values().stream()
+        .map(
+            to ->
+                new Option(
+                    from, to, Collections.frequency(others, rules.domain(to.node())) - before));
+  }
+
+  private static boolean mayLeave(
+      VolumeRecord volume, PlacementRules rules, Candidate from, Reason reason) {
+    return switch (reason) {
+      case RULES -> rules.violation(from.node()).isPresent();
+      case LOCALITY -> lacksLocalReplica(volume);
+      case SPREAD -> !volume.attachedTo(from.id());
+      case LOAD ->
+          !volume.attachedTo(from.id())
+              && !followsPod(volume) // its pod may return, and pull the replica back
+              && !VolumeParameter.HINT_PRIMARY
+                  .in(volume.spec().settings())
+                  .equals(from.id().value());
+    };
+  }
+
+  private static boolean improves(VolumeRecord volume, Option option, Reason reason) {
+    return switch (reason) {
+      case RULES -> true;
+      case LOCALITY -> volume.attachedTo(option.to().id()) && option.crowding() <= 0;
+      case SPREAD -> option.crowding() < 0;
+      case LOAD ->
+          option.crowding() <= 0
+              && option.loadGap() >= LOAD_GAP_MIN
+              && option.loadGap() * 100 >= option.from().copies() * LOAD_GAP_PERCENT
+              && freeShare(option.to()) >= freeShare(option.from());
+    };
+  }
+
+  private static double freeShare(Candidate node) {
+    return node.pool().map(pool -> (double) pool.freeBytes() / pool.totalBytes()).orElse(0.0);
+  }
+
+  /** A move must not fill its target. The replica is no larger than all data in its pool. */
+  private boolean fits(VolumeRecord volume, Option option) {
+    long sourceBytes =
+        option
+            .from()
+            .pool()
+            .map(pool -> pool.totalBytes() - pool.freeBytes())
+            .orElse(Long.MAX_VALUE);
+    PoolState target = option.to().pool().orElseThrow();
+    return Math.min(volume.spec().sizeBytes(), sourceBytes)
+        < target.freeBytes() - placement.space().reservedBytes(target);
+  }
+}

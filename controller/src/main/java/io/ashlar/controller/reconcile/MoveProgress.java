@@ -1,0 +1,39 @@
+package io.ashlar.controller.reconcile;
+
+import io.ashlar.controller.nodes.NodeDirectory;
+import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.placement.PlacementRules;
+import io.ashlar.controller.state.Operations.Moving;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.Member;
+import io.ashlar.model.ReplicaState;
+import java.util.List;
+
+/**
+ * Decides when a move is over. A move is an ordinary replacement whose {@link Moving} marker keeps
+ * {@link CopyReplacement} from taking the old replica back, so removing the marker early undoes it.
+ */
+final class MoveProgress {
+  private MoveProgress() {}
+
+  /** True once the move has completed, or has to yield to a failure, a drain or new rules. */
+  static boolean isOver(NodeDirectory nodes, VolumeRecord record) {
+    return record.operations().moving().filter(move -> !continues(nodes, record, move)).isPresent();
+  }
+
+  private static boolean continues(NodeDirectory nodes, VolumeRecord record, Moving move) {
+    List<Member> replicas = record.replicas();
+    return replicas.stream().anyMatch(it -> it.replica() == move.from() && it.leaving())
+        && replicas.stream()
+            .anyMatch(it -> it.replica() == move.to() && isViableTarget(nodes, record, it))
+        && replicas.stream()
+            .filter(it -> it.replica() != move.from())
+            .allMatch(it -> nodes.find(it.node()).filter(NodeStatus::inService).isPresent());
+  }
+
+  private static boolean isViableTarget(NodeDirectory nodes, VolumeRecord record, Member target) {
+    return !target.leaving()
+        && target.state() != ReplicaState.FAILED
+        && nodes.find(target.node()).flatMap(PlacementRules.of(record.spec())::violation).isEmpty();
+  }
+}

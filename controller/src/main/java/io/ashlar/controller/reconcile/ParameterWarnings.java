@@ -1,0 +1,40 @@
+package io.ashlar.controller.reconcile;
+
+import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.VolumeId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reports parameters that have no effect, once per volume and term of the leader. */
+public final class ParameterWarnings {
+  /** Leaves the event queue to more urgent events. */
+  private static final int EVENTS_PER_STEP = 50;
+
+  private final Cluster cluster;
+  private final Events events;
+  private Map<VolumeId, List<String>> reported = Map.of();
+
+  public ParameterWarnings(Cluster cluster, Events events) {
+    this.cluster = cluster;
+    this.events = events;
+  }
+
+  public void step() {
+    Map<VolumeId, List<String>> next = new HashMap<>();
+    int budget = EVENTS_PER_STEP;
+    for (VolumeRecord volume : cluster.volumes().cached().values()) {
+      List<String> warnings = volume.spec().warnings();
+      if (warnings.equals(reported.get(volume.id()))) {
+        next.put(volume.id(), warnings);
+      } else if (!warnings.isEmpty() && volume.visible() && budget > 0) {
+        budget--;
+        events.volume(
+            volume.id(), Events.warning("ParameterIgnored", "%s", String.join(" ", warnings)));
+        next.put(volume.id(), warnings);
+      }
+    }
+    reported = next;
+  }
+}

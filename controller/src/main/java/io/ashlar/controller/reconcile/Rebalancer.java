@@ -1,0 +1,256 @@
+package io.ashlar.controller.reconcile;
+
+import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.placement.Candidates;
+import io.ashlar.controller.placement.Move;
+import io.ashlar.controller.placement.Move.Reason;
+import io.ashlar.controller.placement.MovePlanner;
+import io.ashlar.controller.state.Operations.Moving;
+import io.ashlar.controller.state.VolumeKeys;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.env.Clock;
+import io.ashlar.model.Attachment;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.ReplicaState;
+import io.ashlar.model.VolumeId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Starts the moves that {@link MovePlanner} proposes, one at a time in the cluster, and only of
+ * healthy volumes. The volume reconciler carries them out. Runs on one thread of the leader.
+ */
+public final class Rebalancer {
+  /** Volumes planned per reason and step. Planning one looks at every node. */
+  private static final int SAMPLE_SIZE = 100;
+
+  private static final Duration RETRY_DELAY = Duration.ofMinutes(30);
+
+  /** A move may take this long, plus the time to copy the volume at the slowest expected rate. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(30);
+
+  private static final long BYTES_PER_SECOND_MIN = 5L << 20;
+
+  private final Cluster cluster;
+  private final Events events;
+  private final Clock clock;
+  private final boolean rebalance;
+  private final Stability<NodeId, NodeState> nodes;
+  private final Stability<VolumeId, Attachment> remoteAttachments;
+  private final Map<String, Running> running = new HashMap<>();
+  private final Map<VolumeId, Long> failedAtNanos = new HashMap<>();
+  private final Set<VolumeId> reportedMisplaced = new HashSet<>();
+
+  private record NodeState(long instance, Map<String, String> labels) {}
+
+  private record Running(Moving move, long sinceNanos) {}
+
+  /**
+   * @param rebalance if false, replicas move only for placement rules and data locality
+   */
+  public Rebalancer(Cluster cluster, Events events, Clock clock, boolean rebalance) {
+    this.cluster = cluster;
+    this.events = events;
+    this.clock = clock;
+    this.rebalance = rebalance;
+    this.nodes = new Stability<>(clock);
+    this.remoteAttachments = new Stability<>(clock);
+  }
+
+  public void step() {
+    List<NodeStatus> statuses = cluster.nodes().all();
+    List<VolumeRecord> volumes = cluster.volumes().cached().values();
+    observe(statuses, volumes);
+    running.entrySet().removeIf(it -> hasEnded(it.getKey(), it.getValue()));
+    if (!running.isEmpty() || !cluster.volumes().allowsLevel(Moving.LEVEL)) {
+      return;
+    }
+    MovePlanner planner =
+        new MovePlanner(cluster.placement(), Candidates.of(statuses, volumes), nodes::age);
+    List<VolumeRecord> movable = movable(volumes);
+    for (Reason reason : Reason.values()) {
+      List<VolumeRecord> candidates =
+          switch (reason) {
+            case RULES -> misplaced(planner, movable);
+            case LOCALITY ->
+                movable.stream()
+                    .filter(it -> remoteAttachments.age(it.id()).compareTo(reason.delay()) >= 0)
+                    .toList();
+            case SPREAD, LOAD ->
+                rebalance && volumes.stream().noneMatch(this::isResyncing) ? movable : List.of();
+          };
+      if (startOne(planner, candidates, reason)) {
+        return;
+      }
+    }
+  }
+
+  private void observe(List<NodeStatus> statuses, List<VolumeRecord> volumes) {
+    nodes.observe(
+        statuses.stream()
+            .filter(NodeStatus::inService)
+            .collect(
+                Collectors.toMap(
+                    NodeStatus::id, it -> new NodeState(it.record().instance(), it.labels()))));
+    remoteAttachments.observe(
+        volumes.stream()
+            .filter(MovePlanner::lacksLocalReplica)
+            .collect(
+                Collectors.toMap(
+                    VolumeRecord::id, it -> it.membership().attachment().orElseThrow())));
+    failedAtNanos.values().removeIf(at -> clock.nanos() - at > RETRY_DELAY.toNanos());
+    volumes.forEach(this::track); // a former leader may have started a move
+  }
+
+  private void track(VolumeRecord volume) {
+    volume
+        .operations()
+        .moving()
+        .ifPresent(
+            move ->
+                running.putIfAbsent(
+                    VolumeKeys.ofName(volume.spec().name()), new Running(move, clock.nanos())));
+  }
+
+  /** Cancels a move that has timed out, and reports the outcome of one that has ended. */
+  private boolean hasEnded(String key, Running started) {
+    Optional<Versioned<VolumeRecord>> found =
+        cluster.volumes().cached().get(key).filter(it -> it.value().exists());
+    if (found.isEmpty()) {
+      return true;
+    }
+    VolumeRecord volume = found.get().value();
+    if (volume.operations().moving().equals(Optional.of(started.move()))) {
+      Duration timeout = TIMEOUT.plusSeconds(volume.spec().sizeBytes() / BYTES_PER_SECOND_MIN);
+      if (clock.nanos() - started.sinceNanos() > timeout.toNanos()) {
+        cluster.volumes().swap(found.get(), volume.notMoving());
+      }
+      return false;
+    }
+    Optional<Member> target =
+        volume.replicas().stream()
+            .filter(it -> it.replica() == started.move().to() && it.inSync())
+            .findFirst();
+    if (target.isPresent()) {
+      events.volume(
+          volume.id(), Events.normal("ReplicaMoved", "Moved a replica to %s", target.get().node()));
+    } else {
+      failedAtNanos.put(volume.id(), clock.nanos());
+      events.volume(
+          volume.id(),
+          Events.warning(
+              "ReplicaMoveCancelled",
+              "The new replica failed or timed out, or a node or the volume changed. The next"
+                  + " attempt is in %d minutes.",
+              RETRY_DELAY.toMinutes()));
+    }
+    return true;
+  }
+
+  /** Clones read from the local replica of their source until they are filled. */
+  private List<VolumeRecord> movable(List<VolumeRecord> volumes) {
+    Set<VolumeId> cloneSources =
+        volumes.stream()
+            .filter(VolumeRecord::needsSource)
+            .map(it -> it.source().orElseThrow().volume())
+            .collect(Collectors.toSet());
+    return volumes.stream()
+        .filter(
+            it ->
+                isSettled(it)
+                    && !cloneSources.contains(it.id())
+                    && !failedAtNanos.containsKey(it.id()))
+        .toList();
+  }
+
+  private boolean isSettled(VolumeRecord volume) {
+    List<Member> members = volume.membership().members();
+    return cluster.isSure(volume)
+        && volume.operations().none()
+        && !volume.needsSource()
+        && volume.membership().rollback() == 0
+        && members.size() == volume.spec().copies()
+        && members.stream().allMatch(it -> it.inSync() && !it.leaving());
+  }
+
+  /** Repairs and drains get the bandwidth first. */
+  private boolean isResyncing(VolumeRecord volume) {
+    for (Member member : volume.membership().members()) {
+      if (member.state() == ReplicaState.SYNCING && cluster.nodes().isReachable(member.node())) {
+        return volume
+            .membership()
+            .coordinator()
+            .filter(it -> cluster.nodes().isReachable(it.node()))
+            .isPresent();
+      }
+    }
+    return false;
+  }
+
+  private List<VolumeRecord> misplaced(MovePlanner planner, List<VolumeRecord> volumes) {
+    List<VolumeRecord> misplaced =
+        volumes.stream().filter(it -> planner.violation(it).isPresent()).toList();
+    reportedMisplaced.retainAll(
+        misplaced.stream().map(VolumeRecord::id).collect(Collectors.toSet()));
+    return misplaced;
+  }
+
+  /** Begins at a random volume, so that those that cannot move do not starve the others. */
+  private boolean startOne(MovePlanner planner, List<VolumeRecord> volumes, Reason reason) {
+    long offset = cluster.rng().nextLong();
+    for (int index = 0; index < Math.min(SAMPLE_SIZE, volumes.size()); index++) {
+      VolumeRecord volume = volumes.get(Math.floorMod(offset + index, volumes.size()));
+      Optional<Move> move = planner.plan(volume, reason);
+      if (move.isPresent() && !cluster.health().of(volume).abnormal()) {
+        start(volume, move.get());
+        return true;
+      }
+      if (move.isEmpty()
+          && reason == Reason.RULES
+          && planner.isDue(volume, reason)
+          && reportedMisplaced.add(volume.id())) {
+        events.volume(
+            volume.id(),
+            Events.warning(
+                "ReplicaMisplaced",
+                "Node %s, but keeps its replica until an eligible node has space for it. Add or"
+                    + " relabel a node.",
+                planner.violation(volume).orElseThrow()));
+      }
+    }
+    return false;
+  }
+
+  /** Does nothing if the record has changed since the move was planned. */
+  private void start(VolumeRecord volume, Move move) {
+    VolumeRecord next =
+        volume.moving(
+            volume.membership().memberOn(move.from()).orElseThrow(), cluster.newMember(move.to()));
+    boolean started =
+        cluster
+            .volume(volume.id())
+            .filter(now -> now.value().equals(volume))
+            .flatMap(now -> cluster.volumes().swap(now, next))
+            .isPresent();
+    if (started) {
+      track(next);
+      events.volume(
+          volume.id(),
+          Events.normal(
+              "ReplicaMoving",
+              "Moving a replica from %s to %s %s",
+              move.from(),
+              move.to().node(),
+              move.reason().text()));
+    }
+  }
+}
