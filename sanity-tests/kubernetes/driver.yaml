@@ -9,6 +9,8 @@ SnapshotClass:
   FromName: true
 GroupSnapshotClass:
   FromName: true
+VolumeAttributesClass:
+  FromFile: deploy/examples/attributes-class.yaml
 DriverInfo:
   Name: csi.ashlar.io
   SupportedSizeRange:
@@ -46,6 +48,8 @@ DriverInfo:
   StressTestOptions:
     NumPods: 4
     NumRestarts: 3
+  VolumeModifyStressTestOptions:
+    NumPods: 3
   VolumeSnapshotStressTestOptions:
     NumPods: 3
     NumSnapshots: 4
