@@ -30,6 +30,11 @@ public final class Keyring {
    * @param file of this machine's own keys, if it has one
    */
   public static Keyring of(Map<String, String> secrets, Optional<Path> file) {
+    return of(secrets, file, Optional.empty());
+  }
+
+  static Keyring of(
+      Map<String, String> secrets, Optional<Path> file, Optional<Path> vaultLoginDir) {
     boolean vault = secrets.containsKey(VaultTransit.ADDRESS);
     String key = secrets.get(KEY);
     if (vault && key != null) {
@@ -37,12 +42,20 @@ public final class Keyring {
           Kind.WRONG, "the secrets have %s and %s: want one", KEY, VaultTransit.ADDRESS);
     }
     if (vault) {
-      return new Keyring(VaultTransit.of(secrets));
+      return new Keyring(VaultTransit.of(secrets, vaultLoginDir));
     }
     if (key != null) {
       return new Keyring(new LocalKeys(key, "secret " + KEY));
     }
     return new Keyring(new LocalKeys(read(file.orElseThrow(Keyring::nothingGiven)), "key file"));
+  }
+
+  /**
+   * @param keys in the form of a key file
+   * @param source where they are from, for messages
+   */
+  public static Keyring ofCluster(String keys, String source) {
+    return new Keyring(new LocalKeys(WrappedKey.CLUSTER_PREFIX, keys, source));
   }
 
   private static KeyException nothingGiven() {
@@ -70,7 +83,11 @@ public final class Keyring {
   public WrappedKey newKey() {
     byte[] secret = new byte[DataKey.BYTES];
     new SecureRandom().nextBytes(secret);
-    return new WrappedKey(wrapping.wrap(secret), new DataKey(secret).check());
+    return wrap(new DataKey(secret));
+  }
+
+  public WrappedKey wrap(DataKey key) {
+    return new WrappedKey(wrapping.wrap(key.secret()), key.check());
   }
 
   public DataKey unwrap(WrappedKey key) {

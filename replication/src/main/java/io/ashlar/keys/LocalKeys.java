@@ -31,6 +31,7 @@ final class LocalKeys implements WrappingKey {
   /** By their ids, in the order in which they were given. */
   private final Map<String, SecretKeySpec> keys = new LinkedHashMap<>();
 
+  private final String prefix;
   private final String first;
   private final String source;
   private final SecureRandom random = new SecureRandom();
@@ -40,6 +41,12 @@ final class LocalKeys implements WrappingKey {
    * @throws KeyException if a line is no key, or there is none
    */
   LocalKeys(String text, String source) {
+    this(PREFIX, text, source);
+  }
+
+  /** With another prefix than {@code ashlar:} on what it wraps. */
+  LocalKeys(String prefix, String text, String source) {
+    this.prefix = prefix;
     this.source = source;
     int number = 0;
     for (String line : text.split("\\R", -1)) {
@@ -85,13 +92,13 @@ final class LocalKeys implements WrappingKey {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("a data key cannot be wrapped", e);
     }
-    return PREFIX + first + ":" + Base64.getEncoder().encodeToString(wrapped);
+    return prefix + first + ":" + Base64.getEncoder().encodeToString(wrapped);
   }
 
   @Override
   public byte[] unwrap(String text) {
     String[] parts = text.split(":", -1);
-    if (parts.length != 3 || !text.startsWith(PREFIX)) {
+    if (parts.length != 3 || !text.startsWith(prefix)) {
       throw new KeyException(
           Kind.WRONG,
           "the data key is wrapped by %s, and what is given is %s",
@@ -138,7 +145,7 @@ final class LocalKeys implements WrappingKey {
 
   @Override
   public Optional<String> renewed(String text) {
-    return text.startsWith(PREFIX + first + ":")
+    return text.startsWith(prefix + first + ":")
         ? Optional.empty()
         : Optional.of(wrap(unwrap(text)));
   }

@@ -13,6 +13,8 @@ import io.ashlar.model.StoredAs;
  */
 public record WrappedKey(
     @StoredAs(value = "text", identity = true) String text, @StoredAs("check") String check) {
+  static final String CLUSTER_PREFIX = "cluster:";
+
   private static final int TEXT_CHARS_MAX = 4096;
 
   public WrappedKey {
@@ -21,6 +23,11 @@ public record WrappedKey(
         "a wrapped key of %s characters that does not say who wrapped it",
         text.length());
     require(check.matches("[0-9a-f]{16}"), "'%s' is no check value of a data key", check);
+  }
+
+  /** Whether it is wrapped by the cluster key, which only controllers have. */
+  public boolean needsClusterKey() {
+    return text.startsWith(CLUSTER_PREFIX);
   }
 
   /** Names the wrapping key, for people who rotate it. */

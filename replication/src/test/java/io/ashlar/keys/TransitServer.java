@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -51,6 +52,12 @@ final class TransitServer implements AutoCloseable {
   private final Map<String, List<byte[]>> keys = new HashMap<>();
   private int oldestVersion = 1;
   private volatile boolean sealed;
+
+  /** The service account token that the role "ashlar" accepts. */
+  volatile String jwt = "first";
+
+  /** A permit for each attempt to renew a token. */
+  final Semaphore renewals = new Semaphore(0);
 
   /** Paths that were asked for, with the namespace before them. */
   final List<String> asked = new ArrayList<>();
@@ -103,6 +110,9 @@ final class TransitServer implements AutoCloseable {
         body.put("lease_id", "").put("renewable", false).put("lease_duration", 0);
         body.set("data", data);
         body.putNull("wrap_info").putNull("warnings").putNull("auth");
+        if (data.has("client_token")) {
+          body.putNull("data").set("auth", data);
+        }
         body.put("mount_type", "transit");
       } catch (Refusal refusal) {
         status = refusal.status;
@@ -119,11 +129,24 @@ final class TransitServer implements AutoCloseable {
     String namespace = exchange.getRequestHeaders().getFirst("X-Vault-Namespace");
     String path = exchange.getRequestURI().getPath();
     asked.add((namespace == null ? "" : namespace) + path);
+    boolean renewal = path.equals("/v1/auth/token/renew-self");
+    if (renewal) {
+      renewals.release();
+    }
     if (sealed) {
       throw new Refusal(503, "Vault is sealed");
     }
+    ObjectNode auth = json.createObjectNode().put("client_token", TOKEN).put("lease_duration", 3);
+    if (path.equals("/v1/auth/kubernetes/login")
+        && request.path("role").asText().equals("ashlar")
+        && request.path("jwt").asText().equals(jwt)) {
+      return auth;
+    }
     if (!TOKEN.equals(exchange.getRequestHeaders().getFirst("X-Vault-Token"))) {
       throw new Refusal(403, "permission denied");
+    }
+    if (renewal) {
+      return auth;
     }
     String[] parts = path.split("/");
     if (parts.length != 5 || !path.startsWith("/v1/transit/")) {
