@@ -1,5 +1,6 @@
 package io.ashlar.node.disk;
 
+import io.ashlar.disk.DiskInUseException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,7 +58,12 @@ public final class DeviceSelection {
     DeviceSelection selection = new DeviceSelection(filter);
     devices.forEach(device -> selection.consider(device, look));
     if (selection.usable.isEmpty()) {
-      throw new NoDeviceException(selection.nothing());
+      throw new NoDeviceException(
+          selection.nothing(),
+          selection.refused.values().stream()
+              .filter(DiskInUseException.class::isInstance)
+              .findFirst()
+              .orElse(null));
     }
     return new Found(selection.usable, selection.refused);
   }

@@ -61,6 +61,10 @@ public final class RosterFile implements Roster, AutoCloseable {
 
   @Override
   public void keepNow(Known next) throws IOException {
+    if (next.disks().isEmpty() && Files.notExists(file)) {
+      // Compute-only. An empty roster would mark disks that appear later as left behind.
+      return;
+    }
     SmallFile.replace(file, RosterText.write(next));
   }
 

@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the node's data disks and opens them, all at once, as one pool. A disk that cannot be used
- * is left out as long as there is another one: what it had is made anew from other nodes.
+ * is left out as long as there is another one: what it had is made anew from other nodes. A node
+ * that has never had a disk, and whose filter matches none, gets an empty pool: it is compute-only.
  */
 public final class DiskOpening {
   private static final Logger LOG = LoggerFactory.getLogger(DiskOpening.class);
@@ -108,7 +109,14 @@ public final class DiskOpening {
     OrderBook orders = OrderBook.open(stateDir.resolve(ORDERS));
     RosterFile roster = RosterFile.open(stateDir.resolve(ROSTER), loop);
     try {
-      openAll(paths(orders.now()), orders.now());
+      List<Path> paths = paths(orders.now(), roster);
+      if (paths.isEmpty() && settings.filter().isPresent()) {
+        LOG.warn(
+            "event=compute_only: this node has no disk; it stores no replicas and attaches volumes"
+                + " over the network");
+      } else {
+        openAll(paths, orders.now());
+      }
       List<NodeDisk> disks = opened.stream().map(Ready::disk).toList();
       List<LogStore> stores = disks.stream().map(NodeDisk::store).toList();
       DiskPool pool = DiskPool.open(stores, payloads, timers, roster, PoolOptions.DEFAULT);
@@ -124,8 +132,10 @@ public final class DiskOpening {
 
   // ---- which ones
 
-  private List<Path> paths(DiskOrders orders) throws IOException {
-    List<Path> there = new ArrayList<>(settings.filter().isPresent() ? devices() : files(orders));
+  private List<Path> paths(DiskOrders orders, RosterFile roster) throws IOException {
+    List<Path> there =
+        new ArrayList<>(
+            settings.filter().isPresent() ? devicesIfAny(orders, roster) : files(orders));
     Set<String> known = new HashSet<>();
     for (Path path : there) {
       if (Files.exists(path)) {
@@ -180,6 +190,30 @@ public final class DiskOpening {
     return Files.isRegularFile(disk)
         ? "file " + found.get("dev") + " " + found.get("ino")
         : "device " + found.get("rdev");
+  }
+
+  /** The filter may match nothing, unless it matched disks that the node still has in use. */
+  private List<Path> devicesIfAny(DiskOrders orders, RosterFile roster) throws IOException {
+    try {
+      return devices();
+    } catch (NoDeviceException none) {
+      if (none.diskInUse()) {
+        throw none;
+      }
+      List<String> missing =
+          roster.known().stream()
+              .flatMap(known -> known.disks().stream())
+              .filter(id -> !orders.added().containsKey(id))
+              .map(id -> NodeDisk.name(id))
+              .toList();
+      if (!missing.isEmpty()) {
+        throw new NoDeviceException(
+            "%s. This node's disks %s are missing: bring them back or, if they are lost for good, remove %s to run compute-only"
+                .formatted(none.getMessage(), missing, stateDir.resolve(ROSTER)));
+      }
+      LOG.warn("event=no_matching_device reason=\"{}\"", none.getMessage());
+      return List.of();
+    }
   }
 
   private List<Path> devices() throws IOException {

@@ -51,6 +51,11 @@ public final class NodeDisks implements AutoCloseable {
     return pool;
   }
 
+  /** Whether the node has no disk, not even a failed one. */
+  public boolean isComputeOnly() {
+    return disks.isEmpty();
+  }
+
   /** For operators; any thread. */
   public DiskChanges changes() {
     return changes;

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,11 +43,13 @@ final class DiskOpeningTest {
     return file.toString();
   }
 
+  /** Without disks, with a filter that matches no device. */
   private NodeDisks open(String... disks) throws Exception {
     List<Path> paths = Arrays.stream(disks).map(Path::of).toList();
+    Optional<Pattern> filter =
+        Optional.of(Pattern.compile("no-such-device")).filter(_ -> paths.isEmpty());
     DiskSettings settings =
-        new DiskSettings(
-            paths, Optional.empty(), DiskSettings.FILE_BYTES_MIN, StoreOptions.DEFAULT);
+        new DiskSettings(paths, filter, DiskSettings.FILE_BYTES_MIN, StoreOptions.DEFAULT);
     DiskOpening.Owner owner = new DiskOpening.Owner("c", new NodeId("n1"), "default");
     AlignedPool payloads = new AlignedPool(1 << 20);
     return new DiskOpening(
@@ -62,6 +65,31 @@ final class DiskOpeningTest {
       CompletableFuture.runAsync(opened::stop, loop).join();
       return ids;
     }
+  }
+
+  @Test
+  void withoutAMatchingDiskTheNodeIsComputeOnlyUntilOneIsAdded() throws Exception {
+    assertThat(use()).isEmpty();
+    assertThat(folder.resolve("disks")).doesNotExist();
+    Path added = Path.of(file("added"));
+    try (NodeDisks opened = open()) {
+      assertThat(opened.isComputeOnly()).isTrue();
+      opened.changes().add(added, 0, false);
+      assertThat(opened.isComputeOnly()).isFalse();
+      CompletableFuture.runAsync(opened::stop, loop).join();
+    }
+    assertThat(use()).hasSize(1);
+    Files.delete(added);
+    assertThatThrownBy(this::use).isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void aNodeWhoseDisksAreMissingDoesNotBecomeComputeOnly() throws Exception {
+    String disk = file("disk");
+    List<Long> ids = use(disk);
+    assertThatThrownBy(this::use)
+        .hasMessageContainingAll("are missing", NodeDisk.name(ids.getFirst()));
+    assertThat(use(disk)).isEqualTo(ids);
   }
 
   @Test
