@@ -1,12 +1,17 @@
 package io.ashlar.controller;
 
+import io.ashlar.controller.admission.ReplicaLocations;
 import io.ashlar.controller.csi.ClaimLabels;
+import io.ashlar.controller.keys.ClusterKeyStore;
+import io.ashlar.controller.kubernetes.PodPlacement;
 import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.nodes.VolumeHealthView;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.LeaderElection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
@@ -32,6 +37,22 @@ interface Backend extends AutoCloseable {
    */
   default BiConsumer<String, HealthReport> showHealth(VolumeHealthView health) {
     return (_, _) -> {};
+  }
+
+  /** Empty where the key could only be kept beside the records that it protects. */
+  default Optional<ClusterKeyStore> clusterKeyStore(String name) {
+    return Optional.empty();
+  }
+
+  /** The contents of the Secrets that classes and volumes name. Blocks. */
+  default List<Map<String, String>> namedSecrets() {
+    return List.of();
+  }
+
+  /** Starts the pod webhook, where there are pods. The caller closes it. */
+  default Optional<PodPlacement> placePods(
+      PodPlacement.Options options, ReplicaLocations locations) {
+    return Optional.empty();
   }
 
   @Override

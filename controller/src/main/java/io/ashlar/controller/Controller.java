@@ -11,6 +11,7 @@ import io.ashlar.controller.csi.VolumeWaits;
 import io.ashlar.controller.csi.VolumeWork;
 import io.ashlar.controller.failover.Fencer;
 import io.ashlar.controller.http.ControllerMetrics;
+import io.ashlar.controller.keys.WrappingKeys;
 import io.ashlar.controller.nodes.CertificatesService;
 import io.ashlar.controller.nodes.ClusterIdentity;
 import io.ashlar.controller.nodes.ControlServer;
@@ -150,6 +151,8 @@ public final class Controller implements AutoCloseable {
             supervision.rollouts()::notReadyReason);
     Leadership leadership = leadership(config, cluster, supervision, metrics);
     part(backend.election().stand(leadership));
+    WrappingKeys keys =
+        part(new IntegrationTasks(config, backend, cluster, leadership::leads)).keys();
     VolumeWork work =
         new VolumeWork(
             cluster,
@@ -157,14 +160,15 @@ public final class Controller implements AutoCloseable {
             part(new VolumeWaits(store, metadata.volumes)),
             backend.claims(),
             config.times().callWait(),
-            config.keyFile());
+            config.keyFile(),
+            keys);
     StatusMapper status = new StatusMapper();
     control =
         part(
             new ControlServer(
                 config.controlListen().address(),
                 tls,
-                services(nodesService, trust, cluster),
+                services(nodesService, trust, cluster, keys),
                 new CallInterceptor(status, CallObserver.NONE)));
     http = part(new HttpEndpoint(config.httpListen().address(), metrics::scrape, ready::get));
     part(new CsiServer(
@@ -206,10 +210,11 @@ public final class Controller implements AutoCloseable {
   }
 
   private static List<BindableService> services(
-      NodesService nodes, Optional<Trust> trust, Cluster cluster) {
+      NodesService nodes, Optional<Trust> trust, Cluster cluster, WrappingKeys keys) {
     List<BindableService> services = new ArrayList<>();
     services.add(nodes);
-    services.add(new VolumesService(cluster.volumes(), cluster.nodes(), cluster.clock()));
+    services.add(
+        new VolumesService(cluster.volumes(), cluster.nodes(), cluster.clock(), keys.cluster()));
     trust
         .map(it -> new CertificatesService(it.authority(), it.tokens(), Instant::now))
         .ifPresent(services::add);

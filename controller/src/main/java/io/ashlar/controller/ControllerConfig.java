@@ -4,6 +4,7 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.control.HostPort;
 import io.ashlar.controller.api.ApiServer;
+import io.ashlar.controller.kubernetes.PodPlacement;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.store.etcd.EtcdClients;
 import io.ashlar.csi.server.CsiEndpoint;
@@ -34,7 +35,8 @@ public record ControllerConfig(
     SpacePolicy space,
     ApiConfig api,
     Optional<Path> keyFile,
-    Automation automation) {
+    Automation automation,
+    Integrations integrations) {
 
   public ControllerConfig(
       CsiEndpoint csiEndpoint,
@@ -54,7 +56,22 @@ public record ControllerConfig(
         space,
         api,
         keyFile,
-        Automation.DEFAULT);
+        Automation.DEFAULT,
+        Integrations.NONE);
+  }
+
+  /**
+   * Optional uses of Kubernetes and Vault.
+   *
+   * @param clusterKeySecret name of the Secret with the cluster key
+   * @param vaultLoginDir settings and token for Vault's Kubernetes auth method
+   */
+  public record Integrations(
+      Optional<String> clusterKeySecret,
+      Optional<Path> vaultLoginDir,
+      Optional<PodPlacement.Options> podPlacement) {
+    public static final Integrations NONE =
+        new Integrations(Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   /**
@@ -191,6 +208,11 @@ public record ControllerConfig(
   }
 
   public ControllerConfig {
+    require(
+        (integrations.clusterKeySecret().isEmpty() && integrations.podPlacement().isEmpty())
+            || (backend instanceof BackendConfig.Kubernetes kubernetes
+                && kubernetes.tlsSecret().isPresent()),
+        "--cluster-key-secret and --webhook-listen need --store=kubernetes and --tls-secret");
     require(
         space.overProvisioning() >= 1 && space.overProvisioning() <= 1000,
         "over-provisioning %s is not within 1 to 1000",

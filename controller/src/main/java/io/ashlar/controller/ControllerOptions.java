@@ -6,7 +6,9 @@ import io.ashlar.control.HostPort;
 import io.ashlar.controller.ControllerConfig.ApiConfig;
 import io.ashlar.controller.ControllerConfig.BackendConfig;
 import io.ashlar.controller.ControllerConfig.Times;
+import io.ashlar.controller.admission.PluginNodes;
 import io.ashlar.controller.api.ApiServer;
+import io.ashlar.controller.kubernetes.PodPlacement;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.store.etcd.EtcdClients;
 import io.ashlar.csi.server.CsiEndpoint;
@@ -14,6 +16,7 @@ import io.ashlar.model.FeatureLevel;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -198,6 +201,34 @@ final class ControllerOptions {
   private Path keyFile;
 
   @Option(
+      names = "--cluster-key-secret",
+      paramLabel = "NAME",
+      description =
+          "Secret with the wrapping key of encrypted volumes that have no other; it is generated.")
+  private String clusterKeySecret;
+
+  @Option(
+      names = "--vault-login-dir",
+      paramLabel = "DIR",
+      description =
+          "For Vault's Kubernetes login: files address and token; optionally auth-mount, namespace"
+              + " and ca.crt.")
+  private Path vaultLoginDir;
+
+  @Option(
+      names = "--webhook-listen",
+      paramLabel = "HOST:PORT",
+      description = "Serve the webhook that steers pods to their replicas.")
+  private String webhookListen;
+
+  @Option(
+      names = "--plugin-node-label",
+      paramLabel = "KEY[=VALUE]",
+      description =
+          "A label of all nodes with the node plugin, which the webhook requires; may be repeated.")
+  private List<String> pluginNodeLabels = new ArrayList<>();
+
+  @Option(
       names = "--max-feature-level",
       paramLabel = "N",
       description = "Hold the cluster feature level at N, so that a rollback stays possible.")
@@ -264,7 +295,17 @@ final class ControllerOptions {
             apiRemote()),
         Optional.ofNullable(keyFile),
         new ControllerConfig.Automation(
-            maxFeatureLevel, podFailover, Optional.ofNullable(drainGuardTemplate), rebalance));
+            maxFeatureLevel, podFailover, Optional.ofNullable(drainGuardTemplate), rebalance),
+        integrations());
+  }
+
+  private ControllerConfig.Integrations integrations() {
+    PluginNodes plugin = new PluginNodes(pluginNodeLabels);
+    return new ControllerConfig.Integrations(
+        Optional.ofNullable(clusterKeySecret),
+        Optional.ofNullable(vaultLoginDir),
+        Optional.ofNullable(webhookListen)
+            .map(it -> new PodPlacement.Options(HostPort.parse(it), plugin)));
   }
 
   private Optional<ApiServer.Remote> apiRemote() {

@@ -1,11 +1,16 @@
 package io.ashlar.controller;
 
 import io.ashlar.controller.ControllerConfig.BackendConfig;
+import io.ashlar.controller.admission.ReplicaLocations;
 import io.ashlar.controller.csi.ClaimLabels;
+import io.ashlar.controller.keys.ClusterKeyStore;
 import io.ashlar.controller.kubernetes.AuthoritySecret;
+import io.ashlar.controller.kubernetes.ClusterKeySecret;
 import io.ashlar.controller.kubernetes.KubernetesClients;
 import io.ashlar.controller.kubernetes.KubernetesOrchestrator;
+import io.ashlar.controller.kubernetes.NamedSecrets;
 import io.ashlar.controller.kubernetes.PersistentVolumeClaims;
+import io.ashlar.controller.kubernetes.PodPlacement;
 import io.ashlar.controller.kubernetes.ServiceAccountTokens;
 import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.nodes.VolumeHealthView;
@@ -17,6 +22,8 @@ import io.ashlar.controller.store.kubernetes.CrdInstaller;
 import io.ashlar.controller.store.kubernetes.KubernetesStore;
 import io.ashlar.controller.store.kubernetes.LeaseElection;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
@@ -70,6 +77,23 @@ final class KubernetesBackend implements Backend {
   public BiConsumer<String, HealthReport> showHealth(VolumeHealthView health) {
     store.judgeHealthBy(health::of);
     return store::refreshStatus;
+  }
+
+  @Override
+  public Optional<ClusterKeyStore> clusterKeyStore(String name) {
+    return Optional.of(new ClusterKeySecret(client, config.namespace(), name));
+  }
+
+  @Override
+  public List<Map<String, String>> namedSecrets() {
+    return NamedSecrets.readAll(client);
+  }
+
+  @Override
+  public Optional<PodPlacement> placePods(
+      PodPlacement.Options options, ReplicaLocations locations) {
+    return trust.map(
+        it -> new PodPlacement(client, config.namespace(), it.authority(), options, locations::of));
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.ashlar.controller.csi;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.keys.KeyException;
-import io.ashlar.keys.Keyring;
 import io.ashlar.keys.WrappedKey;
 import java.util.Map;
 import java.util.Optional;
@@ -26,9 +25,9 @@ record DataKeys(VolumeWork work) {
       return Optional.empty();
     }
     try {
-      Keyring keyring = Keyring.of(secrets, work.keyFile());
-      its.ifPresent(keyring::unwrap);
-      return Optional.of(its.orElseGet(keyring::newKey));
+      return Optional.of(
+          its.map(key -> work.keys().inherit(key, secrets))
+              .orElseGet(() -> work.keys().newKey(secrets)));
     } catch (KeyException refused) {
       Kind kind =
           switch (refused.kind()) {

@@ -1,5 +1,6 @@
 package io.ashlar.controller.csi;
 
+import io.ashlar.controller.keys.WrappingKeys;
 import io.ashlar.controller.reconcile.Attention;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.RecordRecovery;
@@ -8,6 +9,7 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.keys.KeySources;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,12 +28,31 @@ public record VolumeWork(
     VolumeWaits waits,
     ClaimLabels claims,
     Duration longestWait,
-    Optional<Path> keyFile) {
+    Optional<Path> keyFile,
+    WrappingKeys keys) {
+
+  /** Without a cluster key or Vault login. */
+  public VolumeWork(
+      Cluster cluster,
+      Attention attention,
+      VolumeWaits waits,
+      ClaimLabels claims,
+      Duration longestWait,
+      Optional<Path> keyFile) {
+    this(
+        cluster,
+        attention,
+        waits,
+        claims,
+        longestWait,
+        keyFile,
+        new WrappingKeys(new KeySources(keyFile, Optional.empty()), Optional.empty()));
+  }
 
   /** The same for callers that wait less. */
   public VolumeWork waiting(Duration longest) {
     return longest.compareTo(longestWait) < 0
-        ? new VolumeWork(cluster, attention, waits, claims, longest, keyFile)
+        ? new VolumeWork(cluster, attention, waits, claims, longest, keyFile, keys)
         : this;
   }
 

@@ -10,6 +10,13 @@ import io.ashlar.tls.TlsNames;
 final class Speaker {
   private Speaker() {}
 
+  /** For calls that must not be served in plain text, where {@link #requireIs} checks nothing. */
+  static void requireAuthenticated() {
+    if (PeerCheck.caller().isEmpty()) {
+      throw new RefusedException(Kind.FORBIDDEN, "this request needs a node's TLS certificate");
+    }
+  }
+
   /**
    * To be called in the call's thread.
    *

@@ -1,13 +1,17 @@
 package io.ashlar.controller.nodes;
 
+import com.google.protobuf.ByteString;
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.control.v1.CompareAndSetReply;
 import io.ashlar.control.v1.CompareAndSetRequest;
+import io.ashlar.control.v1.GetDataKeyReply;
+import io.ashlar.control.v1.GetDataKeyRequest;
 import io.ashlar.control.v1.GetVolumeRequest;
 import io.ashlar.control.v1.RecordFormatRequest;
 import io.ashlar.control.v1.RecordKeyRequest;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.control.v1.VolumesGrpc;
+import io.ashlar.controller.keys.ClusterKey;
 import io.ashlar.controller.state.FormatState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
@@ -41,8 +45,18 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
   private final Records<VolumeRecord> volumes;
   private final NodeDirectory nodes;
   private final StoreClock clock;
+  private final Optional<ClusterKey> clusterKey;
 
   public VolumesService(Records<VolumeRecord> volumes, NodeDirectory nodes, StoreClock clock) {
+    this(volumes, nodes, clock, Optional.empty());
+  }
+
+  public VolumesService(
+      Records<VolumeRecord> volumes,
+      NodeDirectory nodes,
+      StoreClock clock,
+      Optional<ClusterKey> clusterKey) {
+    this.clusterKey = clusterKey;
     this.volumes = volumes;
     this.nodes = nodes;
     this.clock = clock;
@@ -201,7 +215,48 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
     observer.onCompleted();
   }
 
+  @Override
+  public void getDataKey(GetDataKeyRequest request, StreamObserver<GetDataKeyReply> observer) {
+    Speaker.requireAuthenticated();
+    Versioned<VolumeRecord> found = find(request.getVolumeId());
+    VolumeRecord record = found.value();
+    requireAttached(record, request.getGeneration());
+    WrappedKey wrapped =
+        record
+            .key()
+            .filter(WrappedKey::needsClusterKey)
+            .orElseThrow(
+                () ->
+                    new RefusedException(
+                        Kind.WRONG_STATE, "volume %s does not use the cluster key", record.id()));
+    ClusterKey.Unwrapped unwrapped =
+        clusterKey
+            .orElseThrow(
+                () ->
+                    new RefusedException(
+                        Kind.NO_KEY,
+                        "volume %s needs the cluster key: start the controller with"
+                            + " --cluster-key-secret",
+                        record.id()))
+            .unwrap(wrapped);
+    // After a lost race, the next attachment rewraps it.
+    unwrapped.rewrapped().ifPresent(key -> volumes.swap(found, record.withKey(key)));
+    log.info(
+        "data key released volume={} node={}",
+        record.id(),
+        record.membership().attachment().orElseThrow().node());
+    observer.onNext(
+        GetDataKeyReply.newBuilder()
+            .setDataKey(ByteString.copyFrom(unwrapped.key().secret()))
+            .build());
+    observer.onCompleted();
+  }
+
   private static void requireKey(VolumeRecord record, WrappedKey key) {
+    if (key.needsClusterKey() || record.key().filter(WrappedKey::needsClusterKey).isPresent()) {
+      throw new RefusedException(
+          Kind.FORBIDDEN, "volume %s: only controllers wrap with the cluster key", record.id());
+    }
     if (record.key().filter(known -> known.check().equals(key.check())).isEmpty()) {
       throw new RefusedException(
           Kind.WRONG_STATE, "volume %s has another data key, or none", record.id());

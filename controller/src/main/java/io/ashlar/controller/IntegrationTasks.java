@@ -1,0 +1,79 @@
+package io.ashlar.controller;
+
+import io.ashlar.controller.admission.ReplicaLocations;
+import io.ashlar.controller.keys.ClusterKey;
+import io.ashlar.controller.keys.WrappingKeys;
+import io.ashlar.controller.kubernetes.PodPlacement;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.keys.KeyException;
+import io.ashlar.keys.KeySources;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wires the {@link ControllerConfig.Integrations} and their periodic work. */
+final class IntegrationTasks implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(IntegrationTasks.class);
+  private static final Duration OFTEN = Duration.ofSeconds(10);
+  private static final Duration HOURLY = Duration.ofHours(1);
+
+  private final Periodic periodic = new Periodic();
+  private final WrappingKeys keys;
+  private final Optional<PodPlacement> placement;
+
+  IntegrationTasks(
+      ControllerConfig config, Backend backend, Cluster cluster, BooleanSupplier leads) {
+    ControllerConfig.Integrations wanted = config.integrations();
+    ReplicaLocations locations = new ReplicaLocations(cluster.volumes(), cluster.nodes());
+    placement = wanted.podPlacement().flatMap(options -> backend.placePods(options, locations));
+    placement.ifPresent(
+        it -> maintain(it, () -> config.automation().podFailover() && leads.getAsBoolean()));
+    keys =
+        new WrappingKeys(
+            new KeySources(config.keyFile(), wanted.vaultLoginDir()),
+            wanted
+                .clusterKeySecret()
+                .flatMap(backend::clusterKeyStore)
+                .map(store -> new ClusterKey(store, cluster.volumes())));
+    keys.cluster()
+        .ifPresent(key -> periodic.every(Duration.ofMinutes(1), "cluster-key", key::ensureExists));
+    // After a restart, no CSI request may bring a token before it expires.
+    periodic.every(HOURLY, "vault-tokens", () -> backend.namedSecrets().forEach(this::keepAlive));
+  }
+
+  WrappingKeys keys() {
+    return keys;
+  }
+
+  private void maintain(PodPlacement pods, BooleanSupplier mayDelete) {
+    periodic.every(OFTEN, "webhook-authority", pods::publishAuthority);
+    periodic.every(HOURLY, "webhook-certificate", pods.server()::renewCertificate);
+    periodic.every(
+        OFTEN,
+        "stranded-pods",
+        () -> {
+          if (mayDelete.getAsBoolean()) {
+            pods.deleteStrandedPods(Instant.now());
+          }
+        });
+  }
+
+  private void keepAlive(Map<String, String> secrets) {
+    try {
+      keys.supplied().keepAlive(secrets);
+    } catch (KeyException malformed) {
+      log.warn("a Vault token is not renewed: {}", malformed.getMessage());
+    }
+  }
+
+  @Override
+  public void close() {
+    periodic.close();
+    placement.ifPresent(PodPlacement::close);
+    keys.supplied().close();
+  }
+}

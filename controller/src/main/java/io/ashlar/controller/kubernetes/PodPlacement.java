@@ -1,0 +1,88 @@
+package io.ashlar.controller.kubernetes;
+
+import io.ashlar.control.HostPort;
+import io.ashlar.controller.admission.PluginNodes;
+import io.ashlar.controller.admission.PodAdmission;
+import io.ashlar.controller.admission.WebhookServer;
+import io.ashlar.controller.tls.CertificateAuthority;
+import io.ashlar.model.VolumeId;
+import io.ashlar.tls.Pem;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Connects the pod webhook to a Kubernetes cluster. Every controller serves it. */
+public final class PodPlacement implements AutoCloseable {
+  /** Of the Service and the MutatingWebhookConfiguration, which the chart creates. */
+  private static final String NAME = "ashlar-pod-placement";
+
+  private final KubernetesClient client;
+  private final String caBundle;
+  private final CachedClaims claims;
+  private final WebhookServer server;
+  private final Optional<StrandedPods> stranded;
+
+  public record Options(HostPort listen, PluginNodes plugin) {}
+
+  /** Blocks until the caches are filled. */
+  public PodPlacement(
+      KubernetesClient client,
+      String namespace,
+      CertificateAuthority authority,
+      Options options,
+      Function<VolumeId, List<String>> locations) {
+    this.client = client;
+    caBundle =
+        Base64.getEncoder()
+            .encodeToString(
+                Pem.of(List.of(authority.certificate())).getBytes(StandardCharsets.US_ASCII));
+    claims = new CachedClaims(client, locations);
+    stranded =
+        options.plugin().selector().isEmpty()
+            ? Optional.empty()
+            : Optional.of(new StrandedPods(client, claims, options.plugin()));
+    server =
+        new WebhookServer(
+            options.listen().address(),
+            authority,
+            NAME + "." + namespace + ".svc",
+            new PodAdmission(claims, options.plugin()));
+  }
+
+  public WebhookServer server() {
+    return server;
+  }
+
+  /** Makes the API server trust the webhook. Repeated, because a redeployment may reset it. */
+  public void publishAuthority() {
+    var configuration =
+        client.admissionRegistration().v1().mutatingWebhookConfigurations().withName(NAME);
+    if (!caBundle.equals(
+        configuration.require().getWebhooks().getFirst().getClientConfig().getCaBundle())) {
+      var patch =
+          List.of(
+              Map.of("op", "add", "path", "/webhooks/0/clientConfig/caBundle", "value", caBundle));
+      configuration.patch(
+          PatchContext.of(PatchType.JSON), client.getKubernetesSerialization().asJson(patch));
+    }
+  }
+
+  /** See {@link StrandedPods}. */
+  public void deleteStrandedPods(Instant now) {
+    stranded.ifPresent(it -> it.delete(now));
+  }
+
+  @Override
+  public void close() {
+    server.close();
+    stranded.ifPresent(StrandedPods::close);
+    claims.close();
+  }
+}
