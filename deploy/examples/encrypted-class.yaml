@@ -1,5 +1,5 @@
-# A class of encrypted volumes. The Secret with the key that theirs are wrapped with is made once, by hand: docs/security.md
-# has the command. It is not in here, since applying this again must not touch it.
+# Encrypted volumes under a wrapping key of your own; docs/guides/encryption.md shows how to create its Secret.
+# Without the four secret parameters, volumes use the generated cluster key and need no set-up.
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata:

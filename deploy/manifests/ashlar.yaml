@@ -6,7 +6,8 @@
 #
 # To uninstall:  kubectl delete -f deploy/manifests/ashlar.yaml -l app.kubernetes.io/name=ashlar
 # The label keeps the kinds of records, as `helm uninstall` does. Without it all records go, and nobody knows any more
-# which data on the nodes' disks is which volume's.
+# which data on the nodes' disks is which volume's; and the namespace goes, with the cluster key of encrypted volumes.
+# Back that key up after installing: see docs/guides/encryption.md.
 #
 # The order matters: the namespace, the kinds of records, and the controllers' Service before the nodes, which are told
 # its address when they start.
@@ -24,6 +25,9 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: ashlarclusters.ashlar.io
+  annotations:
+    # Raise with every change: the controllers apply a definition only if it is newer.
+    ashlar.io/definition-revision: "1"
 spec:
   group: ashlar.io
   scope: Cluster
@@ -57,6 +61,9 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: ashlarcontrollers.ashlar.io
+  annotations:
+    # Raise with every change: the controllers apply a definition only if it is newer.
+    ashlar.io/definition-revision: "1"
 spec:
   group: ashlar.io
   scope: Cluster
@@ -90,6 +97,9 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: ashlargraves.ashlar.io
+  annotations:
+    # Raise with every change: the controllers apply a definition only if it is newer.
+    ashlar.io/definition-revision: "1"
 spec:
   group: ashlar.io
   scope: Cluster
@@ -123,6 +133,9 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: ashlarnodes.ashlar.io
+  annotations:
+    # Raise with every change: the controllers apply a definition only if it is newer.
+    ashlar.io/definition-revision: "1"
 spec:
   group: ashlar.io
   scope: Cluster
@@ -162,6 +175,9 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: ashlarvolumes.ashlar.io
+  annotations:
+    # Raise with every change: the controllers apply a definition only if it is newer.
+    ashlar.io/definition-revision: "2"
 spec:
   group: ashlar.io
   scope: Cluster
@@ -187,6 +203,7 @@ spec:
         - {name: Mode, type: string, jsonPath: .spec.failureMode.kind, priority: 1}
         - {name: Compression, type: string, jsonPath: .spec.compression, priority: 1}
         - {name: Key, type: string, jsonPath: .status.key, priority: 1, description: what wraps the key of an encrypted volume}
+        - {name: Message, type: string, jsonPath: .status.message, priority: 1}
       schema:
         openAPIV3Schema:
           type: object
@@ -223,6 +240,7 @@ spec:
                 node: {type: string, description: where it is attached}
                 key: {type: string, description: what wraps the key of an encrypted volume}
                 state: {type: string, description: "in a word, for people"}
+                message: {type: string, description: "the state explained, with unreachable nodes and faults"}
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
@@ -256,6 +274,22 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
+
+---
+# Source: ashlar/templates/drain-guard.yaml
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: ashlar-drain-guard
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.1.0
+spec:
+  maxUnavailable: 0
+  selector:
+    matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: drain-guard}
 
 ---
 # Source: ashlar/templates/controller.yaml
@@ -360,6 +394,16 @@ rules:
   - apiGroups: [ashlar.io]
     resources: [ashlarvolumes, ashlarnodes, ashlargraves, ashlarclusters, ashlarcontrollers]
     verbs: [get, list, watch, create, update, delete]
+  # Helm does not upgrade definitions, so the controllers do.
+  - apiGroups: [apiextensions.k8s.io]
+    resources: [customresourcedefinitions]
+    resourceNames:
+      - ashlarvolumes.ashlar.io
+      - ashlarnodes.ashlar.io
+      - ashlargraves.ashlar.io
+      - ashlarclusters.ashlar.io
+      - ashlarcontrollers.ashlar.io
+    verbs: [get, create, patch]
   # Which node a token is of.
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
@@ -383,6 +427,33 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses, csinodes, volumeattributesclasses]
     verbs: [get, list, watch]
+  # Sets and lifts the taint that keeps new pods off a lost node.
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [patch]
+  # Pod failover: reads node Leases, deletes pods and their attachments, and clears volumesInUse.
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [delete]
+  - apiGroups: [storage.k8s.io]
+    resources: [volumeattachments]
+    verbs: [delete]
+  - apiGroups: [""]
+    resources: [nodes/status]
+    verbs: [patch]
+  # Publishes the webhook's certificate authority.
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [mutatingwebhookconfigurations]
+    resourceNames: [ashlar-pod-placement]
+    verbs: [get, patch]
+  # The sidecars fail if they cannot read a Secret that a class names.
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: ["storageos-api"]
+    verbs: [get]
   # Attacher.
   - apiGroups: [storage.k8s.io]
     resources: [volumeattachments]
@@ -429,6 +500,25 @@ subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
 
 ---
+# Source: ashlar/templates/drain-guard.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: ashlar-drain-guard
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.1.0
+rules:
+  - apiGroups: [""]
+    resources: [podtemplates]
+    verbs: [list, watch]
+  - apiGroups: [apps]
+    resources: [deployments]
+    verbs: [get, list, watch, create, patch, delete]
+
+---
 # Source: ashlar/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -449,6 +539,11 @@ rules:
     resources: [secrets, configmaps]
     resourceNames: [ashlar-ca]
     verbs: [get, update]
+  # The cluster key. The controllers create it, so that it outlives the release.
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [ashlar-cluster-key]
+    verbs: [get, create, patch, update]
   # For the provisioner: the key that those of encrypted volumes are wrapped with, as deploy/examples names it.
   - apiGroups: [""]
     resources: [secrets]
@@ -464,6 +559,21 @@ rules:
   - apiGroups: [apps]
     resources: [replicasets]
     verbs: [get]
+
+---
+# Source: ashlar/templates/drain-guard.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: ashlar-drain-guard
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.1.0
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-drain-guard}
+subjects:
+  - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
 
 ---
 # Source: ashlar/templates/rbac.yaml
@@ -499,6 +609,23 @@ spec:
   ports:
     - {name: control, port: 7431, targetPort: control}
     - {name: http, port: 7432, targetPort: http}
+
+---
+# Source: ashlar/templates/pod-placement.yaml
+# Unlike ashlar-controller, this Service leaves out controllers that are not ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: ashlar-pod-placement
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.1.0
+spec:
+  selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
+  ports:
+    - {name: webhook, port: 443, targetPort: webhook}
 
 ---
 # Source: ashlar/templates/device-holder.yaml
@@ -574,7 +701,6 @@ spec:
   updateStrategy:
     type: RollingUpdate
     rollingUpdate: {maxUnavailable: 1}
-  # Copies catch up before the next node's turn.
   minReadySeconds: 10
   template:
     metadata:
@@ -646,8 +772,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 3
             failureThreshold: 6
+          # Ready once replicas have resynced, so that a rollout never stops the last in-sync one.
           readinessProbe:
-            httpGet: {path: /healthz, port: http}
+            httpGet: {path: /readyz, port: http}
             periodSeconds: 3
           resources:
             requests:
@@ -720,6 +847,10 @@ spec:
                 matchLabelKeys: [pod-template-hash]
                 labelSelector:
                   matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
+      tolerations:
+        # Pod failover needs a controller, so one on a lost node is replaced sooner than the default five minutes.
+        - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
+        - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
       containers:
         - name: controller
           image: ashlar.io/ashlar:0.1.0
@@ -732,6 +863,9 @@ spec:
             - --http-listen=$(POD_IP):7432
             - --tls-secret=ashlar-ca
             - --node-service-account=ashlar-node
+            - --cluster-key-secret=ashlar-cluster-key
+            - --webhook-listen=$(POD_IP):10250
+            - --drain-guard-template=ashlar-drain-guard
           env:
             - {name: ASHLAR_HEAP, value: 160m}
             - name: POD_NAMESPACE
@@ -743,6 +877,7 @@ spec:
           ports:
             - {name: control, containerPort: 7431}
             - {name: http, containerPort: 7432}
+            - {name: webhook, containerPort: 10250}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -861,6 +996,38 @@ spec:
         - {name: state, emptyDir: {}}
 
 ---
+# Source: ashlar/templates/pod-placement.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingWebhookConfiguration
+metadata:
+  name: ashlar-pod-placement
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.1.0
+webhooks:
+  - name: pod-placement.ashlar.io
+    admissionReviewVersions: [v1]
+    sideEffects: None
+    # Pod creation never depends on the controllers.
+    failurePolicy: Ignore
+    timeoutSeconds: 1
+    # The controllers fill in caBundle.
+    clientConfig:
+      service: {name: ashlar-pod-placement, namespace: ashlar, path: /mutate-pods}
+    rules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods], scope: Namespaced}
+    # No namespaceSelector: AKS rewrites that field, which then conflicts with a server-side apply.
+    objectSelector:
+      matchExpressions:
+        - {key: ashlar.io/pod-placement, operator: NotIn, values: ["false"]}
+    matchConditions:
+      - name: unscheduled-with-a-claim
+        expression: >-
+          !has(object.spec.nodeName) && has(object.spec.volumes) &&
+          object.spec.volumes.exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral))
+
+---
 # Source: ashlar/templates/driver.yaml
 apiVersion: storage.k8s.io/v1
 kind: CSIDriver
@@ -879,6 +1046,86 @@ spec:
   seLinuxMount: false
   requiresRepublish: false
   volumeLifecycleModes: [Persistent]
+
+---
+# Source: ashlar/templates/drain-guard.yaml
+# The controller runs this pod on every node with replicas, and removes it when the node can be drained safely.
+apiVersion: v1
+kind: PodTemplate
+metadata:
+  name: ashlar-drain-guard
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.1.0
+template:
+  metadata:
+    labels:
+      app.kubernetes.io/name: ashlar
+      app.kubernetes.io/instance: ashlar
+      app.kubernetes.io/version: 0.1.0
+      app.kubernetes.io/component: drain-guard
+  spec:
+    automountServiceAccountToken: false
+    enableServiceLinks: false
+    priorityClassName: system-node-critical
+    
+    terminationGracePeriodSeconds: 0
+    tolerations: [{operator: Exists}]
+    securityContext:
+      runAsNonRoot: true
+      runAsUser: 65532
+      seccompProfile: {type: RuntimeDefault}
+    containers:
+      - name: guard
+        image: ashlar.io/ashlar:0.1.0
+        imagePullPolicy: IfNotPresent
+        command: [sleep, infinity]
+        securityContext:
+          allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
+          capabilities: {drop: [ALL]}
+        resources:
+          requests: {cpu: 1m, memory: 4Mi}
+
+---
+# Source: ashlar/templates/drain-guard.yaml
+# This namespace admits privileged pods, so the right to write Deployments is narrowed to harmless guards.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-drain-guard
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.1.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [apps]
+        apiVersions: [v1]
+        operations: [CREATE, UPDATE, DELETE]
+        resources: [deployments]
+  matchConditions:
+    - name: by-the-controller
+      expression: request.userInfo.username == "system:serviceaccount:ashlar:ashlar-controller"
+  variables:
+    - {name: pod, expression: object.spec.template.spec}
+  validations:
+    - expression: >-
+        (object == null ? oldObject : object).metadata.name.startsWith("ashlar-drain-guard-")
+      message: the Ashlar controller may manage only drain guards
+    - expression: >-
+        object == null || (
+          !has(variables.pod.volumes) && !has(variables.pod.initContainers) &&
+          !has(variables.pod.hostPID) && !has(variables.pod.hostIPC) && !has(variables.pod.hostNetwork) &&
+          !variables.pod.automountServiceAccountToken &&
+          variables.pod.containers.all(c,
+            !has(c.env) && !has(c.envFrom) && !c.securityContext.allowPrivilegeEscalation &&
+            !has(c.securityContext.capabilities.add)))
+      message: a drain guard has no privileges, volumes or credentials
 
 ---
 # Source: ashlar/templates/protection.yaml
@@ -904,6 +1151,20 @@ spec:
       message: >-
         records of Ashlar are written by its controllers only: change or delete the PersistentVolumeClaim instead
       reason: Forbidden
+
+---
+# Source: ashlar/templates/drain-guard.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-drain-guard
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.1.0
+spec:
+  policyName: ashlar-drain-guard
+  validationActions: [Deny]
 
 ---
 # Source: ashlar/templates/protection.yaml

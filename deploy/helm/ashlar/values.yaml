@@ -37,6 +37,8 @@ sidecars:
   # Users' snapshots. Their kinds, snapshot.storage.k8s.io, and the snapshot-controller are the cluster's own business: auto
   # has the sidecar where these kinds are there when the chart is installed or upgraded; or true, false.
   snapshotter: {enabled: auto, image: "registry.k8s.io/sig-storage/csi-snapshotter:v8.6.0"}
+  # Secrets that StorageClasses name, and that the sidecars may read in any namespace. Ondat's classes name storageos-api.
+  secretNames: [storageos-api]
   # Longest wait of a sidecar for one CSI call; the work goes on after it.
   timeout: 60s
   resources:
@@ -87,7 +89,8 @@ pool:
   # Size of the file in dataDir that is a node's part of the pool. It is made once, and grows as it is filled.
   fileSize: 10G
   # A regular expression for the devices that are used instead of a file, such as /dev/disk/by-id/nvme-.*: every device of a
-  # node that matches and is blank or already ours. Nothing else on one is ever overwritten.
+  # node that matches and is blank or already ours. Nothing else on one is ever overwritten. A node without any is
+  # compute-only.
   deviceFilter: ""
 
 deviceHolder:
@@ -112,6 +115,27 @@ podFailover:
 
 # Makes drains wait until every volume is writable on uncordoned nodes, moving replicas if necessary.
 drainProtection:
+  enabled: true
+
+# A webhook steers pods to nodes with a replica, and keeps them off nodes without the node daemon. Pods are created even if it
+# is down. See docs/guides/data-locality.md.
+podPlacement:
+  enabled: true
+  # On the controllers' pods. It is the kubelet's port number, which the firewalls of managed control planes leave open.
+  port: 10250
+
+# Kubernetes login to Vault or OpenBao, for Secrets with a vault-role. See docs/guides/encryption.md.
+vault:
+  # The only address at which the daemons log in, such as https://vault.example:8200.
+  address: ""
+  authMount: kubernetes
+  # The Vault namespace of the auth method.
+  namespace: ""
+  # Trusted certificates in PEM; by default the public authorities.
+  ca: ""
+
+# Fails the installation at once if Pod Security would reject the node daemons.
+podSecurityCheck:
   enabled: true
 
 # Moves replicas gradually when a zone returns or a node joins.

@@ -68,3 +68,16 @@ securityContext:
 {{- define "ashlar.enabled" -}}
 {{- if dig "enabled" true (. | default dict) }}yes{{ end }}
 {{- end }}
+
+{{- define "ashlar.webhookPort" -}}
+{{ (.Values.podPlacement).port | default 10250 }}
+{{- end }}
+
+{{- /* The volume for --vault-login-dir. The API server rejects tokens with this audience. */}}
+{{- define "ashlar.vaultVolume" -}}
+- name: vault
+  projected:
+    sources:
+      - serviceAccountToken: {path: token, audience: ashlar-vault, expirationSeconds: 3600}
+      - configMap: {name: ashlar-vault}
+{{- end }}

@@ -79,6 +79,17 @@ spec:
             - --http-listen=$(POD_IP):{{ .Values.controller.httpPort }}
             - --tls-secret=ashlar-ca
             - --node-service-account=ashlar-node
+            - --cluster-key-secret=ashlar-cluster-key
+            {{- if include "ashlar.enabled" .Values.podPlacement }}
+            - --webhook-listen=$(POD_IP):{{ include "ashlar.webhookPort" . }}
+            {{- range $key, $value := .Values.node.nodeSelector }}
+            - --plugin-node-label={{ $key }}={{ $value }}
+            {{- end }}
+            {{- /* Affinity cannot express taints, but the kubelet sets this label where the plugin has registered. */}}
+            {{- if not (has (dict "operator" "Exists") (.Values.node.tolerations | default list)) }}
+            - --plugin-node-label=topology.ashlar.io/node
+            {{- end }}
+            {{- end }}
             {{- if not (include "ashlar.enabled" .Values.podFailover) }}
             - --pod-failover=false
             {{- end }}
@@ -96,6 +107,9 @@ spec:
             - --api-tls-dir=/api
             - --api-token-file=/api/token
             {{- end }}
+            {{- if (.Values.vault).address }}
+            - --vault-login-dir=/vault
+            {{- end }}
             {{- range .Values.controller.extraArgs }}
             - {{ . }}
             {{- end }}
@@ -110,6 +124,9 @@ spec:
           ports:
             - {name: control, containerPort: {{ .Values.controller.port }}}
             - {name: http, containerPort: {{ .Values.controller.httpPort }}}
+            {{- if include "ashlar.enabled" .Values.podPlacement }}
+            - {name: webhook, containerPort: {{ include "ashlar.webhookPort" . }}}
+            {{- end }}
             {{- if .Values.controller.api.secret }}
             - {name: api, containerPort: {{ .Values.controller.api.port }}}
             {{- end }}
@@ -130,6 +147,9 @@ spec:
           volumeMounts:
             - {name: csi, mountPath: /csi}
             - {name: tmp, mountPath: /tmp}
+            {{- if (.Values.vault).address }}
+            - {name: vault, mountPath: /vault, readOnly: true}
+            {{- end }}
             # Has the socket that "ashlar volume" and the like ask on.
             - {name: state, mountPath: /var/lib/ashlar/controller}
             {{- if .Values.controller.api.secret }}
@@ -154,6 +174,9 @@ spec:
       volumes:
         - {name: csi, emptyDir: {}}
         - {name: tmp, emptyDir: {}}
+        {{- if (.Values.vault).address }}
+        {{- include "ashlar.vaultVolume" . | nindent 8 }}
+        {{- end }}
         - {name: state, emptyDir: {}}
         {{- with .Values.controller.api.secret }}
         - {name: api, secret: {secretName: {{ . }}, defaultMode: 0440}}

@@ -70,6 +70,9 @@ spec:
             - --max-volumes={{ .Values.node.maxVolumes }}
             - --timing={{ .Values.node.timing }}
             - --resync-rate={{ .Values.node.resyncRate }}
+            {{- if (.Values.vault).address }}
+            - --vault-login-dir=/vault
+            {{- end }}
             {{- range .Values.node.extraArgs }}
             - {{ . }}
             {{- end }}
@@ -111,6 +114,9 @@ spec:
             - {name: dev, mountPath: /dev}
             - {name: identity, mountPath: /var/run/secrets/ashlar.io, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            {{- if (.Values.vault).address }}
+            - {name: vault, mountPath: /vault, readOnly: true}
+            {{- end }}
         {{- if .Values.node.registrar.enabled }}
         - name: registrar
           image: {{ .Values.node.registrar.image }}
@@ -152,6 +158,9 @@ spec:
         - name: dev
           hostPath: {path: /dev, type: Directory}
         - {name: tmp, emptyDir: {}}
+        {{- if (.Values.vault).address }}
+        {{- include "ashlar.vaultVolume" . | nindent 8 }}
+        {{- end }}
         - name: identity
           projected:
             sources:

@@ -61,6 +61,20 @@ rules:
     resources: [nodes/status]
     verbs: [patch]
   {{- end }}
+  {{- if include "ashlar.enabled" .Values.podPlacement }}
+  # Publishes the webhook's certificate authority.
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [mutatingwebhookconfigurations]
+    resourceNames: [ashlar-pod-placement]
+    verbs: [get, patch]
+  {{- end }}
+  {{- with dig "secretNames" (list "storageos-api") .Values.sidecars }}
+  # The sidecars fail if they cannot read a Secret that a class names.
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: {{ toJson . }}
+    verbs: [get]
+  {{- end }}
   # Attacher.
   - apiGroups: [storage.k8s.io]
     resources: [volumeattachments]
@@ -117,6 +131,11 @@ rules:
     resources: [secrets, configmaps]
     resourceNames: [ashlar-ca]
     verbs: [get, update]
+  # The cluster key. The controllers create it, so that it outlives the release.
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [ashlar-cluster-key]
+    verbs: [get, create, patch, update]
   # For the provisioner: the key that those of encrypted volumes are wrapped with, as deploy/examples names it.
   - apiGroups: [""]
     resources: [secrets]

@@ -1,0 +1,13 @@
+{{- if (.Values.vault).address }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: ashlar-vault
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "ashlar.labels" . | nindent 4 }}
+data:
+  address: {{ .Values.vault.address | quote }}
+  auth-mount: {{ .Values.vault.authMount | default "kubernetes" | quote }}
+  namespace: {{ .Values.vault.namespace | default "" | quote }}
+  ca.crt: {{ .Values.vault.ca | default "" | quote }}
+{{- end }}
