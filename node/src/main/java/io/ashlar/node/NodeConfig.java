@@ -27,6 +27,7 @@ import java.util.Optional;
  * @param timing how soon a member or coordinator that is silent counts as gone
  * @param kubelet how to register with it; without, somebody else does, or there is none
  * @param keyFile wrapping keys of encrypted volumes, for calls that bring no secrets
+ * @param vaultLoginDir settings and token for Vault's Kubernetes auth method
  */
 public record NodeConfig(
     NodeId node,
@@ -49,7 +50,56 @@ public record NodeConfig(
     int maxVolumes,
     Timing timing,
     Optional<RegistrationOptions> kubelet,
-    Optional<Path> keyFile) {
+    Optional<Path> keyFile,
+    Optional<Path> vaultLoginDir) {
+
+  /** Without Vault login. */
+  public NodeConfig(
+      NodeId node,
+      Path stateDir,
+      DiskSettings disks,
+      List<HostPort> controllers,
+      Optional<TlsFiles> tls,
+      HostPort agentListen,
+      HostPort replicationListen,
+      HostPort httpListen,
+      CsiEndpoint csiEndpoint,
+      Path deviceDir,
+      Path holderSocket,
+      Path writeBackMemory,
+      CsiEndpoint adminSocket,
+      Path nbdSocket,
+      Optional<HostPort> nbdListen,
+      String tag,
+      Map<String, String> topology,
+      int maxVolumes,
+      Timing timing,
+      Optional<RegistrationOptions> kubelet,
+      Optional<Path> keyFile) {
+    this(
+        node,
+        stateDir,
+        disks,
+        controllers,
+        tls,
+        agentListen,
+        replicationListen,
+        httpListen,
+        csiEndpoint,
+        deviceDir,
+        holderSocket,
+        writeBackMemory,
+        adminSocket,
+        nbdSocket,
+        nbdListen,
+        tag,
+        topology,
+        maxVolumes,
+        timing,
+        kubelet,
+        keyFile,
+        Optional.empty());
+  }
 
   /**
    * What it takes to get a certificate.

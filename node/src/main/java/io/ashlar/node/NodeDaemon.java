@@ -17,6 +17,7 @@ import io.ashlar.grpc.GuardedServers;
 import io.ashlar.grpc.PeerCheck;
 import io.ashlar.guard.RareLog;
 import io.ashlar.http.HttpEndpoint;
+import io.ashlar.keys.KeySources;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.net.DataLoop;
@@ -120,6 +121,7 @@ final class NodeDaemon implements AutoCloseable {
   private final ReplicaHost replicas;
   private final Coordinators coordinators;
   private final HolderClient holder;
+  private final KeySources keySources;
   private final Attachments attachments;
   private final EventLoopGroup agentLoops =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -131,6 +133,7 @@ final class NodeDaemon implements AutoCloseable {
   private final Optional<KubeletRegistration> kubelet;
   private volatile Space space = new Space(0, 0, 0, 0);
   private volatile boolean diskFailed;
+  private volatile boolean computeOnly;
 
   private volatile boolean ready;
 
@@ -171,6 +174,7 @@ final class NodeDaemon implements AutoCloseable {
     onLoop(replicas::start);
     onLoop(disks::start);
     this.holder = new HolderClient(config.holderSocket(), HOLDER_PATIENCE);
+    this.keySources = new KeySources(config.keyFile(), config.vaultLoginDir());
     this.attachments = attachments();
     var _ = transport.listen(config.replicationListen().address(), replicas::incoming);
     LOG.info("event=codecs_loaded {}", codecs.result());
@@ -184,7 +188,7 @@ final class NodeDaemon implements AutoCloseable {
             .build()
             .start();
     serveNbd();
-    onLoop(() -> space = store.space());
+    onLoop(this::observePool);
     controller.reportNow();
     this.nodeService =
         new NodeService(
@@ -292,7 +296,8 @@ final class NodeDaemon implements AutoCloseable {
         controller,
         new FuseFrontend(options, holder),
         new AttachmentNotes(stateDir.path().resolve("attachments")),
-        new AttachmentKeys(holder, controller::recordKey, config.keyFile()),
+        new AttachmentKeys(
+            holder, controller::recordKey, keySources, Optional.of(controller::dataKey)),
         metrics,
         clock);
   }
@@ -315,6 +320,9 @@ final class NodeDaemon implements AutoCloseable {
   }
 
   private List<Pool> pool() {
+    if (computeOnly) {
+      return List.of();
+    }
     Space now = space;
     return List.of(
         Pool.newBuilder()
@@ -385,13 +393,18 @@ final class NodeDaemon implements AutoCloseable {
         new EngineEvents(problems));
   }
 
+  private void observePool() {
+    space = store.space();
+    computeOnly = disks.isComputeOnly();
+    diskFailed = store.failed() && !computeOnly;
+  }
+
   /** Copies what other threads may know of the loop's state, every second. */
   private void observe() {
     loop.after(
         TimeUnit.SECONDS.toNanos(1),
         () -> {
-          space = store.space();
-          diskFailed = store.failed();
+          observePool();
           disks.observe(metrics);
           metrics.observe(store.replicas());
           metrics.observeResyncs(replicas.resyncBudget());
@@ -450,6 +463,7 @@ final class NodeDaemon implements AutoCloseable {
     var _ = agentLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     attachments.close();
     holder.close();
+    keySources.close();
     try {
       onLoop(replicas::stop);
       parkReplicas();

@@ -220,6 +220,14 @@ final class NodeOptions {
               + " line, 32 bytes in Base64; the first one is in use.")
   private Path keyFile;
 
+  @Option(
+      names = "--vault-login-dir",
+      paramLabel = "DIR",
+      description =
+          "For Vault's Kubernetes login: files address and token; optionally auth-mount, namespace"
+              + " and ca.crt.")
+  private Path vaultLoginDir;
+
   NodeConfig config() {
     CsiEndpoint csi = CsiEndpoint.parse(csiEndpoint);
     return new NodeConfig(
@@ -243,7 +251,8 @@ final class NodeOptions {
         maxVolumes,
         timing(),
         kubelet(csi),
-        Optional.ofNullable(keyFile));
+        Optional.ofNullable(keyFile),
+        Optional.ofNullable(vaultLoginDir));
   }
 
   private Timing timing() {

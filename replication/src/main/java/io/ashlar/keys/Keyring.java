@@ -91,7 +91,11 @@ public final class Keyring {
   }
 
   public DataKey unwrap(WrappedKey key) {
-    byte[] secret = wrapping.unwrap(key.text());
+    return verified(wrapping.unwrap(key.text()), key);
+  }
+
+  /** The unwrapped bytes as a data key, if they match the check value. */
+  public static DataKey verified(byte[] secret, WrappedKey key) {
     if (secret.length == DataKey.BYTES) {
       DataKey unwrapped = new DataKey(secret);
       if (unwrapped.check().equals(key.check())) {

@@ -1,6 +1,8 @@
 package io.ashlar.node.agent;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.ashlar.control.v1.GetDataKeyReply;
+import io.ashlar.control.v1.GetDataKeyRequest;
 import io.ashlar.control.v1.GetVolumeRequest;
 import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
@@ -302,6 +304,11 @@ public final class ControllerClient implements AutoCloseable {
 
   public VolumeView recordKey(RecordKeyRequest request) {
     return call(stub -> stub.recordKey(request));
+  }
+
+  /** Blocks. */
+  public GetDataKeyReply dataKey(GetDataKeyRequest request) {
+    return call(stub -> stub.getDataKey(request));
   }
 
   /** What may be asked twice is asked of one after the other, until one answers. */

@@ -1,8 +1,11 @@
 package io.ashlar.node.attach;
 
+import io.ashlar.control.v1.GetDataKeyReply;
+import io.ashlar.control.v1.GetDataKeyRequest;
 import io.ashlar.control.v1.RecordKeyRequest;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.keys.KeyException;
+import io.ashlar.keys.KeySources;
 import io.ashlar.keys.Keyring;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.VolumeId;
@@ -22,14 +25,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The data keys of encrypted volumes that are attached here. The first attachment unwraps one with
- * what the CSI call brings, or this machine's key file. For a restart of the daemon, which nobody
- * tells the secrets again, it stays in memory of the device holder's, who cannot read it: never on
- * a disk. It goes with the attachment.
+ * what the CSI call brings, or this machine's key file; a controller unwraps those under the
+ * cluster key. For a restart of the daemon, which nobody tells the secrets again, it stays in
+ * memory of the device holder's, who cannot read it: never on a disk. It goes with the attachment.
  *
  * <p>May wait for the holder, a key service and the controller; calls for one volume come one after
  * the other.
@@ -42,7 +46,8 @@ public final class AttachmentKeys {
 
   private final DescriptorKeeper keeper;
   private final Consumer<RecordKeyRequest> records;
-  private final Optional<Path> keyFile;
+  private final KeySources sources;
+  private final Optional<Function<GetDataKeyRequest, GetDataKeyReply>> controller;
 
   /** Of the secrets that are kept: open for as long as they are. */
   private final Map<HeldKey, Integer> descriptors = new ConcurrentHashMap<>();
@@ -53,9 +58,21 @@ public final class AttachmentKeys {
    */
   public AttachmentKeys(
       DescriptorKeeper keeper, Consumer<RecordKeyRequest> records, Optional<Path> keyFile) {
+    this(keeper, records, new KeySources(keyFile, Optional.empty()), Optional.empty());
+  }
+
+  /**
+   * @param controller releases the data keys that the cluster key wraps
+   */
+  public AttachmentKeys(
+      DescriptorKeeper keeper,
+      Consumer<RecordKeyRequest> records,
+      KeySources sources,
+      Optional<Function<GetDataKeyRequest, GetDataKeyReply>> controller) {
     this.keeper = keeper;
     this.records = records;
-    this.keyFile = keyFile;
+    this.sources = sources;
+    this.controller = controller;
   }
 
   /**
@@ -63,6 +80,7 @@ public final class AttachmentKeys {
    *
    * @param view of a volume that is attached here
    * @throws KeyException if there is none
+   * @throws StatusRuntimeException if the controller does not release it
    * @throws IOException if the device holder does not answer
    */
   Optional<VolumeKey> unlock(VolumeView view, Map<String, String> secrets) throws IOException {
@@ -76,11 +94,26 @@ public final class AttachmentKeys {
     if (kept.isPresent()) {
       return Optional.of(new VolumeKey(kept.get(), origins(view)));
     }
-    Keyring keyring = Keyring.of(secrets, keyFile);
+    if (wrapped.needsClusterKey() && controller.isPresent()) {
+      DataKey fetched = fetch(volume, name.generation(), wrapped);
+      keep(name, fetched);
+      return Optional.of(new VolumeKey(fetched, origins(view)));
+    }
+    Keyring keyring = sources.keyring(secrets);
     DataKey key = keyring.unwrap(wrapped);
     keep(name, key);
     renew(keyring, wrapped, volume, name.generation());
     return Optional.of(new VolumeKey(key, origins(view)));
+  }
+
+  private DataKey fetch(VolumeId volume, long generation, WrappedKey wrapped) {
+    GetDataKeyRequest request =
+        GetDataKeyRequest.newBuilder()
+            .setVolumeId(volume.value())
+            .setGeneration(generation)
+            .build();
+    return Keyring.verified(
+        controller.orElseThrow().apply(request).getDataKey().toByteArray(), wrapped);
   }
 
   private static List<Origin> origins(VolumeView view) {

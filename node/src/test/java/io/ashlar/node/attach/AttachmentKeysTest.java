@@ -3,10 +3,13 @@ package io.ashlar.node.attach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.ashlar.control.v1.GetDataKeyReply;
 import io.ashlar.control.v1.Membership;
 import io.ashlar.control.v1.RecordKeyRequest;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.keys.KeyException;
+import io.ashlar.keys.KeySources;
 import io.ashlar.keys.Keyring;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.VolumeId;
@@ -83,6 +86,34 @@ final class AttachmentKeysTest {
   private String unlocked(AttachmentKeys keys, long generation, Map<String, String> secrets)
       throws IOException {
     return keys.unlock(attached(generation), secrets).orElseThrow().data().check();
+  }
+
+  private AttachmentKeys daemonThatIsGiven(byte[] key) {
+    clients.add(new HolderClient(folder.resolve("holder.sock"), Duration.ofSeconds(5)));
+    GetDataKeyReply reply =
+        GetDataKeyReply.newBuilder().setDataKey(ByteString.copyFrom(key)).build();
+    return new AttachmentKeys(
+        clients.getLast(),
+        recorded::add,
+        new KeySources(Optional.empty(), Optional.empty()),
+        Optional.of(_ -> reply));
+  }
+
+  @Test
+  void aKeyFromTheControllerIsVerifiedAndSurvivesARestart() throws IOException {
+    Keyring cluster = Keyring.ofCluster(ONE.get("encryption-key"), "test");
+    WrappedKey key = cluster.newKey();
+    VolumeView.Builder builder = attached(1).toBuilder();
+    builder.getKeyBuilder().setText(key.text()).setCheck(key.check());
+    VolumeView view = builder.build();
+
+    assertThatThrownBy(() -> daemonThatIsGiven(new byte[DataKey.BYTES]).unlock(view, Map.of()))
+        .isInstanceOf(KeyException.class);
+    assertThat(daemonThatIsGiven(cluster.unwrap(key).secret()).unlock(view, TWO)).isPresent();
+    assertThat(daemon(recorded::add).unlock(view, Map.of()))
+        .map(it -> it.data().check())
+        .contains(key.check());
+    assertThat(recorded).isEmpty();
   }
 
   @Test
