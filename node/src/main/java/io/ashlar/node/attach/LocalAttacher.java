@@ -6,6 +6,7 @@ import io.ashlar.control.v1.VolumeView;
 import io.ashlar.model.VolumeId;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.agent.ControllerClient;
+import io.ashlar.node.frontend.fuse.DeviceBusyException;
 import io.ashlar.node.frontend.fuse.FuseVolume;
 import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.protocol.CoordinatorState;
@@ -42,7 +43,11 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
 
   @Override
   public AttachedVolume attach(VolumeId volume, Map<String, String> secrets) throws IOException {
-    return described(attachments.attach(volume, secrets));
+    try {
+      return described(attachments.attach(volume, secrets));
+    } catch (DeviceBusyException busy) {
+      throw new DeviceInUseException(busy);
+    }
   }
 
   private static AttachedVolume described(FuseVolume device) {
@@ -71,7 +76,11 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
 
   @Override
   public void detach(VolumeId volume) throws IOException {
-    attachments.detach(volume);
+    try {
+      attachments.detach(volume);
+    } catch (DeviceBusyException busy) {
+      throw new DeviceInUseException(busy);
+    }
   }
 
   @Override

@@ -2,8 +2,8 @@ package io.ashlar.node.csi;
 
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.AttachedVolume;
+import io.ashlar.node.attach.DeviceInUseException;
 import io.ashlar.node.attach.VolumeAttacher;
-import io.ashlar.node.frontend.fuse.DeviceBusyException;
 import io.ashlar.node.mount.CommandException;
 import io.ashlar.node.mount.DeviceUsers;
 import io.ashlar.node.mount.FileSystemKind;
@@ -39,7 +39,7 @@ final class DeviceRevocation {
   AttachedVolume attach(VolumeId volume, Map<String, String> secrets) throws IOException {
     try {
       return attacher.attach(volume, secrets);
-    } catch (DeviceBusyException closing) {
+    } catch (DeviceInUseException closing) {
       List<MountEntry> alive = mounts.alive(volume);
       if (alive.isEmpty()) {
         return replace(volume, "an earlier unstage left it open");
@@ -62,7 +62,7 @@ final class DeviceRevocation {
   void detach(VolumeId volume) throws IOException {
     try {
       attacher.detach(volume);
-    } catch (DeviceBusyException open) {
+    } catch (DeviceInUseException open) {
       revoke(volume, "it is still open or mounted in another namespace");
       attacher.detach(volume);
     }
