@@ -1,6 +1,5 @@
 package io.ashlar.node.disk;
 
-import io.ashlar.disk.DiskInUseException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,7 +46,8 @@ public final class DeviceSelection {
    * The devices among all of this machine. Blocking.
    *
    * @param filter has to match the whole of a path in /dev, or of a link in /dev/disk/by-*
-   * @throws NoDeviceException if there is none that can be used; it says what was looked at
+   * @throws NoDeviceException if there is none that can be used; it says what was looked at, and
+   *     has the refusals as suppressed exceptions
    * @throws IOException if the devices cannot be listed
    */
   public static Found select(Pattern filter, Look look) throws IOException {
@@ -58,12 +58,9 @@ public final class DeviceSelection {
     DeviceSelection selection = new DeviceSelection(filter);
     devices.forEach(device -> selection.consider(device, look));
     if (selection.usable.isEmpty()) {
-      throw new NoDeviceException(
-          selection.nothing(),
-          selection.refused.values().stream()
-              .filter(DiskInUseException.class::isInstance)
-              .findFirst()
-              .orElse(null));
+      NoDeviceException none = new NoDeviceException(selection.nothing());
+      selection.refused.values().forEach(none::addSuppressed);
+      throw none;
     }
     return new Found(selection.usable, selection.refused);
   }

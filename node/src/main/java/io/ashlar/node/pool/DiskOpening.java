@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -197,7 +198,7 @@ public final class DiskOpening {
     try {
       return devices();
     } catch (NoDeviceException none) {
-      if (none.diskInUse()) {
+      if (Arrays.stream(none.getSuppressed()).anyMatch(DiskInUseException.class::isInstance)) {
         throw none;
       }
       List<String> missing =
