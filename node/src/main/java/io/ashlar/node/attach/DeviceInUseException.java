@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class DeviceInUseException extends IOException {
   private static final long serialVersionUID = 1;
 
-  DeviceInUseException(IOException cause) {
+  public DeviceInUseException(IOException cause) {
     super(cause.getMessage(), cause);
   }
 }

@@ -4,6 +4,7 @@ import io.ashlar.control.v1.FormatState;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.AttachedVolume;
+import io.ashlar.node.attach.DeviceInUseException;
 import io.ashlar.node.attach.DeviceState;
 import io.ashlar.node.attach.IoStatusSource;
 import io.ashlar.node.attach.VolumeAttacher;
@@ -87,7 +88,11 @@ public final class FuseAttacher implements VolumeAttacher, IoStatusSource, AutoC
 
   @Override
   public AttachedVolume attach(VolumeId volume, Map<String, String> secrets) throws IOException {
-    frontend.attach(new FuseFrontend.Exposure(volume, 1, SIZE_BYTES, false, device, device.loop));
+    try {
+      frontend.attach(new FuseFrontend.Exposure(volume, 1, SIZE_BYTES, false, device, device.loop));
+    } catch (DeviceBusyException busy) {
+      throw new DeviceInUseException(busy);
+    }
     return find(volume).orElseThrow();
   }
 
@@ -116,7 +121,11 @@ public final class FuseAttacher implements VolumeAttacher, IoStatusSource, AutoC
 
   @Override
   public void detach(VolumeId volume) throws IOException {
-    frontend.detach(volume);
+    try {
+      frontend.detach(volume);
+    } catch (DeviceBusyException busy) {
+      throw new DeviceInUseException(busy);
+    }
   }
 
   @Override
