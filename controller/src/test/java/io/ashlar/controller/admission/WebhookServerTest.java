@@ -1,0 +1,75 @@
+package io.ashlar.controller.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.ashlar.controller.tls.CertificateAuthority;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.security.KeyStore;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Test;
+
+final class WebhookServerTest implements PodAdmission.Claims {
+  private final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
+
+  @Override
+  public Optional<List<String>> replicaNodes(String namespace, String claim) {
+    return Optional.of(List.of(namespace + "-" + claim));
+  }
+
+  @Override
+  public boolean isAshlarClass(String name) {
+    return false;
+  }
+
+  @Test
+  void patchesPodsWithARenewedCertificateAndRejectsOtherBodies() throws Exception {
+    try (WebhookServer server =
+        new WebhookServer(
+            new InetSocketAddress("127.0.0.1", 0),
+            authority,
+            "localhost",
+            new PodAdmission(this, new PluginNodes(List.of())))) {
+      server.renewCertificate();
+      String review =
+          """
+          {"request": {"uid": "u", "namespace": "ns",
+            "object": {"spec": {"volumes": [{"persistentVolumeClaim": {"claimName": "data"}}]}}}}
+          """;
+      JsonNode response = new JsonMapper().readTree(post(server, review).body()).get("response");
+      assertThat(response.get("uid").asText()).isEqualTo("u");
+      assertThat(response.get("allowed").asBoolean()).isTrue();
+      assertThat(response.get("patch").binaryValue())
+          .asString()
+          .contains("/spec/affinity", "ns-data");
+      for (String malformed : List.of("", "{", "[]")) {
+        assertThat(post(server, malformed).statusCode()).isEqualTo(400);
+      }
+    }
+  }
+
+  private HttpResponse<String> post(WebhookServer server, String body) throws Exception {
+    KeyStore trusted = KeyStore.getInstance("PKCS12");
+    trusted.load(null, null);
+    trusted.setCertificateEntry("authority", authority.certificate());
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(trusted);
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(null, trust.getTrustManagers(), null);
+    URI uri = URI.create("https://localhost:" + server.port() + "/mutate-pods?timeout=1s");
+    try (HttpClient client = HttpClient.newBuilder().sslContext(tls).build()) {
+      return client.send(
+          HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.ofString(body)).build(),
+          HttpResponse.BodyHandlers.ofString());
+    }
+  }
+}
