@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * golden image pins the bytes of a whole small disk.
  */
 final class FormatTest {
-  private static final Path DOCUMENT = Path.of("../docs/on-disk-format.md");
+  private static final Path DOCUMENT = Path.of("../docs/internals/on-disk-format.md");
   private static final Path SOURCES = Path.of("src/main/java/io/ashlar/store");
   private static final Pattern ROW =
       Pattern.compile("^(?:\\| | \\* +)(\\d+) (?:\\| )? *(\\d+) (?:\\| )?(\\w+) .*");

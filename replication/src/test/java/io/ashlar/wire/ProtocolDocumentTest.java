@@ -17,7 +17,7 @@ final class ProtocolDocumentTest {
       Pattern.compile("\\| (\\d+) \\| (\\w+) \\| (\\w+|[^|]*) \\|.*");
 
   private static Map<String, Integer> table(String title, int nameColumn) throws IOException {
-    String text = Files.readString(Path.of("..", "docs", "protocol.md"));
+    String text = Files.readString(Path.of("..", "docs", "internals", "protocol.md"));
     String section = text.substring(text.indexOf("## " + title));
     int next = section.indexOf("\n## ", 3);
     Map<String, Integer> rows = new LinkedHashMap<>();
