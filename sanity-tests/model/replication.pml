@@ -1,7 +1,7 @@
 /*
  * The core of the replication protocol for one block of one volume: the record, compare-and-sets whose answers are lost
  * and which land late, promises, leases, the tail, members that leave and join, coordinators that die or are overtaken.
- * docs/model.md says which step stands for which code, and what is left out.
+ * docs/internals/model.md says which step stands for which code, and what is left out.
  *
  * One process takes steps in any order; a message that is late or lost is a step that comes late or never. BUG plants
  * a mistake, each of which the checker must find.

@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * Constants of the format on disk. Source of truth: docs/on-disk-format.md. Everything is
+ * Constants of the format on disk. Source of truth: docs/internals/on-disk-format.md. Everything is
  * little-endian; reserved bytes are zero and checked.
  */
 final class Format {

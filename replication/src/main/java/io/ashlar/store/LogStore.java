@@ -24,10 +24,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The engine: a log of batches on one disk (docs/on-disk-format.md) and the maps of its replicas.
- * What it has, and what it is asked for, is here; how the log is written, kept and made room in is
- * wired in {@link LogParts}; {@link Recovery} finds everything again. Loop thread only, and pure on
- * its ports.
+ * The engine: a log of batches on one disk (docs/internals/on-disk-format.md) and the maps of its
+ * replicas. What it has, and what it is asked for, is here; how the log is written, kept and made
+ * room in is wired in {@link LogParts}; {@link Recovery} finds everything again. Loop thread only,
+ * and pure on its ports.
  *
  * <p>Errors: a failed write or sync ends the engine for good; everything waiting and everything
  * asked later gets FAILED. A failed read makes the blocks in question CORRUPT.

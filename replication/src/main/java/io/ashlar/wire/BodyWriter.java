@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /** Writes the fields of a body, little-endian; grows as needed. Not thread-safe. */
 final class BodyWriter {
-  /** Bytes of one block's entry in a run; docs/protocol.md, "Run". */
+  /** Bytes of one block's entry in a run; docs/internals/protocol.md, "Run". */
   static final int BLOCK_ENTRY_BYTES = 48;
 
   static final int ENTRY_KIND_AT = 0;

@@ -1,6 +1,8 @@
 package io.ashlar.wire;
 
-/** What a frame says; the codes are sent: append only. docs/protocol.md lists the bodies. */
+/**
+ * What a frame says; the codes are sent: append only. docs/internals/protocol.md lists the bodies.
+ */
 public enum Command {
   HELLO(1),
   WELCOME(2),

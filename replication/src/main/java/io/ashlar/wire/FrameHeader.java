@@ -5,7 +5,7 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * Frame header, 64 bytes, little-endian. Source of truth: docs/protocol.md, "Frame".
+ * Frame header, 64 bytes, little-endian. Source of truth: docs/internals/protocol.md, "Frame".
  *
  * <pre>
  * off size field         rule

@@ -41,7 +41,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Messages to frames and back. Pure; docs/protocol.md has the bodies in the order written here. */
+/**
+ * Messages to frames and back. Pure; docs/internals/protocol.md has the bodies in the order written
+ * here.
+ */
 public final class MessageCodec {
   private static final int SMALL_BODY_BYTES = 256;
   private static final int SOURCE_BYTES_MIN = 28;

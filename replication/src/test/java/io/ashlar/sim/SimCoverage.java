@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /**
  * How often which event met a machine in which state: requests and the answers of other nodes'
  * replicas for coordinators, questions from other nodes for replicas. What never happened is there
- * too, and docs/simulation.md says why it cannot.
+ * too, and docs/internals/simulation.md says why it cannot.
  */
 final class SimCoverage {
   /** A replica's condition, from its point of view. */

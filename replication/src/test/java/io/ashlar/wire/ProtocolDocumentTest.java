@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** docs/protocol.md says what the code does, offset by offset and code by code. */
+/** docs/internals/protocol.md says what the code does, offset by offset and code by code. */
 final class ProtocolDocumentTest {
   private static final Pattern ROW =
       Pattern.compile("\\| (\\d+) \\| (\\w+) \\| (\\w+|[^|]*) \\|.*");
