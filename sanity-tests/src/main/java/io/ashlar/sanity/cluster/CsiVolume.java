@@ -95,7 +95,19 @@ public final class CsiVolume {
     return create(cluster, request);
   }
 
-  private static CsiVolume create(DevCluster cluster, CreateVolumeRequest.Builder request)
+  /** A volume that already exists, as a PersistentVolume and its Secret describe it. */
+  public static CsiVolume existing(
+      DevCluster cluster, String id, String use, Map<String, String> secrets) {
+    return new CsiVolume(
+        cluster,
+        new CsiClient(cluster.controllerSockets()),
+        Volume.newBuilder().setVolumeId(id).build(),
+        capability(use),
+        secrets);
+  }
+
+  /** Provisions a volume from a complete request. */
+  public static CsiVolume create(DevCluster cluster, CreateVolumeRequest.Builder request)
       throws InterruptedException {
     CsiClient controller = new CsiClient(cluster.controllerSockets());
     Volume made =
@@ -118,7 +130,8 @@ public final class CsiVolume {
     return Map.of("encryption-key", Base64.getEncoder().encodeToString(key));
   }
 
-  private static VolumeCapability capability(String use) {
+  /** Single-writer access as a {@link #BLOCK} device or with the named file system. */
+  public static VolumeCapability capability(String use) {
     VolumeCapability.Builder capability =
         VolumeCapability.newBuilder()
             .setAccessMode(

@@ -101,12 +101,34 @@ public final class DevCluster implements AutoCloseable {
     }
   }
 
-  /** One of the script's verbs for a machine: kill, poweroff, start, cut, delay, heal. */
+  /** One of the script's verbs for a machine: kill, poweroff, shutdown, start, cut, delay, heal. */
   public void act(String verb, String machine, String... more)
       throws IOException, InterruptedException {
     List<String> words = new ArrayList<>(List.of(verb, machine));
     words.addAll(List.of(more));
     var _ = script(COMMAND_SECONDS, words.toArray(String[]::new));
+  }
+
+  /** Replaces a machine's daemon by that of a built source tree and waits until it serves. */
+  public void upgrade(String machine, Path tree, String... flags)
+      throws IOException, InterruptedException {
+    List<String> words = new ArrayList<>(List.of("upgrade", machine, tree.toString()));
+    words.addAll(List.of(flags));
+    var _ = script(UP_SECONDS, words.toArray(String[]::new));
+  }
+
+  /** The socket of the first controller's JSON API. */
+  public Path apiSocket() {
+    return folder.resolve("controller/state/api.sock");
+  }
+
+  /** Runs the CLI of a built source tree against this cluster and returns its output. */
+  public String cli(Path tree, String... arguments) throws IOException, InterruptedException {
+    List<String> command =
+        new ArrayList<>(
+            List.of("env", "ASHLAR_API=unix://" + apiSocket(), tree + "/deploy/launch"));
+    command.addAll(List.of(arguments));
+    return Commands.run(COMMAND_SECONDS, command);
   }
 
   public String exec(String machine, String... command) throws IOException, InterruptedException {

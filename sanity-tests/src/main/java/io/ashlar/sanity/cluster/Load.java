@@ -3,6 +3,7 @@ package io.ashlar.sanity.cluster;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -41,7 +42,7 @@ public final class Load implements AutoCloseable {
 
   private static List<String> command(String verb, Path file, long first) {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    String classes = System.getProperty("java.class.path").split(":", 2)[0];
+    String classes = System.getProperty("java.class.path");
     return List.of(
         java,
         "-Xmx64m",
@@ -110,6 +111,14 @@ public final class Load implements AutoCloseable {
         throw new IOException("the load stands still at record " + last + " for " + seconds + " s");
       }
       wait(leftMillis);
+    }
+  }
+
+  /** Ends the load and waits until it has closed its file. */
+  public void stop() throws IOException, InterruptedException {
+    close();
+    if (!process.waitFor(Duration.ofMinutes(1))) {
+      throw new IOException("the load did not stop within a minute, at record " + last());
     }
   }
 
