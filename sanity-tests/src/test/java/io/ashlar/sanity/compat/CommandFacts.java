@@ -1,0 +1,79 @@
+package io.ashlar.sanity.compat;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Lists commands, flags and arguments from the parsers that the programs run. */
+final class CommandFacts {
+  private static final Map<String, String> PARSERS =
+      Map.of(
+          "ashlar", "io.ashlar.cli.Main",
+          "ashlar disk", "io.ashlar.node.cli.DiskMain",
+          "ashlar node (daemon)", "io.ashlar.node.NodeOptions",
+          "ashlar controller", "io.ashlar.controller.ControllerOptions");
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:(\\w+)");
+
+  private CommandFacts() {}
+
+  static Set<String> of(ProductClasses product) throws ClassNotFoundException {
+    Set<String> facts = new TreeSet<>();
+    for (Map.Entry<String, String> parser : PARSERS.entrySet()) {
+      facts.addAll(
+          describe(parser.getKey(), new CommandLine(product.loadClass(parser.getValue()))));
+    }
+    return facts;
+  }
+
+  static Set<String> describe(String command, CommandLine parser) {
+    Set<String> facts = new TreeSet<>(Set.of(command));
+    CommandSpec spec = parser.getCommandSpec().interpolateVariables(false);
+    for (OptionSpec option : spec.options()) {
+      for (String name : option.names()) {
+        addArgument(facts, command, name, option);
+      }
+    }
+    spec.positionalParameters()
+        .forEach(
+            argument ->
+                addArgument(facts, command, "argument " + argument.index().min(), argument));
+    spec.subcommands()
+        .forEach((name, child) -> facts.addAll(describe(command + " " + name, child)));
+    return facts;
+  }
+
+  private static void addArgument(
+      Set<String> facts, String command, String name, ArgSpec argument) {
+    String subject = command + " " + name;
+    if (argument.arity().min() == 0) {
+      facts.add(subject);
+    }
+    if (argument.arity().max() > 0) {
+      facts.add(subject + " VALUE");
+    }
+    if (argument.isMultiValue()) {
+      facts.add(subject + " repeats");
+    }
+    if (!argument.splitRegex().isEmpty()) {
+      facts.add(subject + " splits at " + argument.splitRegex());
+    }
+    if (argument.completionCandidates() != null) {
+      argument.completionCandidates().forEach(choice -> facts.add(subject + " = " + choice));
+    }
+    VARIABLE
+        .matcher(String.valueOf(argument.defaultValue()))
+        .results()
+        .forEach(variable -> facts.add(subject + " defaults to $" + variable.group(1)));
+    if (argument.required()) {
+      facts.add(
+          command
+              + InterfaceList.REQUIRES
+              + (argument instanceof OptionSpec option ? option.longestName() : name));
+    }
+  }
+}

@@ -1,0 +1,195 @@
+package io.ashlar.sanity.compat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.sanity.cluster.Commands;
+import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.cluster.DevCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The cluster that the fixture archive is written by, or restored into. */
+record FixtureCluster(DevCluster machines, Path tree, Path directory) implements AutoCloseable {
+  static final String ARCHIVE = "cluster.tar.xz";
+
+  /** The only archived node, so that no other replica can mask an unreadable block. */
+  static final String NODE = "node1";
+
+  static final ObjectMapper JSON = new ObjectMapper();
+
+  private static final long COMMAND_SECONDS = 300;
+  private static final Map<String, String> SECRETS =
+      Map.of(
+          "encryption-key",
+          Base64.getEncoder().encodeToString("public key of the test fixtures.".getBytes(UTF_8)));
+
+  static FixtureCluster create(Path tree, Path directory) throws IOException, InterruptedException {
+    return new FixtureCluster(
+        DevCluster.up(
+            Release.checkout(),
+            directory,
+            2,
+            "--tls",
+            "--disk-size",
+            "1G",
+            "--tree",
+            tree.toString()),
+        tree,
+        directory);
+  }
+
+  static FixtureCluster restore(Path tree, Path directory)
+      throws IOException, InterruptedException {
+    return new FixtureCluster(
+        DevCluster.up(
+            Release.checkout(),
+            directory,
+            1,
+            "--tls",
+            "--tree",
+            tree.toString(),
+            "--restore",
+            Release.fixture(ARCHIVE).toString()),
+        tree,
+        directory);
+  }
+
+  static String run(Object... command) throws IOException, InterruptedException {
+    return Commands.run(COMMAND_SECONDS, Stream.of(command).map(Object::toString).toList());
+  }
+
+  /** A reference file in the archive. */
+  Path expected(String name) {
+    return directory.resolve("expected").resolve(name);
+  }
+
+  /** Sends a request to the JSON API until it is no longer in progress. Errors are returned. */
+  JsonNode request(String method, String path, Map<String, ?> body)
+      throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+    JsonNode response;
+    do {
+      response = requestOnce(method, path, body);
+    } while (response.path("code").asText().equals("in-progress") && System.nanoTime() < deadline);
+    return response;
+  }
+
+  JsonNode requestOnce(String method, String path, Map<String, ?> body)
+      throws IOException, InterruptedException {
+    return JSON.readTree(
+        run(
+            "curl",
+            "-sS",
+            "--unix-socket",
+            machines.apiSocket(),
+            "-X",
+            method,
+            "-H",
+            "Content-Type: application/json",
+            "-d",
+            body.isEmpty() ? "" : JSON.writeValueAsString(body),
+            "http://localhost/api/v1" + path));
+  }
+
+  /** Sends a request that must succeed. */
+  JsonNode call(String method, String path, Map<String, ?> body)
+      throws IOException, InterruptedException {
+    JsonNode response = request(method, path, body);
+    assertThat(response.has("code")).as("%s %s failed: %s", method, path, response).isFalse();
+    return response;
+  }
+
+  JsonNode get(String path) throws IOException, InterruptedException {
+    return call("GET", path, Map.of());
+  }
+
+  /** Runs "ashlar disk" against the node. */
+  String disk(String... arguments) throws IOException, InterruptedException {
+    List<String> words = new ArrayList<>(List.of("disk"));
+    words.addAll(List.of(arguments));
+    words.add("--socket=" + machines.folder(NODE).resolve("state/admin.sock"));
+    return machines.cli(tree, words.toArray(String[]::new));
+  }
+
+  String metrics(String machine) throws IOException, InterruptedException {
+    String address =
+        machine.equals("controller") ? "10.77.0.100:7432" : DevCluster.address(machine) + ":7435";
+    return machines.exec(machine, "curl", "-fsS", "http://" + address + "/metrics");
+  }
+
+  /** A request for a volume with one replica, on {@link #NODE}, unless the parameters add more. */
+  static CreateVolumeRequest.Builder newVolume(
+      String name, long sizeBytes, String use, Map<String, String> parameters) {
+    CreateVolumeRequest.Builder request =
+        CreateVolumeRequest.newBuilder()
+            .setName(name)
+            .addVolumeCapabilities(CsiVolume.capability(use))
+            .putParameters("ashlar.io/replicas", "0")
+            .putAllParameters(parameters)
+            .putAllSecrets(SECRETS);
+    request.getCapacityRangeBuilder().setRequiredBytes(sizeBytes);
+    request
+        .getAccessibilityRequirementsBuilder()
+        .addPreferredBuilder()
+        .putSegments("topology.ashlar.io/node", NODE);
+    return request;
+  }
+
+  CsiVolume volume(String name) throws IOException, InterruptedException {
+    JsonNode volume = get("/volumes/" + name);
+    String fileSystem = volume.path("fileSystem").asText();
+    return CsiVolume.existing(
+        machines,
+        volume.path("id").asText(),
+        fileSystem.equals("none") ? CsiVolume.BLOCK : fileSystem,
+        SECRETS);
+  }
+
+  /** Creates a block volume from a snapshot, with the encryption setting of its source. */
+  CsiVolume cloneOf(String snapshotName, String name) throws IOException, InterruptedException {
+    JsonNode snapshot = get("/snapshots/" + snapshotName);
+    boolean encrypted = snapshot.path("volumeName").asText().startsWith("encrypted");
+    CreateVolumeRequest.Builder request =
+        newVolume(
+            name,
+            snapshot.path("sizeBytes").asLong(),
+            CsiVolume.BLOCK,
+            Map.of("ashlar.io/encryption", Boolean.toString(encrypted)));
+    request
+        .getVolumeContentSourceBuilder()
+        .getSnapshotBuilder()
+        .setSnapshotId(snapshot.path("id").asText());
+    return CsiVolume.create(machines, request);
+  }
+
+  /** Attaches and mounts a volume, and returns the URI of its NBD export. */
+  String open(CsiVolume volume) throws IOException, InterruptedException {
+    volume.attach(NODE);
+    volume.mount(NODE);
+    return machines.nbd(NODE, volume.id());
+  }
+
+  void release(CsiVolume volume) throws InterruptedException {
+    volume.unmount(NODE);
+    volume.detach(NODE);
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (DevCluster _ = machines) {
+      machines.keepLogs(Release.checkout().resolve("target/compatibility-logs"));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

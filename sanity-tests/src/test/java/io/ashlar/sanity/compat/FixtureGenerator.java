@@ -1,0 +1,135 @@
+package io.ashlar.sanity.compat;
+
+import static io.ashlar.sanity.compat.FixtureCluster.NODE;
+import static io.ashlar.sanity.compat.FixtureCluster.run;
+
+import io.ashlar.sanity.cluster.Commands;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Captures the fixtures by running the release: {@code deploy/dev/lib/scenario FixtureGenerator}.
+ * No check runs it. See docs/internals/compatibility.md.
+ */
+@Tag("kernel")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class FixtureGenerator {
+  @TempDir Path work;
+  private Path release;
+
+  @BeforeEach
+  void buildRelease() throws Exception {
+    release = Release.tree();
+    Files.createDirectories(Release.fixture("custom-resources"));
+  }
+
+  @Test
+  @Order(1)
+  void storedData() throws Exception {
+    try (FixtureCluster cluster = FixtureCluster.create(release, work.resolve("c"))) {
+      new FixtureWorkload(cluster).populate();
+      for (String kind : List.of("volume", "snapshot", "node")) {
+        Files.writeString(
+            cluster.expected(kind + ".json"),
+            cluster.machines().cli(release, kind, "list", "-o", "json"));
+      }
+      Files.writeString(cluster.expected("disks.txt"), cluster.disk("list"));
+      cluster.machines().act("shutdown", NODE);
+      cluster.machines().act("shutdown", "controller");
+      for (String disk : List.of("disk", "added-disk")) { // tar would store preallocated space
+        run("fallocate", "--dig-holes", cluster.machines().folder(NODE).resolve(disk));
+      }
+      run("cp", "-a", cluster.machines().folder(NODE).resolve("state"), cluster.expected("state"));
+      run(
+          "tar",
+          "-c",
+          "-I",
+          "xz -9 -T1",
+          "--sparse",
+          "--sort=name",
+          "--exclude=*.sock",
+          "-f",
+          Release.fixture(FixtureCluster.ARCHIVE),
+          "-C",
+          cluster.directory(),
+          "controller/state",
+          "node1/state",
+          "node1/join",
+          "node1/disk",
+          "expected",
+          "node1/added-disk");
+      try (OutputStream out =
+          new GZIPOutputStream(Files.newOutputStream(Release.fixture("cluster.db.gz")))) {
+        Files.copy(cluster.directory().resolve("controller/state/cluster.db"), out);
+      }
+    }
+  }
+
+  @Test
+  @Order(2)
+  void interfaces() throws Exception {
+    try (ProductClasses product = new ProductClasses(release)) {
+      InterfaceList.COMMANDS.write(CommandFacts.of(product));
+      InterfaceList.CONTROL_PROTOCOL.write(ProtocolFacts.of(product));
+      InterfaceList.JAVA_API.write(JavaApiFacts.of(product));
+    }
+    InterfaceList.CHART_VALUES.write(SchemaFacts.ofChart(release));
+    run("cp", release.resolve("deploy/helm/ashlar/values.yaml"), Release.fixture("values.yaml"));
+    try (FixtureCluster cluster = FixtureCluster.restore(release, work.resolve("c"))) {
+      LiveFacts live = new LiveFacts(cluster);
+      InterfaceList.METRICS.write(live.metrics());
+      InterfaceList.JSON_API.write(live.jsonApi());
+      InterfaceList.PARAMETERS.write(live.parameters());
+    }
+  }
+
+  /**
+   * Compiles the capture program against the release, so that only released code writes records.
+   */
+  @Test
+  @Order(3)
+  void customResources() throws Exception {
+    String tools =
+        Commands.run(
+                3600,
+                List.of(Release.checkout() + "/sanity-tests/kubernetes/lib/tools", "apiserver"))
+            .lines()
+            .toList()
+            .getLast();
+    String program = "io.ashlar.controller.store.kubernetes.CustomResourceCapture";
+    String sources = "controller/src/test/java/";
+    String classPath = ProductClasses.classPath(release, "controller");
+    Path jdk = Path.of(System.getProperty("java.home"), "bin");
+    run(
+        jdk.resolve("javac"),
+        "-proc:none",
+        "-d",
+        work,
+        "-cp",
+        classPath,
+        "-sourcepath",
+        release.resolve(sources),
+        Release.checkout().resolve(sources + program.replace('.', '/') + ".java"));
+    run(
+        "env",
+        "-C",
+        release.resolve("controller"),
+        "ASHLAR_KUBERNETES_BIN=" + tools,
+        jdk.resolve("java"),
+        "-cp",
+        classPath + ":" + work,
+        program,
+        Release.fixture(""),
+        work);
+  }
+}

@@ -1,0 +1,184 @@
+package io.ashlar.sanity.compat;
+
+import static io.ashlar.sanity.compat.FixtureCluster.NODE;
+import static io.ashlar.sanity.compat.FixtureCluster.run;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.testing.Eventually;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+
+/**
+ * Fills a cluster with every kind of stored data. Each write also goes to a sparse reference file,
+ * so the expected content of block volumes does not depend on the product.
+ */
+final class FixtureWorkload {
+  static final String FILE_CONTENT = "written by the release";
+
+  private static final int BLOCK = 4096;
+  private static final long SIZE = 16L << 20;
+  private static final long SHARD = 4L << 30;
+
+  private final FixtureCluster cluster;
+  private final Random random = new Random(1);
+
+  FixtureWorkload(FixtureCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  void populate() throws Exception {
+    Files.createDirectories(cluster.expected(""));
+    // The state directory stores this path. It is relative to the daemon, so the archive can move.
+    cluster.disk("add", "/proc/self/cwd/added-disk", "--size", "1G");
+    create(
+        "attached", SIZE, Map.of("ashlar.io/replicas", "1", "ashlar.io/failure-mode", "alwayson"));
+    CsiVolume deleted = CsiVolume.create(cluster.machines(), "deleted", SIZE, 1, CsiVolume.BLOCK);
+    cluster.call("PATCH", "/nodes/node2", Map.of("scheduling", "cordoned"));
+    writeVolumesAndSnapshots();
+    writeClone("plain-1", "clone");
+    writeClone("encrypted-zstd-1", "encrypted-clone");
+    writeFileSystem();
+    writePendingOperations();
+
+    // Leaves an outdated replica, a replica tombstone and an unfinished change in the records.
+    cluster.machines().act("poweroff", "node2");
+    write("attached", 2 * BLOCK);
+    deleted.delete();
+    cluster.requestOnce(
+        "PATCH", "/volumes/attached", Map.of("parameters", Map.of("ashlar.io/compression", "lz4")));
+    Eventually.await(() -> !cluster.get("/nodes/node2").path("reachable").asBoolean());
+    Eventually.await(() -> cluster.request("GET", "/volumes/deleted", Map.of()).has("code"));
+  }
+
+  /** The first snapshots are in a checkpoint; everything later has to be replayed from the log. */
+  private void writeVolumesAndSnapshots() throws Exception {
+    create("plain", SIZE, Map.of());
+    create("lz4", SIZE, Map.of("ashlar.io/compression", "lz4"));
+    create("zstd", SIZE, Map.of("ashlar.io/compression", "zstd"));
+    create("encrypted", SIZE, Map.of("ashlar.io/encryption", "true"));
+    create(
+        "encrypted-zstd",
+        SIZE,
+        Map.of("ashlar.io/encryption", "true", "ashlar.io/compression", "zstd"));
+    List<String> names = List.of("plain", "lz4", "zstd", "encrypted", "encrypted-zstd");
+    for (String name : names) {
+      snapshot(name, name + "-1");
+      write(name, 2 * BLOCK);
+    }
+    forceCheckpoints();
+    JsonNode group =
+        cluster.call(
+            "POST",
+            "/group-snapshots",
+            Map.of("name", "group", "volumes", List.of("lz4", "encrypted")));
+    for (JsonNode member : group.path("items")) {
+      copyImage(member.path("volumeName").asText(), member.path("name").asText());
+    }
+    for (String name : names) {
+      io(name, "write -P 7 100 1000", "write -z -u 12k 4k");
+      write(name, SIZE - 4 * BLOCK);
+      cluster.release(cluster.volume(name));
+    }
+  }
+
+  /** Fills log segments on both disks through a volume with one shard on each. */
+  private void forceCheckpoints() throws Exception {
+    create("wide", SHARD + SIZE, Map.of());
+    for (long offset : List.of(0L, SHARD)) {
+      double before = checkpoints();
+      for (int pass = 0; checkpoints() == before; pass++) {
+        assertThat(pass).as("passes without a checkpoint").isLessThan(40);
+        io("wide", "write -P 1 " + offset + " 8M");
+        Thread.sleep(1100); // metrics are refreshed once a second
+      }
+    }
+    write("wide", SHARD - 2 * BLOCK);
+    cluster.release(cluster.volume("wide"));
+  }
+
+  private double checkpoints() throws InterruptedException {
+    return cluster.machines().diskMetric(NODE, "ashlar_disk_checkpoints_total").orElseThrow();
+  }
+
+  private void writeClone(String snapshot, String name) throws Exception {
+    CsiVolume clone = cluster.cloneOf(snapshot, name);
+    copyImage(snapshot, name);
+    cluster.open(clone);
+    write(name, 3 * BLOCK);
+    cluster.release(clone);
+  }
+
+  private void writeFileSystem() throws Exception {
+    CsiVolume volume = CsiVolume.create(cluster.machines(), "ext4", SIZE, 0, CsiVolume.EXT4);
+    cluster.open(volume);
+    cluster
+        .machines()
+        .exec(NODE, "sh", "-c", "echo \"$0\" >\"$1\"", FILE_CONTENT, volume.target(NODE) + "/file");
+    cluster.release(volume);
+    run(
+        "nbdcopy",
+        cluster.machines().nbd(NODE, "replica/" + volume.id()),
+        cluster.expected("ext4"));
+  }
+
+  /** A rollback that waits for the next attach, and a snapshot that outlives its volume. */
+  private void writePendingOperations() throws Exception {
+    for (String name : List.of("rolled-back", "orphan")) {
+      create(name, SIZE, Map.of());
+      snapshot(name, name + "-1");
+      io(name, "write -P 9 8k 16k");
+      cluster.release(cluster.volume(name));
+    }
+    cluster.call("PATCH", "/volumes/rolled-back", Map.of("rollbackTo", "rolled-back-1"));
+    copyImage("rolled-back-1", "rolled-back");
+    cluster.volume("orphan").delete();
+    Files.delete(cluster.expected("orphan"));
+  }
+
+  private void create(String name, long size, Map<String, String> parameters) throws Exception {
+    cluster.open(
+        CsiVolume.create(
+            cluster.machines(), FixtureCluster.newVolume(name, size, CsiVolume.BLOCK, parameters)));
+    run("truncate", "-s", size, cluster.expected(name));
+    write(name, 0);
+  }
+
+  private void snapshot(String volume, String name) throws Exception {
+    cluster.volume(volume).takeSnapshot(name);
+    copyImage(volume, name);
+  }
+
+  private void copyImage(String from, String to) throws Exception {
+    run("cp", cluster.expected(from), cluster.expected(to));
+  }
+
+  /** Writes four unique blocks. Only a volume's first block is incompressible, to save space. */
+  private void write(String name, long offset) throws Exception {
+    Path data = cluster.directory().resolve("data");
+    try (OutputStream out = Files.newOutputStream(data)) {
+      for (int i = 0; i < 4; i++) {
+        byte[] block = "%016x".formatted(random.nextLong()).repeat(BLOCK / 16).getBytes(UTF_8);
+        if (offset == 0 && i == 0) {
+          random.nextBytes(block);
+        }
+        out.write(block);
+      }
+    }
+    io(name, "write -s %s %d %d".formatted(data, offset, Files.size(data)));
+  }
+
+  private void io(String name, String... commands) throws Exception {
+    String export = cluster.machines().nbd(NODE, cluster.volume(name).id());
+    for (String command : commands) {
+      run("qemu-io", "-f", "raw", "-d", "unmap", "-c", command, export);
+      run("qemu-io", "-f", "raw", "-d", "unmap", "-c", command, cluster.expected(name));
+    }
+  }
+}

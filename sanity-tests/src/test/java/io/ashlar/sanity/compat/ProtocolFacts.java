@@ -1,0 +1,59 @@
+package io.ashlar.sanity.compat;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Lists the gRPC methods, field numbers and enum values that controllers and nodes exchange. */
+final class ProtocolFacts {
+  private final Set<String> facts = new TreeSet<>();
+
+  private ProtocolFacts() {}
+
+  static Set<String> of(ProductClasses product) throws ReflectiveOperationException {
+    Class<?> anyMessage = product.loadClass("io.ashlar.control.v1.RegisterRequest");
+    ProtocolFacts protocol = new ProtocolFacts();
+    protocol.addFile(((Descriptor) anyMessage.getMethod("getDescriptor").invoke(null)).getFile());
+    return protocol.facts;
+  }
+
+  private void addFile(FileDescriptor file) {
+    file.getMessageTypes().forEach(this::addMessage);
+    file.getEnumTypes().forEach(this::addEnum);
+    for (var service : file.getServices()) {
+      for (var method : service.getMethods()) {
+        facts.add(
+            "%s(%s%s) returns %s%s"
+                .formatted(
+                    method.getFullName(),
+                    method.isClientStreaming() ? "stream " : "",
+                    method.getInputType().getName(),
+                    method.isServerStreaming() ? "stream " : "",
+                    method.getOutputType().getName()));
+      }
+    }
+  }
+
+  private void addMessage(Descriptor message) {
+    message.getNestedTypes().forEach(this::addMessage);
+    message.getEnumTypes().forEach(this::addEnum);
+    for (var field : message.getFields()) {
+      String type =
+          switch (field.getType()) {
+            case MESSAGE -> field.getMessageType().getName();
+            case ENUM -> field.getEnumType().getName();
+            default -> field.getType().name();
+          };
+      facts.add(
+          "%s = %d: %s%s"
+              .formatted(
+                  field.getFullName(), field.getNumber(), type, field.isRepeated() ? "[]" : ""));
+    }
+  }
+
+  private void addEnum(EnumDescriptor type) {
+    type.getValues().forEach(value -> facts.add(value.getFullName() + " = " + value.getNumber()));
+  }
+}
