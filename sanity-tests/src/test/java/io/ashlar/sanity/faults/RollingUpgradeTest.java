@@ -1,0 +1,225 @@
+package io.ashlar.sanity.faults;
+
+import static io.ashlar.sanity.cluster.Report.say;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.sanity.cluster.Copies;
+import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.cluster.DevCluster;
+import io.ashlar.sanity.cluster.Load;
+import io.ashlar.sanity.compat.Release;
+import io.ashlar.testing.Eventually;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Upgrades a running cluster of the release, one daemon at a time, while every node serves verified
+ * I/O. The release's device holders run throughout.
+ */
+@Tag("kernel")
+final class RollingUpgradeTest {
+  private static final String CONTROLLER = "controller";
+  private static final List<String> NODES = List.of("node1", "node2", "node3");
+  private static final Map<String, String> ENCRYPTED = Map.of("ashlar.io/encryption", "true");
+
+  /** Longer than the controller takes to raise the feature level when it may. */
+  private static final Duration LEVEL_DELAY = Duration.ofSeconds(40);
+
+  private final Path current = Release.checkout();
+  private final SplittableRandom random = new SplittableRandom(1);
+  private final List<UsedVolume> volumes = new ArrayList<>();
+  private Path release;
+  private DevCluster cluster;
+  private List<String> originalHolders;
+  private CsiVolume fileSystem;
+  private Load fileLoad;
+
+  @BeforeEach
+  void startReleaseUnderLoad(@TempDir Path work) throws Exception {
+    release = Release.tree();
+    cluster =
+        DevCluster.up(
+            current, work.resolve("c"), NODES.size(), "--tls", "--tree", release.toString());
+    originalHolders = holders();
+    assertThat(originalHolders).allMatch(holder -> holder.contains(release + "/node/target/"));
+    startVolume("plain", "node1", Map.of());
+    startVolume("encrypted", "node2", ENCRYPTED);
+    startVolume(
+        "encrypted-zstd",
+        "node3",
+        Map.of("ashlar.io/encryption", "true", "ashlar.io/compression", "zstd"));
+    fileSystem =
+        CsiVolume.create(
+            cluster, "ext4", 32 << 20, 2, CsiVolume.EXT4, Map.of("ashlar.io/compression", "lz4"));
+    fileSystem.attach("node1");
+    fileSystem.mount("node1");
+    fileLoad = Load.start(cluster, "node1", file(), 0);
+    assertHealthy("the release serves");
+  }
+
+  @AfterEach
+  void stop(TestInfo test) throws Exception {
+    try (DevCluster running = cluster;
+        Load _ = fileLoad) {
+      if (running != null) {
+        running.keepLogs(
+            current
+                .resolve("target/upgrade-logs")
+                .resolve(test.getTestMethod().orElseThrow().getName()));
+      }
+    }
+  }
+
+  @Test
+  void controllerFirstRaisesTheLevelAfterTheLastNode() throws Exception {
+    replace(CONTROLLER, current);
+    replace("node1", current);
+    provisionAndMove("node3", "node1");
+    replace("node2", current);
+    assertLevelStaysAtOne();
+    replace("node3", current);
+    Eventually.await(() -> featureLevel() >= 2);
+    assertHealthy("the feature level is " + featureLevel());
+    provisionAndMove("node2", "node3");
+    assertThat(cluster.cli(release, "volume", "list"))
+        .as("the released CLI")
+        .contains("encrypted-zstd");
+    verifyAllData();
+  }
+
+  @Test
+  void nodesFirstWithTheLevelHeldRollsBack() throws Exception {
+    replace("node1", current);
+    provisionAndMove("node1", "node2");
+    replace("node2", current);
+    replace("node3", current);
+    replace(CONTROLLER, current, "--max-feature-level=1");
+    assertLevelStaysAtOne();
+    provisionAndMove(
+        "node2", "node3"); // records and replicas that only the new version has written
+    List<String> snapshots = snapshots();
+
+    replace(CONTROLLER, release);
+    for (String node : NODES) {
+      replace(node, release);
+    }
+    assertThat(snapshots()).hasSize(2).isEqualTo(snapshots);
+    verifyAllData();
+  }
+
+  private UsedVolume startVolume(String name, String node, Map<String, String> parameters)
+      throws Exception {
+    UsedVolume volume = new UsedVolume(cluster, random.split(), name, 8, 2, parameters);
+    volume.use(node);
+    volumes.add(volume);
+    return volume;
+  }
+
+  /** Exercises the control plane in the current mix of versions. The volume stays under load. */
+  private void provisionAndMove(String from, String to) throws Exception {
+    UsedVolume volume = startVolume("added-" + volumes.size(), from, ENCRYPTED);
+    assertThat(volume.fails()).as("I/O error on %s", volume.name()).isFalse();
+    volume.takeSnapshot(volume.name());
+    volume.move(to);
+    assertHealthy(volume.name() + " was provisioned, snapshotted and moved");
+  }
+
+  private void replace(String machine, Path tree, String... flags) throws Exception {
+    cluster.upgrade(machine, tree, flags);
+    String module = machine.equals(CONTROLLER) ? CONTROLLER : "node";
+    assertThat(Path.of("/proc/" + cluster.daemon(machine) + "/cmdline"))
+        .content()
+        .contains(tree + "/" + module + "/target/");
+    assertHealthy(machine + " runs " + (tree.equals(release) ? "the release" : "this checkout"));
+  }
+
+  /** Every load makes progress without an error, and all replicas return to the in-sync set. */
+  private void assertHealthy(String step) throws Exception {
+    for (UsedVolume volume : volumes) {
+      volume.recover(false, volume.consumer());
+      assertThat(volume.takeRefusals()).as("ENOSPC on %s", volume.name()).isZero();
+    }
+    fileLoad.await(10, 60);
+    assertThat(fileLoad.errors()).as("errors on ext4: %s", fileLoad.lastError()).isZero();
+    new Copies(cluster, fileSystem.id()).awaitInSync("node1", NODES.size());
+    say(
+        "  %s; %d block writes so far"
+            .formatted(step, volumes.stream().mapToLong(UsedVolume::writes).sum()));
+  }
+
+  private void assertLevelStaysAtOne() throws Exception {
+    Thread.sleep(LEVEL_DELAY); // the level never falls, so one look at the end is enough
+    assertThat(featureLevel()).isEqualTo(1);
+  }
+
+  private int featureLevel() throws Exception {
+    return new ObjectMapper()
+        .readTree(cluster.cli(current, "cluster", "get", "-o", "json"))
+        .required("featureLevel")
+        .asInt();
+  }
+
+  private List<String> snapshots() throws Exception {
+    return new ObjectMapper()
+        .readTree(cluster.cli(current, "snapshot", "list", "-o", "json"))
+        .findValuesAsText("id");
+  }
+
+  /** Process id and command line of each node's device holder. */
+  private List<String> holders() throws Exception {
+    List<String> holders = new ArrayList<>();
+    for (String node : NODES) {
+      holders.add(cluster.exec(node, "pgrep", "-af", "holder.HolderMain"));
+    }
+    return holders;
+  }
+
+  private Path file() {
+    return fileSystem.target("node1").resolve("records");
+  }
+
+  private void verifyAllData() throws Exception {
+    verifyFileSystem();
+    for (UsedVolume volume : volumes) {
+      assertThat(volume.holders(NODES)).isEqualTo(NODES);
+      volume.compare(NODES);
+      volume.putAway();
+      say(
+          "  %s is intact; longest I/O pause %.1f s"
+              .formatted(volume.name(), volume.longestStall()));
+    }
+    assertThat(holders()).as("device holders").isEqualTo(originalHolders);
+    for (String machine : Stream.concat(Stream.of(CONTROLLER), NODES.stream()).toList()) {
+      assertThat(
+              Files.readAllLines(cluster.folder(machine).resolve("log")).stream()
+                  .filter(line -> line.startsWith("launch: ")))
+          .as("crashes on %s", machine)
+          .isEmpty();
+    }
+  }
+
+  private void verifyFileSystem() throws Exception {
+    fileLoad.stop();
+    assertThat(fileLoad.errors()).as("errors on ext4: %s", fileLoad.lastError()).isZero();
+    fileSystem.unmount("node1"); // drops the page cache
+    Copies copies = new Copies(cluster, fileSystem.id());
+    copies.requireIdentical(NODES);
+    copies.requireCleanFileSystem("node2", "e2fsck", "-fn");
+    fileSystem.mount("node1");
+    assertThat(Load.check(cluster, "node1", file())).isGreaterThanOrEqualTo(fileLoad.last());
+    fileSystem.unmount("node1");
+  }
+}
