@@ -158,6 +158,21 @@ final class ApiServer implements AutoCloseable {
     return client;
   }
 
+  /** Writes a kubeconfig for a controller in another process. */
+  Path kubeconfig() throws IOException {
+    return Files.writeString(
+        folder.resolve("kubeconfig"),
+        """
+        apiVersion: v1
+        kind: Config
+        clusters: [{name: test, cluster: {server: "https://127.0.0.1:%d", insecure-skip-tls-verify: true}}]
+        users: [{name: test, user: {token: %s}}]
+        contexts: [{name: test, context: {cluster: test, user: test}}]
+        current-context: test
+        """
+            .formatted(port, TOKEN));
+  }
+
   void kill() throws InterruptedException {
     apiServer.destroyForcibly().waitFor();
   }
