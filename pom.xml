@@ -6,7 +6,7 @@
 
   <groupId>io.ashlar</groupId>
   <artifactId>ashlar</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Ashlar</name>
   <description>Replicated block storage for Kubernetes</description>
@@ -319,6 +319,10 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>${jar-plugin.version}</version>
+          <configuration>
+            <!-- The controller reports the version in its manifest. -->
+            <archive><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>

@@ -2,7 +2,7 @@
 
 image:
   # The one image of all daemons (deploy/image/build makes it).
-  name: ashlar.io/ashlar:0.1.0
+  name: ashlar.io/ashlar:0.2.0
   pullPolicy: IfNotPresent
 # Names of Secrets for a registry that wants a login.
 imagePullSecrets: []

@@ -97,7 +97,7 @@ final class NodeDaemon implements AutoCloseable {
   /** How long the end of the process waits for its disks; Kubernetes kills it after 30 s. */
   private static final Duration PARK_PATIENCE = Duration.ofSeconds(15);
 
-  private static final String VERSION = "0.1.0";
+  private static final String VERSION = "0.2.0";
 
   /** Freed buffers kept for reuse, for each size: what a busy loop has in flight at once. */
   private static final long POOL_BYTES_PER_CLASS = 16L << 20;
