@@ -17,7 +17,8 @@ template:
     priorityClassName: {{ .Values.priorityClassName.node }}
     {{- include "ashlar.pullSecrets" . | nindent 4 }}
     terminationGracePeriodSeconds: 0
-    tolerations: [{operator: Exists}]
+    # Karpenter does not wait for pods that tolerate its NoSchedule taint. The guard bypasses the scheduler instead.
+    tolerations: [{operator: Exists, effect: NoExecute}]
     securityContext:
       runAsNonRoot: true
       runAsUser: 65532

@@ -3,8 +3,6 @@ package io.ashlar.controller.kubernetes;
 import io.ashlar.controller.orchestrator.DrainGuards;
 import io.ashlar.controller.state.Sha256;
 import io.ashlar.model.NodeId;
-import io.fabric8.kubernetes.api.model.Affinity;
-import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplate;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
@@ -77,7 +75,7 @@ final class KubernetesDrainGuards implements DrainGuards, AutoCloseable {
   }
 
   @Override
-  public void ensure(NodeId node) {
+  public void ensure(NodeId node, boolean mayReplace) {
     PodTemplate template =
         templates
             .all()
@@ -91,7 +89,9 @@ final class KubernetesDrainGuards implements DrainGuards, AutoCloseable {
         .filter(
             it ->
                 it.scaledUp()
-                    && it.templateVersion().equals(template.getMetadata().getResourceVersion()))
+                    && (!mayReplace
+                        || it.templateVersion()
+                            .equals(template.getMetadata().getResourceVersion())))
         .isEmpty()) {
       client
           .resource(deployment(node, template))
@@ -142,29 +142,10 @@ final class KubernetesDrainGuards implements DrainGuards, AutoCloseable {
         .addToLabels(selector)
         .endMetadata()
         .editSpec()
-        .withAffinity(pinnedTo(node))
+        .withNodeName(node.value())
         .endSpec()
         .endTemplate()
         .endSpec()
-        .build();
-  }
-
-  /**
-   * Through the scheduler: with {@code nodeName}, a full node would reject pods in a tight loop.
-   */
-  private static Affinity pinnedTo(NodeId node) {
-    return new AffinityBuilder()
-        .withNewNodeAffinity()
-        .withNewRequiredDuringSchedulingIgnoredDuringExecution()
-        .addNewNodeSelectorTerm()
-        .addNewMatchField()
-        .withKey("metadata.name")
-        .withOperator("In")
-        .withValues(node.value())
-        .endMatchField()
-        .endNodeSelectorTerm()
-        .endRequiredDuringSchedulingIgnoredDuringExecution()
-        .endNodeAffinity()
         .build();
   }
 

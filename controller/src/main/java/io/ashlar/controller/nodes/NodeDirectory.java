@@ -297,14 +297,19 @@ public final class NodeDirectory {
     return machines.flatMap(it -> it.cached(id));
   }
 
-  /** Cordoned in the orchestrator, as the first step of a drain. */
+  /** Cordoned in the orchestrator, or removed from it: the machine may be deleted next. */
   public boolean isCordoned(NodeId id) {
-    return machine(id).filter(Machine::cordoned).isPresent();
+    return machine(id).map(Machine::cordoned).orElseGet(this::isOrchestrated);
+  }
+
+  /** False also where Kubernetes serves only as the metadata store, and knows none of the nodes. */
+  private boolean isOrchestrated() {
+    return machines.isPresent() && heard.keySet().stream().anyMatch(id -> machine(id).isPresent());
   }
 
   /** Unreachable and removed from the orchestrator, so not worth waiting for. */
   public boolean isDeleted(NodeId id) {
-    return machines.isPresent() && machine(id).isEmpty() && !isReachable(id);
+    return !isReachable(id) && machine(id).isEmpty() && isOrchestrated();
   }
 
   /** Deleted, or unreachable beyond the grace period and not ready for the orchestrator either. */

@@ -11,8 +11,13 @@ public interface DrainGuards {
   /** Only a running guard blocks an eviction. */
   boolean isRunning(NodeId node);
 
-  /** Creates or updates the guard; free if it is current. */
-  void ensure(NodeId node);
+  /**
+   * Creates the guard if it is missing.
+   *
+   * @param mayReplace whether an outdated pod is replaced, which a waiting drain takes for an
+   *     eviction
+   */
+  void ensure(NodeId node, boolean mayReplace);
 
   void remove(NodeId node);
 }

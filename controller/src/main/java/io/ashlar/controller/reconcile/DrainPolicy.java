@@ -1,6 +1,7 @@
 package io.ashlar.controller.reconcile;
 
 import io.ashlar.controller.nodes.NodeDirectory;
+import io.ashlar.controller.orchestrator.Machine;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -17,7 +18,7 @@ final class DrainPolicy {
   private DrainPolicy() {}
 
   static boolean isEvacuating(NodeDirectory nodes, NodeId node) {
-    return nodes.machine(node).filter(it -> it.cordoned() && it.drainProtected()).isPresent();
+    return nodes.isCordoned(node) && nodes.machine(node).map(Machine::drainProtected).orElse(true);
   }
 
   /** The replicas that remain if every cordoned node is deleted, whether in sync yet or not. */

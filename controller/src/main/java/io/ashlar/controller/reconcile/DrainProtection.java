@@ -43,6 +43,12 @@ public final class DrainProtection {
   private final Clock clock;
   private final Map<NodeId, Reported> reported = new HashMap<>();
 
+  /**
+   * The keys of the volumes that a cordoned node has held. One that has moved away still holds the
+   * drain until its new node is guarded.
+   */
+  private final Map<NodeId, Set<String>> hosted = new HashMap<>();
+
   private record Obstacle(Optional<VolumeId> volume, Notice notice) {}
 
   private record Reported(Optional<VolumeId> volume, String reason, long atNanos) {}
@@ -64,9 +70,11 @@ public final class DrainProtection {
     Set<NodeId> nodes = new TreeSet<>(guarded);
     cluster.nodes().all().forEach(node -> nodes.add(node.id()));
     reported.keySet().removeIf(node -> !cluster.nodes().isCordoned(node));
+    hosted.keySet().removeIf(node -> !cluster.nodes().isCordoned(node) || !guarded.contains(node));
+    boolean drainWaits = guarded.stream().anyMatch(cluster.nodes()::isCordoned);
     for (NodeId node : nodes) {
       if (needsGuard(node, guarded.contains(node))) {
-        guards.ensure(node);
+        guards.ensure(node, !drainWaits);
       } else if (guarded.contains(node)) {
         guards.remove(node);
         log.info("drain guard removed node={}", node);
@@ -91,24 +99,23 @@ public final class DrainProtection {
                 || replicas
                     .computeIfAbsent(member.node(), this::confirmedReplicas)
                     .contains(member.incarnation());
+    Set<String> keys = hosted.computeIfAbsent(node, _ -> new TreeSet<>());
+    withReplicaOn(node, cluster.volumesOn(node)).forEach(volume -> keys.add(volume.key()));
+    List<Versioned<VolumeRecord>> cached =
+        keys.stream().flatMap(key -> cluster.volumes().cached().get(key).stream()).toList();
     Optional<Obstacle> obstacle =
-        obstacle(node, cluster.volumesOn(node), _ -> true)
-            .or(() -> obstacle(node, cluster.volumesOn(node), confirmed));
+        obstacle(node, cached, _ -> true).or(() -> obstacle(node, cached, confirmed));
     if (obstacle.isEmpty() && guarded) {
-      obstacle = obstacle(node, cluster.volumes().list(), confirmed);
+      obstacle = obstacle(node, withReplicaOn(node, cluster.volumes().list()).toList(), confirmed);
     }
     obstacle.ifPresent(it -> report(node, it));
     return obstacle.isPresent();
   }
 
-  private static Stream<VolumeRecord> withReplicaOn(
+  private static Stream<Versioned<VolumeRecord>> withReplicaOn(
       NodeId node, List<Versioned<VolumeRecord>> volumes) {
     return volumes.stream()
-        .map(Versioned::value)
-        .filter(
-            record ->
-                record.operations().deleting().isEmpty()
-                    && record.membership().memberOn(node).isPresent());
+        .filter(volume -> volume.value().membership().memberOn(node).isPresent());
   }
 
   /** The complete replicas of a node that is itself safe from a drain. */
@@ -129,7 +136,9 @@ public final class DrainProtection {
   private Optional<Obstacle> obstacle(
       NodeId node, List<Versioned<VolumeRecord>> volumes, Predicate<Member> confirmed) {
     List<VolumeRecord> atRisk =
-        withReplicaOn(node, volumes)
+        volumes.stream()
+            .map(Versioned::value)
+            .filter(record -> record.operations().deleting().isEmpty())
             .filter(
                 record ->
                     !cluster.isSure(record)

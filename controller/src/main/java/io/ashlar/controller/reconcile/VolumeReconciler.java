@@ -116,13 +116,19 @@ public final class VolumeReconciler {
     }
     if (record.copiesMissing() > 0) {
       Step begun = addition.begin(volume);
-      return begun instanceof Step.Done ? repairIfWanted(record) : begun;
+      return begun instanceof Step.Done ? forgetOrRepair(volume) : begun;
     }
     Optional<Member> lost = replacement.wanted(record);
     if (lost.isPresent()) {
       Step replaced = replacement.step(volume, lost.get());
-      return replaced instanceof Step.Done ? repairIfWanted(record) : replaced;
+      return replaced instanceof Step.Done ? forgetOrRepair(volume) : replaced;
     }
+    return forgetOrRepair(volume);
+  }
+
+  /** Forgetting a replica that its node has lost frees that node, which may be the only target. */
+  private Step forgetOrRepair(Versioned<VolumeRecord> volume) {
+    VolumeRecord record = volume.value();
     Optional<Member> gone = record.exists() ? replacement.gone(record) : Optional.empty();
     return gone.map(member -> replacement.forget(volume, member))
         .orElseGet(() -> repairIfWanted(record));

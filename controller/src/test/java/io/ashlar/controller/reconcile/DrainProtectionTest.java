@@ -139,4 +139,37 @@ final class DrainProtectionTest {
         new NodeRecord(node(3), 99, 2, "", new TreeMap<>(), List.of(), "a:1", "a:2", 0, ""));
     assertThat(bench.nodes.isDraining(node(3))).isFalse();
   }
+
+  @Test
+  void aDeletedNodeWhoseDaemonStillRunsTakesNoReplica() {
+    bench.kube.deleted.add(node(3));
+    cordon(1, 2);
+    assertThat(bench.members()).doesNotContain(node(3));
+  }
+
+  @Test
+  void aWipedNodeIsRebuiltWhileAnotherReplicaWaitsToMove() {
+    bench.setState(1, ReplicaState.OUTDATED);
+    bench.loseDisk(1);
+    bench.pass(CopyBench.SILENCE.multipliedBy(2));
+    bench.hear(2, 3);
+    cordon(2, 3);
+    bench.hear(1);
+    bench.reconcile(KEY);
+    assertThat(bench.volume().value().membership().memberOn(node(1)).orElseThrow().state())
+        .isEqualTo(ReplicaState.EMPTY);
+  }
+
+  @Test
+  void aVolumeThatHasLeftHoldsTheDrainUntilItsNodeIsGuarded() {
+    bench.kube.pendingGuards.add(node(2));
+    cordon(1);
+    bench.setState(1, ReplicaState.OUTDATED);
+    bench.change(record -> record.without(1));
+    protection.step();
+    assertThat(bench.kube.guards).contains(node(1));
+    bench.kube.pendingGuards.clear();
+    protection.step();
+    assertThat(bench.kube.guards).containsOnly(node(2));
+  }
 }

@@ -116,7 +116,7 @@ final class FakeOrchestrator implements Machines, Workloads, DrainGuards, Events
   }
 
   @Override
-  public void ensure(NodeId node) {
+  public void ensure(NodeId node, boolean mayReplace) {
     guards.add(node);
   }
 

@@ -36,7 +36,7 @@ final class NodeStatusTest {
   private void beat(String reason) {
     status
         .sending(HeartbeatRequest.newBuilder())
-        .accept(HeartbeatReply.newBuilder().setNotReadyReason(reason).build());
+        .accept(HeartbeatReply.newBuilder().setFeatureLevel(1).setNotReadyReason(reason).build());
   }
 
   private List<VolumeProblem> reported() {
@@ -93,5 +93,15 @@ final class NodeStatusTest {
         .allMatch(problem -> problem.getDetail().length() <= VolumeProblems.DETAIL_CHARS_MAX)
         .map(VolumeProblem::getKind)
         .containsOnly(Kind.DEAD_MOUNT, Kind.OUT_OF_SPACE);
+  }
+
+  @Test
+  void aControllerOfTheFirstReleaseMakesANodeReadyOnlyAfterAWhile() {
+    status.started(Map::of);
+    for (int beat = 0; beat < NodeStatus.UNGATED_REPLIES_MAX; beat++) {
+      assertThat(status.notReadyReason()).isPresent();
+      status.sending(HeartbeatRequest.newBuilder()).accept(HeartbeatReply.getDefaultInstance());
+    }
+    assertThat(status.notReadyReason()).isEmpty();
   }
 }

@@ -37,6 +37,9 @@ final class NodeReplacementTest extends KubernetesScenario {
               .preferring("worker1")
               .start("ashlar", "128Mi", name.endsWith("single") ? SINGLE : "{}"));
     }
+    writers.add(
+        new Writer(kube, "everywhere", false)
+            .start("ashlar", "128Mi", "{ashlar.io/replicas: \"2\"}"));
     kube.kubectl("scale", "deployment", "detached", "detached-single", "--replicas=0");
 
     for (String node : Kube.NODES) {
@@ -44,8 +47,8 @@ final class NodeReplacementTest extends KubernetesScenario {
           line(
               "  %s drained in %.1f s",
               node, await("the drain ends", () -> drain(node, 110).contains("drained"))));
-      kube.machine("poweroff", node);
       kube.kubectl("delete", "node", node);
+      kube.machine("poweroff", node);
       kube.machine("wipe", node);
       kube.machine("start", node);
       await(node + " has joined", () -> isReady(node));
