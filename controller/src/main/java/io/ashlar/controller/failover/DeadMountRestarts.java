@@ -16,6 +16,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Restarts pods whose node reports a dead mount. The kubelet restarts containers on the same mount;
@@ -31,6 +33,9 @@ public final class DeadMountRestarts {
   private final Clock clock;
   private final Map<Mount, Long> handledAtNanos = new HashMap<>();
 
+  /** The pods that used a mount when it was first reported. Later ones got a repaired mount. */
+  private final Map<Mount, Set<String>> affected = new HashMap<>();
+
   private record Mount(NodeId node, VolumeId volume) {}
 
   public DeadMountRestarts(Cluster cluster, Workloads workloads, Events events, Clock clock) {
@@ -42,6 +47,15 @@ public final class DeadMountRestarts {
 
   public void step() {
     handledAtNanos.values().removeIf(at -> clock.nanos() - at > BACKOFF.toNanos());
+    affected
+        .keySet()
+        .removeIf(
+            mount ->
+                !cluster
+                    .nodes()
+                    .faults()
+                    .deadMounts(mount.node())
+                    .contains(mount.volume().value()));
     for (NodeStatus node : cluster.nodes().all()) {
       List<VolumeId> due =
           cluster.nodes().faults().deadMounts(node.id()).stream()
@@ -68,8 +82,13 @@ public final class DeadMountRestarts {
 
   private void restartUsers(Mount mount, List<Workload> pods) {
     handledAtNanos.put(mount, clock.nanos());
+    Set<String> uids =
+        affected.computeIfAbsent(
+            mount, _ -> pods.stream().map(Workload::uid).collect(Collectors.toSet()));
     for (Workload pod : pods) {
-      if (pod.terminating() || !pod.volumes().contains(mount.volume())) {
+      if (!uids.contains(pod.uid())
+          || pod.terminating()
+          || !pod.volumes().contains(mount.volume())) {
         continue;
       }
       Optional<String> exemption = pod.exemption();

@@ -205,6 +205,12 @@ final class PodFailoverTest {
     restarts.step();
     assertThat(bench.kube.actions).containsExactly("restart db");
     assertThat(bench.kube.reasons()).containsExactly("PodRestarted", "PodRestartNeeded");
+
+    bench.kube.pods.removeFirst();
+    pod("replacement", Fencing.DEFAULT);
+    run(150, 1, 2, 3);
+    restarts.step();
+    assertThat(bench.kube.actions).containsExactly("restart db");
   }
 
   @Test
