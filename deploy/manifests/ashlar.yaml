@@ -269,7 +269,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   maxUnavailable: 1
   selector:
@@ -285,7 +285,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   maxUnavailable: 0
   selector:
@@ -301,7 +301,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 
 ---
 # Source: ashlar/templates/device-holder.yaml
@@ -315,7 +315,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 automountServiceAccountToken: false
 
 ---
@@ -329,7 +329,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 automountServiceAccountToken: false
 
 ---
@@ -344,7 +344,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 
 ---
 # Source: ashlar/templates/authority.yaml
@@ -356,7 +356,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 
 ---
 # Source: ashlar/templates/driver.yaml
@@ -367,7 +367,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
   annotations:
     storageclass.kubernetes.io/is-default-class: "true"
 provisioner: csi.ashlar.io
@@ -388,7 +388,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 rules:
   # Records.
   - apiGroups: [ashlar.io]
@@ -494,7 +494,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-controller}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -509,7 +509,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 rules:
   - apiGroups: [""]
     resources: [podtemplates]
@@ -528,7 +528,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 rules:
   # Who leads, among the controllers and among each kind of sidecar.
   - apiGroups: [coordination.k8s.io]
@@ -570,7 +570,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-drain-guard}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -585,7 +585,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-controller}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -601,7 +601,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   # Nodes try until one answers; that the pod counts as ready is seconds later.
@@ -621,7 +621,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   ports:
@@ -637,7 +637,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: device-holder}
@@ -647,7 +647,7 @@ spec:
       labels:
         app.kubernetes.io/name: ashlar
         app.kubernetes.io/instance: ashlar
-        app.kubernetes.io/version: 0.1.0
+        app.kubernetes.io/version: 0.2.0
         app.kubernetes.io/component: device-holder
     spec:
       serviceAccountName: ashlar-device-holder
@@ -665,7 +665,7 @@ spec:
         - operator: Exists
       containers:
         - name: device-holder
-          image: ashlar.io/ashlar:0.1.0
+          image: ashlar.io/ashlar:0.2.0
           imagePullPolicy: IfNotPresent
           args: [device-holder, --socket, /run/ashlar/holder.sock]
           securityContext:
@@ -694,7 +694,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: node}
@@ -707,7 +707,7 @@ spec:
       labels:
         app.kubernetes.io/name: ashlar
         app.kubernetes.io/instance: ashlar
-        app.kubernetes.io/version: 0.1.0
+        app.kubernetes.io/version: 0.2.0
         app.kubernetes.io/component: node
     spec:
       serviceAccountName: ashlar-node
@@ -724,7 +724,7 @@ spec:
         - operator: Exists
       containers:
         - name: node
-          image: ashlar.io/ashlar:0.1.0
+          image: ashlar.io/ashlar:0.2.0
           imagePullPolicy: IfNotPresent
           args:
             - node
@@ -815,7 +815,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   replicas: 2
   selector:
@@ -825,7 +825,7 @@ spec:
       labels:
         app.kubernetes.io/name: ashlar
         app.kubernetes.io/instance: ashlar
-        app.kubernetes.io/version: 0.1.0
+        app.kubernetes.io/version: 0.2.0
         app.kubernetes.io/component: controller
     spec:
       serviceAccountName: ashlar-controller
@@ -853,7 +853,7 @@ spec:
         - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
       containers:
         - name: controller
-          image: ashlar.io/ashlar:0.1.0
+          image: ashlar.io/ashlar:0.2.0
           imagePullPolicy: IfNotPresent
           args:
             - controller
@@ -1004,7 +1004,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 webhooks:
   - name: pod-placement.ashlar.io
     admissionReviewVersions: [v1]
@@ -1036,7 +1036,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   attachRequired: true
   podInfoOnMount: false
@@ -1058,13 +1058,13 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 template:
   metadata:
     labels:
       app.kubernetes.io/name: ashlar
       app.kubernetes.io/instance: ashlar
-      app.kubernetes.io/version: 0.1.0
+      app.kubernetes.io/version: 0.2.0
       app.kubernetes.io/component: drain-guard
   spec:
     automountServiceAccountToken: false
@@ -1072,14 +1072,15 @@ template:
     priorityClassName: system-node-critical
     
     terminationGracePeriodSeconds: 0
-    tolerations: [{operator: Exists}]
+    # Karpenter does not wait for pods that tolerate its NoSchedule taint. The guard bypasses the scheduler instead.
+    tolerations: [{operator: Exists, effect: NoExecute}]
     securityContext:
       runAsNonRoot: true
       runAsUser: 65532
       seccompProfile: {type: RuntimeDefault}
     containers:
       - name: guard
-        image: ashlar.io/ashlar:0.1.0
+        image: ashlar.io/ashlar:0.2.0
         imagePullPolicy: IfNotPresent
         command: [sleep, infinity]
         securityContext:
@@ -1099,7 +1100,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1137,7 +1138,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1161,7 +1162,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   policyName: ashlar-drain-guard
   validationActions: [Deny]
@@ -1175,7 +1176,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   policyName: ashlar-records
   validationActions: [Deny]

@@ -61,8 +61,7 @@ node:
   # How soon a silent node counts as gone: default (2 s, leases of 4 s), or fast (0.7 s and 1 s) where neither network nor
   # processors pause for that long.
   timing: default
-  # Bytes a second at most, such as 50M, that bringing a copy of a volume in sync moves; "0" is no limit. It slows down by
-  # itself where it would hold up the volume's users.
+  # Limit on all resyncs into a node, in bytes a second, such as 50M; "0" is no limit. Resyncs also yield to application I/O.
   resyncRate: "0"
   # Marks the loop devices of an installation; $(NODE_NAME) may be part of it. Nodes that share a kernel need different ones.
   tag: ashlar
@@ -86,7 +85,7 @@ node:
     port: 9808
 
 pool:
-  # Size of the file in dataDir that is a node's part of the pool. It is made once, and grows as it is filled.
+  # Size of the file in dataDir that is a node's part of the pool. It is created once, at its full size.
   fileSize: 10G
   # A regular expression for the devices that are used instead of a file, such as /dev/disk/by-id/nvme-.*: every device of a
   # node that matches and is blank or already ours. Nothing else on one is ever overwritten. A node without any is

@@ -27,6 +27,7 @@ import io.ashlar.csi.v1.NodePublishVolumeRequest;
 import io.ashlar.csi.v1.NodeStageVolumeRequest;
 import io.ashlar.csi.v1.NodeUnstageVolumeRequest;
 import io.ashlar.csi.v1.VolumeCapability;
+import io.ashlar.model.FeatureLevel;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -143,6 +144,7 @@ final class WildCalls implements AutoCloseable {
     RegisterRequest node =
         RegisterRequest.newBuilder()
             .setNodeId("bad-input")
+            .setFeatureLevel(FeatureLevel.SUPPORTED)
             .setAgentAddress("10.77.0.250:7433")
             .setReplicationAddress("10.77.0.250:7434")
             .build();

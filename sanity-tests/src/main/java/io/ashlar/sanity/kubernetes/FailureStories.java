@@ -217,7 +217,7 @@ final class FailureStories {
         "the old node has cleaned up",
         120,
         () ->
-            !kube.machine("exec", old, "ls", "/dev/ashlar").contains(id)
+            !kube.machine("exec", old, "ls", "-A", "/dev/ashlar").contains(id)
                 && kube.machine("exec", old, "cat", "/proc/self/mounts")
                     .lines()
                     .noneMatch(mount -> mount.contains(id)));

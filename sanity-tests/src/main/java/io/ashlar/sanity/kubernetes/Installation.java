@@ -118,7 +118,7 @@ final class Installation {
           node + ": processes", processes.lines().filter(each -> each.contains("io.ashlar")));
       requireNone(
           node + ": devices",
-          Stream.of(kube.machine("exec", node, "ls", "/dev/ashlar").split("\n"))
+          Stream.of(kube.machine("exec", node, "ls", "-A", "/dev/ashlar").split("\n"))
               .filter(each -> !each.isEmpty()));
       requireNone(node + ": loop devices", loops(node));
       if (!Files.exists(kube.onNode(node, "/var/lib/ashlar/disk"))) {

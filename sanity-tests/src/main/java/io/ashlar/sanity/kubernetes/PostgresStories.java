@@ -149,13 +149,7 @@ final class PostgresStories {
     long before = Long.parseLong(ask("select count(*) from pgbench_history"));
     kube.machine("poweroff", old);
     long start = System.nanoTime();
-    kube.await(
-        "Kubernetes knows that " + old + " is lost",
-        120,
-        () ->
-            !kube.field("node/" + old, ".status.conditions[?(@.type==\"Ready\")].status")
-                .equals("True"));
-    kube.kubectl("taint", "node", old, "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute");
+
     kube.await(
         "it runs elsewhere", 240, () -> !kube.field("pod/" + pod(), ".spec.nodeName").equals(old));
     awaitAnswer(240);
@@ -163,7 +157,7 @@ final class PostgresStories {
     verify(before);
     load.cancel(true);
     kube.machine("start", old);
-    kube.kubectl("taint", "node", old, "node.kubernetes.io/out-of-service-");
+
     installation.awaitReady();
     String volume = volume();
     volumes.awaitInSync(volume, "2/2", 240);
