@@ -2,6 +2,7 @@ package io.ashlar.controller.health;
 
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.ScanSkipper;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSummary.State;
@@ -9,6 +10,7 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.VolumeId;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -17,25 +19,30 @@ import java.util.function.BiConsumer;
 public final class HealthMonitor {
   private final Cluster cluster;
   private final Events events;
+  private final ScanSkipper skipper;
   private final BiConsumer<String, HealthReport> status;
   private Map<VolumeId, HealthReport> reported = Map.of();
 
   /**
-   * @param status called with every volume's key at every step; rewrites a status that is outdated
+   * @param status called with every volume's key at every scan; rewrites a status that is outdated
    */
   public HealthMonitor(Cluster cluster, Events events, BiConsumer<String, HealthReport> status) {
     this.cluster = cluster;
     this.events = events;
+    this.skipper = new ScanSkipper(cluster, System::nanoTime);
     this.status = status;
   }
 
   public void step() {
-    if (!cluster.nodes().isLivenessKnown()) {
-      return;
+    if (cluster.nodes().isLivenessKnown()) {
+      skipper.run(this::scan);
     }
+  }
+
+  private boolean scan(List<Versioned<VolumeRecord>> volumes) {
     Map<VolumeId, HealthReport> next = new HashMap<>();
     Map<String, HealthReport> byKey = new LinkedHashMap<>();
-    for (Versioned<VolumeRecord> volume : cluster.volumes().cached().all()) {
+    for (Versioned<VolumeRecord> volume : volumes) {
       VolumeRecord record = volume.value();
       HealthReport now = cluster.health().of(record);
       Optional<HealthReport> before = Optional.ofNullable(reported.get(record.id()));
@@ -52,5 +59,6 @@ public final class HealthMonitor {
     }
     reported = next;
     byKey.forEach(status); // last: a failure here must not repeat events
+    return true;
   }
 }

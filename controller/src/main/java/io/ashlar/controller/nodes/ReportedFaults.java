@@ -49,6 +49,10 @@ public final class ReportedFaults {
     };
   }
 
+  public boolean hasAny(NodeId node) {
+    return byNode.containsKey(node);
+  }
+
   /** The ids of the volumes that have a dead mount on a node. */
   public Set<String> deadMounts(NodeId node) {
     return byNode.getOrDefault(node, Map.of()).entrySet().stream()

@@ -3,13 +3,13 @@ package io.ashlar.controller.reconcile;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents.Replica;
 import io.ashlar.controller.state.Grave;
-import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.UnreadableRecordException;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -62,23 +62,20 @@ public final class ReplicaCollector {
 
   /** Looks through everything that a node has. */
   public void collectOrphans(NodeId node) throws AgentException {
-    for (Replica replica : cluster.agents().listReplicas(node)) {
-      skippingUnreadable(() -> collectIfOrphan(node, replica));
+    // Saves a consistent read per replica; a stale cache only postpones a deletion.
+    Set<Long> owned = new HashSet<>();
+    for (Versioned<VolumeRecord> volume : cluster.volumesOn(node)) {
+      volume.value().replicas().forEach(member -> owned.add(member.incarnation()));
     }
-  }
-
-  /** Saves a consistent read per replica; a stale answer only postpones a deletion. */
-  private boolean isCachedAsOwned(Replica replica) {
-    return VolumeKeys.ofId(replica.volume().value())
-        .flatMap(cluster.volumes().cached()::get)
-        .filter(volume -> volume.value().holds(replica.replica(), replica.incarnation()))
-        .isPresent();
+    for (Replica replica : cluster.agents().listReplicas(node)) {
+      if (!owned.contains(replica.incarnation())) {
+        skippingUnreadable(() -> collectIfOrphan(node, replica));
+      }
+    }
   }
 
   private void collectIfOrphan(NodeId node, Replica replica) {
-    if (isCachedAsOwned(replica)) {
-      return;
-    }
+
     Optional<VolumeRecord> record = record(replica.volume());
     if (record.isEmpty()) {
       tellUnknown(node, replica);

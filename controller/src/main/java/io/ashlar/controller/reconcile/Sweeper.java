@@ -26,6 +26,7 @@ public final class Sweeper implements AutoCloseable {
   private final Cluster cluster;
   private final VolumeReconciler reconciler;
   private final ReplicaCollector collector;
+  private final ScanSkipper skipper;
   private final Consumer<String> kick;
   private final Consumer<List<VolumeRecord>> observer;
   private final ScheduledExecutorService timer =
@@ -43,6 +44,7 @@ public final class Sweeper implements AutoCloseable {
     this.cluster = cluster;
     this.reconciler = reconciler;
     this.collector = new ReplicaCollector(cluster);
+    this.skipper = new ScanSkipper(cluster, System::nanoTime);
     this.kick = kick;
     this.observer = observer;
   }
@@ -81,13 +83,23 @@ public final class Sweeper implements AutoCloseable {
 
   private void sweepVolumes() {
     cluster.nodes().readScheduling();
-    List<Versioned<VolumeRecord>> volumes = cluster.volumes().cached().all();
+    if (reconciler.knowsOfLostReplicas()) {
+      skipper.invalidate();
+    }
+    skipper.run(this::kickPending);
+  }
+
+  /** True if no volume needs work. */
+  private boolean kickPending(List<Versioned<VolumeRecord>> volumes) {
+    boolean idle = true;
     for (Versioned<VolumeRecord> volume : volumes) {
       if (reconciler.needsWork(volume.value())) {
         kick.accept(volume.key());
+        idle = false;
       }
     }
     observer.accept(volumes.stream().map(Versioned::value).toList());
+    return idle;
   }
 
   /** Their records would pile up under an autoscaler, and hold the feature level back. */

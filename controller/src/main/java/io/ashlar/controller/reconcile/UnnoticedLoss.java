@@ -74,6 +74,10 @@ final class UnnoticedLoss {
         .collect(Collectors.toSet());
   }
 
+  boolean foundAny() {
+    return findings.values().stream().anyMatch(finding -> !finding.lost().isEmpty());
+  }
+
   boolean concerns(Member member) {
     Finding finding = findings.get(member.node());
     return member.inSync() && finding != null && finding.lost().contains(member.incarnation());

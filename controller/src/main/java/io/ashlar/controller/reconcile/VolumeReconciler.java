@@ -151,6 +151,10 @@ public final class VolumeReconciler {
     loss.look();
   }
 
+  boolean knowsOfLostReplicas() {
+    return loss.foundAny();
+  }
+
   void lookAtRestartedNodes() {
     loss.lookAtRestarted();
   }

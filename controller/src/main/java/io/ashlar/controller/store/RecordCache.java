@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
@@ -23,7 +22,7 @@ final class RecordCache<T> {
   private final Function<T, Set<String>> indexTerms;
   private final Clock clock;
   private final Map<String, Versioned<T>> records = new TreeMap<>();
-  private final Map<String, Set<String>> index = new HashMap<>();
+  private final Map<String, Map<String, Versioned<T>>> index = new HashMap<>();
   private final Map<String, Long> unconfirmedSinceNanos = new HashMap<>();
 
   /** Keep a slow read or a late watch event from resurrecting a deleted record. */
@@ -84,7 +83,7 @@ final class RecordCache<T> {
     drop(record.key());
     records.put(record.key(), record);
     for (String term : indexTerms.apply(record.value())) {
-      index.computeIfAbsent(term, _ -> new TreeSet<>()).add(record.key());
+      index.computeIfAbsent(term, _ -> new TreeMap<>()).put(record.key(), record);
     }
   }
 
@@ -99,7 +98,7 @@ final class RecordCache<T> {
     if (old != null) {
       for (String term : indexTerms.apply(old.value())) {
         index.get(term).remove(key);
-        index.remove(term, Set.of());
+        index.remove(term, Map.of());
       }
     }
   }
@@ -117,7 +116,7 @@ final class RecordCache<T> {
   }
 
   synchronized List<Versioned<T>> withTerm(String term) {
-    return index.getOrDefault(term, Set.of()).stream().map(records::get).toList();
+    return List.copyOf(index.getOrDefault(term, Map.of()).values());
   }
 
   synchronized void invalidate() {

@@ -18,11 +18,15 @@ import java.util.stream.Stream;
  * Every controller runs it; compare-and-set orders them.
  */
 public final class FeatureNegotiation {
+  /** At the limit, only a restored store can change the level, so it is read less often. */
+  private static final int IDLE_STEPS = 10;
+
   private final FeatureGate gate;
   private final Records<NodeRecord> nodes;
   private final Records<ControllerRecord> controllers;
   private final Optional<String> self;
   private final int limit;
+  private int stepsToSkip;
   private volatile List<String> waitingFor = List.of();
 
   /**
@@ -49,9 +53,14 @@ public final class FeatureNegotiation {
 
   /** Called periodically, by one thread. */
   public void step() {
+    if (stepsToSkip > 0) {
+      stepsToSkip--;
+      return;
+    }
     Versioned<FeatureRecord> current = gate.read();
     int next = current.value().level() + 1;
     if (next > limit) {
+      stepsToSkip = IDLE_STEPS;
       waitingFor =
           next > FeatureLevel.SUPPORTED
               ? List.of()

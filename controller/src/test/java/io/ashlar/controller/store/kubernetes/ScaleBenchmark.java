@@ -13,6 +13,7 @@ import io.ashlar.csi.v1.ListVolumesRequest;
 import io.ashlar.model.Member;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.testing.Eventually;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -91,6 +92,7 @@ final class ScaleBenchmark {
     Eventually.await(() -> listed(controller) == volumes);
     int count = volumes;
     Cost cost = sample(controller, SAMPLES);
+    Thread.sleep(Duration.ofSeconds(3)); // the controller records the new claims
     long heap = controller.liveHeapBytes();
     Duration before = controller.cpu();
     Thread.sleep(IDLE);
@@ -201,26 +203,37 @@ final class ScaleBenchmark {
     bind(name, record.id().value());
   }
 
+  private String claim(String name) {
+    String created =
+        post(
+            "namespaces/default/persistentvolumeclaims",
+            """
+            {'metadata': {'name': '%1$s'}, 'spec': {'accessModes': ['ReadWriteOnce'], 'volumeName': '%1$s',
+             'resources': {'requests': {'storage': '64Mi'}}}}
+            """,
+            name);
+    return client
+        .getKubernetesSerialization()
+        .unmarshal(created, PersistentVolumeClaim.class)
+        .getMetadata()
+        .getUid();
+  }
+
   private void bind(String name, String id) {
     post(
         "persistentvolumes",
         """
         {'metadata': {'name': '%1$s'}, 'spec': {'accessModes': ['ReadWriteOnce'], 'capacity': {'storage': '64Mi'},
-         'csi': {'driver': 'csi.ashlar.io', 'volumeHandle': '%2$s'}, 'claimRef': {'namespace': 'default', 'name': '%1$s'}}}
+         'csi': {'driver': 'csi.ashlar.io', 'volumeHandle': '%2$s'},
+         'claimRef': {'namespace': 'default', 'name': '%1$s', 'uid': '%3$s'}}}
         """,
         name,
-        id);
-    post(
-        "namespaces/default/persistentvolumeclaims",
-        """
-        {'metadata': {'name': '%1$s'}, 'spec': {'accessModes': ['ReadWriteOnce'], 'volumeName': '%1$s',
-         'resources': {'requests': {'storage': '64Mi'}}}}
-        """,
-        name);
+        id,
+        claim(name));
   }
 
-  private void post(String path, String json, Object... arguments) {
-    client.raw("/api/v1/" + path, "POST", json.formatted(arguments).replace('\'', '"'));
+  private String post(String path, String json, Object... arguments) {
+    return client.raw("/api/v1/" + path, "POST", json.formatted(arguments).replace('\'', '"'));
   }
 
   private static void print(String format, Object... arguments) {
