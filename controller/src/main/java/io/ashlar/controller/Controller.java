@@ -157,7 +157,7 @@ public final class Controller implements AutoCloseable {
         new VolumeWork(
             cluster,
             leadership,
-            part(new VolumeWaits(store, metadata.volumes)),
+            part(new VolumeWaits(metadata.volumes)),
             backend.claims(),
             config.times().callWait(),
             config.keyFile(),

@@ -6,6 +6,7 @@ import io.ashlar.controller.reconcile.ReconcileLoop;
 import io.ashlar.controller.reconcile.Sweeper;
 import io.ashlar.controller.reconcile.VolumeReconciler;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.store.CachedRecords;
 import io.ashlar.controller.store.ClusterStore.Subscription;
 import io.ashlar.controller.store.Records.Versioned;
 import java.time.Duration;
@@ -38,7 +39,8 @@ final class Leading implements AutoCloseable {
     this.fences = new ReconcileLoop("fence", fencer::step);
     this.sweeper = new Sweeper(cluster, reconciler, this::kick, observer);
     // Calls at other controllers change records too. The first sweep sees earlier changes.
-    this.watch = cluster.volumes().cached().onChange(this::changed);
+    CachedRecords<VolumeRecord> cached = cluster.volumes().cached();
+    this.watch = cached.onChange(key -> cached.get(key).ifPresent(this::changed));
     sweeper.start(SWEEP_VOLUMES, SWEEP_ORPHANS);
     supervision.lead(periodic);
   }

@@ -33,10 +33,20 @@ public final class VolumeWaits implements AutoCloseable {
     this.watch = store.watch(Collection.VOLUMES, revision, new Waker());
   }
 
+  /** Shares the watch of the records' cache, which must be loaded. */
+  public VolumeWaits(Records<VolumeRecord> volumes) {
+    this.volumes = volumes;
+    this.watch = volumes.cached().onChange(this::wake);
+  }
+
+  private void wake(String key) {
+    waiting.getOrDefault(key, new CopyOnWriteArrayList<>()).forEach(Semaphore::release);
+  }
+
   private final class Waker implements Watcher {
     @Override
     public void changed(Change change) {
-      waiting.getOrDefault(change.key(), new CopyOnWriteArrayList<>()).forEach(Semaphore::release);
+      wake(change.key());
     }
 
     @Override

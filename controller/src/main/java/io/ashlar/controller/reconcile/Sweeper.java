@@ -82,6 +82,10 @@ public final class Sweeper implements AutoCloseable {
   }
 
   private void sweepVolumes() {
+    cluster
+        .nodes()
+        .awaitAllSpoken(); // until then every record is in doubt, and would be read again
+
     cluster.nodes().readScheduling();
     if (reconciler.knowsOfLostReplicas()) {
       skipper.invalidate();

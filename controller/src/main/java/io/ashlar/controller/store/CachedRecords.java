@@ -22,7 +22,7 @@ public final class CachedRecords<T> implements AutoCloseable {
   private static final Duration RELOAD_INTERVAL = Duration.ofMinutes(10);
 
   private final Records<T> records;
-  private final List<Consumer<Versioned<T>>> listeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
   private volatile Optional<Loaded<T>> loaded = Optional.empty();
 
   private record Loaded<T>(RecordCache<T> cache, Subscription watch, Clock clock, long atNanos) {}
@@ -79,8 +79,8 @@ public final class CachedRecords<T> implements AutoCloseable {
     return record instanceof Indexed indexed ? indexed.indexTerms() : Set.of();
   }
 
-  /** Calls the listener, which must not block, with every record that the watch delivers. */
-  public Subscription onChange(Consumer<Versioned<T>> listener) {
+  /** Calls the listener, which must not block, with the key of each changed or deleted record. */
+  public Subscription onChange(Consumer<String> listener) {
     listeners.add(listener);
     return () -> listeners.remove(listener);
   }
@@ -104,15 +104,17 @@ public final class CachedRecords<T> implements AutoCloseable {
 
     @Override
     public void put(Entry entry) {
-      Optional<Versioned<T>> record = records.tryRead(entry);
-      record.ifPresentOrElse(cache::watched, () -> cache.watchedRemoval(entry.key()));
-      record.ifPresent(it -> listeners.forEach(listener -> listener.accept(it)));
+      records
+          .tryRead(entry)
+          .ifPresentOrElse(cache::watched, () -> cache.watchedRemoval(entry.key()));
+      listeners.forEach(listener -> listener.accept(entry.key()));
     }
 
     @Override
     public void remove(String key) {
       cache.watchedRemoval(key);
       records.forgetUnreadable(key);
+      listeners.forEach(listener -> listener.accept(key));
     }
 
     @Override

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -28,6 +30,15 @@ import java.util.function.Supplier;
  * repeated by the client: the second one would tell "conflict" of a change that the first one made.
  */
 public final class KubernetesStore implements ClusterStore {
+  /**
+   * The API server allows 100 HTTP/2 streams on a connection, and the JDK's client fails requests
+   * beyond that. The rest is left to others on the same client, such as the leader's lease.
+   */
+  private static final int REQUESTS_MAX = 48;
+
+  private static final long QUEUE_TIMEOUT_SECONDS = 5;
+
+  private final Semaphore requests = new Semaphore(REQUESTS_MAX, true);
   private final KubernetesClient client;
   private final Layout layout;
   private final VolumeText volumeText = new VolumeText();
@@ -157,7 +168,7 @@ public final class KubernetesStore implements ClusterStore {
   }
 
   /** A change that the API server refuses because of the revision has certainly not happened. */
-  private static OptionalLong changing(String what, Supplier<OptionalLong> change) {
+  private OptionalLong changing(String what, Supplier<OptionalLong> change) {
     return asking(
         what,
         () -> {
@@ -172,12 +183,27 @@ public final class KubernetesStore implements ClusterStore {
         });
   }
 
-  private static <T> T asking(String what, Supplier<T> question) {
+  private <T> T asking(String what, Supplier<T> question) {
+    acquire(what);
     try {
       return question.get();
     } catch (KubernetesClientException failed) {
       throw new StoreException(
           what + " in the Kubernetes API failed: " + failed.getMessage(), failed);
+    } finally {
+      requests.release();
+    }
+  }
+
+  private void acquire(String what) {
+    try {
+      if (!requests.tryAcquire(QUEUE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        throw new StoreException(
+            what + " timed out behind other requests to the Kubernetes API", null);
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new StoreException(what + " was interrupted", interrupted);
     }
   }
 

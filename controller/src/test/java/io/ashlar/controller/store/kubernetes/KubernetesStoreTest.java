@@ -16,10 +16,15 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -97,5 +102,17 @@ public final class KubernetesStoreTest extends SharedStoreContract {
     assertThat(resource.<String>get("status", "copies")).isEqualTo("1/2");
     assertThat(resource.<String>get("status", "state")).isEqualTo("Degraded");
     assertThat(resource.<String>get("status", "conditions", 0, "status")).isEqualTo("True");
+  }
+
+  @Test
+  void moreCallersThanHttp2StreamsAreServed() throws Exception {
+    ClusterStore shared = open();
+    Callable<Boolean> read = () -> shared.get(Collection.VOLUMES, "absent").isEmpty();
+    assertThat(read.call()).isTrue(); // opens the connection that all callers share
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (Future<Boolean> result : threads.invokeAll(Collections.nCopies(250, read))) {
+        assertThat(result.get()).isTrue();
+      }
+    }
   }
 }
