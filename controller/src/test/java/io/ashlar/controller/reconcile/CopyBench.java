@@ -34,12 +34,12 @@ import io.ashlar.model.VolumeId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 
@@ -58,9 +58,9 @@ final class CopyBench implements AutoCloseable {
   private static final long POOL_BYTES = 100L << 30;
 
   final ClusterStore store;
-  private final Map<NodeId, List<NodeAgents.Replica>> disks = new HashMap<>();
-  final List<View> births = new ArrayList<>();
-  final List<Long> deleted = new ArrayList<>();
+  private final Map<NodeId, List<NodeAgents.Replica>> disks = new ConcurrentHashMap<>();
+  final List<View> births = new CopyOnWriteArrayList<>();
+  final List<Long> deleted = new CopyOnWriteArrayList<>();
 
   /** Where coordinators were opened. */
   final List<NodeId> opened = new ArrayList<>();
