@@ -17,8 +17,7 @@ controller:
   api:
     secret: ""
     port: 7436
-  # For records: enough for some 2,000 volumes with a few snapshots each. Three times as much for each doubling, and the limit
-  # below along with it.
+  # Enough for about 2,000 volumes. See "Controller sizing" in docs/reference/limits.md.
   heap: 160m
   resources:
     requests: {cpu: 50m, memory: 256Mi}
