@@ -16,6 +16,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.SocketAddress;
+import java.nio.channels.NotYetConnectedException;
 import javax.net.ssl.SSLException;
 import org.slf4j.LoggerFactory;
 
@@ -200,6 +201,8 @@ final class NettyLink extends ChannelInboundHandlerAdapter implements Link<Messa
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     if (cause instanceof IOException) {
       fail(String.valueOf(cause.getMessage()));
+    } else if (cause instanceof NotYetConnectedException) {
+      fail("the socket is not connected"); // Netty's epoll transport reports ENOTCONN unchecked
     } else if (cause instanceof DecoderException && cause.getCause() instanceof SSLException tls) {
       String reason = Tls.reason(tls);
       LOG.warn("bad_tls", "event=bad_tls peer={} reason=\"{}\"", peer(), reason);
