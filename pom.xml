@@ -19,9 +19,10 @@
   <modules>
     <module>.mvn/picocli</module>
     <module>replication</module>
+    <module>replication/server</module>
     <module>csi-proto</module>
     <module>controller</module>
-    <module>cli</module>
+    <module>controller/cli</module>
     <module>node</module>
     <module>sanity-tests</module>
   </modules>
@@ -93,6 +94,11 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>io.ashlar</groupId>
+        <artifactId>server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.ashlar</groupId>
         <artifactId>csi-proto</artifactId>

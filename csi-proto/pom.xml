@@ -19,6 +19,10 @@
       <artifactId>replication</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>server</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
@@ -33,14 +37,6 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.javalin</groupId>
-      <artifactId>javalin</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.eclipse.jetty</groupId>
-      <artifactId>jetty-unixdomain-server</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -3,7 +3,7 @@ package io.ashlar.sanity.packages;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/** The packages and tools that {@code deploy/dev/checks/66-packages} passes to its tests. */
+/** The packages and tools that {@code sanity-tests/checks/66-packages} passes to its tests. */
 final class Inputs {
   private Inputs() {}
 

@@ -22,7 +22,7 @@ final class VerifyTest {
     tree.fake("deploy/dev/lib/cgroup-v1", "true");
     tree.fake("bin/git", "echo $COMMIT");
     for (String check : List.of("10-build", "73-faults", "80-kubernetes", "99-new")) {
-      tree.fake("deploy/dev/checks/" + check, "echo ran ${0##*-} $ASHLAR_COUNTS $1 $CI");
+      tree.fake("sanity-tests/checks/" + check, "echo ran ${0##*-} $ASHLAR_COUNTS $1 $CI");
     }
   }
 
@@ -82,7 +82,7 @@ final class VerifyTest {
 
   @Test
   void aFailureFailsTheRunButLaterChecksStillRun() throws Exception {
-    tree.fake("deploy/dev/checks/10-build", "false");
+    tree.fake("sanity-tests/checks/10-build", "false");
     assertThat(tree.run("deploy/dev/verify")).endsWith("1 passed, 1 failed: 10-build\nexit 1");
   }
 
