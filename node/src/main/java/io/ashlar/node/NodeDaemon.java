@@ -2,9 +2,6 @@ package io.ashlar.node;
 
 import io.ashlar.block.AlignedPool;
 import io.ashlar.control.HostPort;
-import io.ashlar.control.v1.NodeAddress;
-import io.ashlar.control.v1.Pool;
-import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.csi.server.CallInterceptor;
 import io.ashlar.csi.server.CallObserver;
 import io.ashlar.csi.server.CsiServer;
@@ -12,14 +9,8 @@ import io.ashlar.csi.server.IdentityService;
 import io.ashlar.disk.KeptMemory;
 import io.ashlar.env.Clock;
 import io.ashlar.env.Rng;
-import io.ashlar.grpc.Channels;
-import io.ashlar.grpc.GuardedServers;
-import io.ashlar.grpc.PeerCheck;
-import io.ashlar.guard.RareLog;
 import io.ashlar.http.HttpEndpoint;
 import io.ashlar.keys.KeySources;
-import io.ashlar.model.FeatureLevel;
-import io.ashlar.model.NodeId;
 import io.ashlar.net.DataLoop;
 import io.ashlar.net.NettyTransport;
 import io.ashlar.node.admin.DisksService;
@@ -54,21 +45,14 @@ import io.ashlar.node.pool.Opening;
 import io.ashlar.node.rehearsal.Rehearsal;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.ReplicaHost;
-import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.seal.NativeCodecs;
-import io.ashlar.store.StoreEngine.Space;
 import io.ashlar.store.pool.DiskPool;
 import io.ashlar.tls.Tls;
-import io.ashlar.tls.TlsNames;
-import io.grpc.ManagedChannel;
 import io.grpc.Server;
-import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.handler.ssl.ClientAuth;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,20 +66,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All parts of a node, put together in the order in which a restart must bring them back: lock,
- * disk, replication, then everything that is not in the way of I/O.
+ * Wires a node together, on the main thread, in the order that resumes I/O soonest after a restart:
+ * lock, disks, replication, attachments, then the rest.
  */
 final class NodeDaemon implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeDaemon.class);
-  private static final RareLog RARE = new RareLog(LOG);
-  private static final String POOL = "default";
-  private static final Duration HOLDER_PATIENCE = Duration.ofSeconds(10);
 
-  /** How long whatever pods do not wait for leaves the processors to the volumes' return. */
-  private static final Duration RESUME_PATIENCE = Duration.ofSeconds(2);
+  private static final Duration HOLDER_TIMEOUT = Duration.ofSeconds(10);
 
-  /** How long the end of the process waits for its disks; Kubernetes kills it after 30 s. */
-  private static final Duration PARK_PATIENCE = Duration.ofSeconds(15);
+  /** How long the rest of start-up yields the CPU to resuming attachments. */
+  private static final Duration RESUME_TIMEOUT = Duration.ofSeconds(2);
+
+  /** How long shutdown waits for the disks; Kubernetes kills the process after 30 s. */
+  private static final Duration PARK_TIMEOUT = Duration.ofSeconds(15);
 
   private static final String VERSION = "0.2.0";
 
@@ -113,6 +96,7 @@ final class NodeDaemon implements AutoCloseable {
   private final Optional<Tls> tls;
   private final NettyTransport transport;
   private final NodeMetrics metrics = new NodeMetrics();
+  private final EngineSampler sampler = new EngineSampler(loop, metrics);
   private final VolumeProblems problems = new VolumeProblems(clock);
   private final ControllerClient controller;
   private final NodeDisks disks;
@@ -131,9 +115,6 @@ final class NodeDaemon implements AutoCloseable {
   private final CsiServer admin;
   private final HttpEndpoint http;
   private final Optional<KubeletRegistration> kubelet;
-  private volatile Space space = new Space(0, 0, 0, 0);
-  private volatile boolean diskFailed;
-  private volatile boolean computeOnly;
 
   private volatile boolean ready;
 
@@ -152,16 +133,17 @@ final class NodeDaemon implements AutoCloseable {
     this.memory = memory();
     Optional<String> cluster = stateDir.cluster();
     Optional<Opening<NodeDisks>> opening = cluster.map(this::beginToOpenDisks);
-    this.enrolment = enrolment();
+    ControlPlaneSetup controlPlane = new ControlPlaneSetup(config, stateDir);
+    this.enrolment = controlPlane.enrolment();
     this.tls = enrolment.map(Enrolment::tls);
     this.transport = new NettyTransport(loop, payloads, tls);
     this.controller =
         new ControllerClient(
             config.controllers().stream().map(HostPort::toString).toList(),
-            address -> channel(address, tls),
-            registration(),
-            this::pool,
-            this::learn,
+            address -> ControlPlaneSetup.channel(address, tls),
+            controlPlane.registration(rng.nextLong(), VERSION),
+            sampler::pools,
+            new PeerAddresses(loop, transport)::update,
             new SeenStoreAge(stateDir.path().resolve("store-age")),
             status);
     controller.start();
@@ -173,14 +155,15 @@ final class NodeDaemon implements AutoCloseable {
     this.coordinators = new Coordinators(ports, replicas);
     onLoop(replicas::start);
     onLoop(disks::start);
-    this.holder = new HolderClient(config.holderSocket(), HOLDER_PATIENCE);
+    this.holder = new HolderClient(config.holderSocket(), HOLDER_TIMEOUT);
     this.keySources = new KeySources(config.keyFile(), config.vaultLoginDir());
     this.attachments = attachments();
     var _ = transport.listen(config.replicationListen().address(), replicas::incoming);
     LOG.info("event=codecs_loaded {}", codecs.result());
-    attachments.resume(RESUME_PATIENCE);
+    attachments.resume(RESUME_TIMEOUT);
     this.agent =
-        agentServer()
+        controlPlane
+            .agentServer(agentLoops, tls)
             .intercept(new CallInterceptor(new StatusMapper(), CallObserver.NONE))
             .addService(
                 new NodeAgentService(
@@ -188,7 +171,7 @@ final class NodeDaemon implements AutoCloseable {
             .build()
             .start();
     serveNbd();
-    onLoop(this::observePool);
+    onLoop(() -> sampler.samplePool(disks));
     controller.reportNow();
     this.nodeService =
         new NodeService(
@@ -202,8 +185,7 @@ final class NodeDaemon implements AutoCloseable {
                 List.of(new IdentityService(VERSION, () -> ready), nodeService),
                 new CallInterceptor(new StatusMapper(), metrics::csiCall))
             .start();
-    observe();
-    metrics.pool(POOL, () -> space.totalBytes(), () -> space.freeBytes());
+    sampler.start(disks, replicas, coordinators);
     metrics.node(level::current);
     this.http =
         new HttpEndpoint(
@@ -221,7 +203,7 @@ final class NodeDaemon implements AutoCloseable {
     LOG.info("event=ready node={}", config.node());
   }
 
-  /** Without it disks are slower, and nothing else. */
+  /** The write-back buffer's memory. Without it writes are slower, but as safe. */
   private Optional<KeptMemory> memory() {
     try {
       return Optional.of(KeptMemory.open(config.writeBackMemory(), rng::nextLong));
@@ -234,41 +216,7 @@ final class NodeDaemon implements AutoCloseable {
     }
   }
 
-  private Optional<Enrolment> enrolment() throws IOException, InterruptedException {
-    if (config.tls().isEmpty()) {
-      return Optional.empty();
-    }
-    Enrolment.Options options =
-        new Enrolment.Options(
-            config.node(),
-            config.tls().get().authorities(),
-            config.tls().get().token(),
-            config.controllers().stream().map(HostPort::toString).toList());
-    return Optional.of(
-        new Enrolment(
-            options,
-            stateDir.path(),
-            (address, stranger) -> channel(address, Optional.of(stranger))));
-  }
-
-  private static ManagedChannel channel(String address, Optional<Tls> tls) {
-    HostPort target = HostPort.parse(address);
-    return Channels.to(target.host(), target.port(), tls, TlsNames.CONTROLLER);
-  }
-
-  /** For the controllers alone. */
-  private NettyServerBuilder agentServer() {
-    InetSocketAddress address = config.agentListen().address();
-    return tls.map(
-            each ->
-                GuardedServers.on(address, agentLoops, each, ClientAuth.REQUIRE)
-                    .intercept(
-                        new PeerCheck(
-                            (service, peer) -> peer.equals(Optional.of(TlsNames.CONTROLLER)))))
-        .orElseGet(() -> GuardedServers.on(address, agentLoops));
-  }
-
-  /** In the kubelet's folder of plugins ours is missing at first; a wrong path is not made up. */
+  /** Creates only the last path element, so that a wrong kubelet directory is noticed. */
   private void makeSocketFolder() throws IOException {
     Path folder = config.csiEndpoint().path().getParent();
     if (!Files.exists(folder) && Files.isDirectory(folder.getParent())) {
@@ -302,57 +250,6 @@ final class NodeDaemon implements AutoCloseable {
         clock);
   }
 
-  private RegisterRequest registration() throws IOException {
-    return RegisterRequest.newBuilder()
-        .setNodeId(config.node().value())
-        .setStateDirId(stateDir.id())
-        .setInstance(rng.nextLong())
-        .setBootId(Host.bootId())
-        .putAllTopology(config.topology())
-        .putTopology(CsiNodeOptions.NODE_KEY, config.node().value())
-        .setAgentAddress(config.agentListen().toString())
-        .setReplicationAddress(config.replicationListen().toString())
-        .setMaxVolumes(config.maxVolumes())
-        .setVersion(VERSION)
-        .setFeatureLevel(FeatureLevel.SUPPORTED)
-        .setClusterId(stateDir.cluster().orElse(""))
-        .build();
-  }
-
-  private List<Pool> pool() {
-    if (computeOnly) {
-      return List.of();
-    }
-    Space now = space;
-    return List.of(
-        Pool.newBuilder()
-            .setName(POOL)
-            .setTotalBytes(now.totalBytes())
-            .setFreeBytes(now.freeBytes())
-            .setFailed(diskFailed)
-            .build());
-  }
-
-  private void learn(List<NodeAddress> peers) {
-    loop.execute(
-        () -> {
-          for (NodeAddress peer : peers) {
-            learn(peer);
-          }
-        });
-  }
-
-  /** What one node says of itself does not keep us from the others. */
-  private void learn(NodeAddress peer) {
-    try {
-      transport.learn(
-          new NodeId(peer.getNodeId()), HostPort.parse(peer.getReplicationAddress()).address());
-    } catch (IllegalArgumentException e) {
-      RARE.warn(
-          "bad_peer", "event=bad_peer peer={} reason=\"{}\"", peer.getNodeId(), e.getMessage());
-    }
-  }
-
   /** The cluster's id from the first registration, which is waited for. */
   private String learnedCluster() throws IOException, InterruptedException {
     try {
@@ -370,7 +267,7 @@ final class NodeDaemon implements AutoCloseable {
   }
 
   private NodeDisks openDisks(String cluster) throws IOException, InterruptedException {
-    DiskOpening.Owner owner = new DiskOpening.Owner(cluster, config.node(), POOL);
+    DiskOpening.Owner owner = new DiskOpening.Owner(cluster, config.node(), EngineSampler.POOL);
     return new DiskOpening(
             config.stateDir(), config.disks(), owner, rng::nextLong, payloads, loop, memory)
         .open();
@@ -393,40 +290,15 @@ final class NodeDaemon implements AutoCloseable {
         new EngineEvents(problems));
   }
 
-  private void observePool() {
-    space = store.space();
-    computeOnly = disks.isComputeOnly();
-    diskFailed = store.failed() && !computeOnly;
-  }
-
-  /** Copies what other threads may know of the loop's state, every second. */
-  private void observe() {
-    loop.after(
-        TimeUnit.SECONDS.toNanos(1),
-        () -> {
-          observePool();
-          disks.observe(metrics);
-          metrics.observe(store.replicas());
-          metrics.observeResyncs(replicas.resyncBudget());
-          for (VolumeCoordinator coordinator : coordinators.all()) {
-            coordinator
-                .machine()
-                .view()
-                .ifPresent(view -> metrics.observe(view.volume(), coordinator));
-          }
-          observe();
-        });
-  }
-
-  /** So that a machine that is switched off now loses nothing, and its copies know. */
+  /** Syncs the replicas and marks them clean, so that a power-off now loses nothing. */
   private void parkReplicas() throws InterruptedException {
     CompletableFuture<Void> parked = new CompletableFuture<>();
     loop.execute(() -> replicas.park(() -> parked.complete(null)));
     try {
-      parked.get(PARK_PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      parked.get(PARK_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       LOG.info("event=replicas_synced");
     } catch (TimeoutException slow) {
-      LOG.warn("event=replicas_not_synced reason=\"a disk takes longer than {}\"", PARK_PATIENCE);
+      LOG.warn("event=replicas_not_synced reason=\"a disk takes longer than {}\"", PARK_TIMEOUT);
     } catch (ExecutionException e) {
       throw new IllegalStateException(e.getCause());
     }
@@ -441,7 +313,7 @@ final class NodeDaemon implements AutoCloseable {
     }
   }
 
-  /** For a start that is recorded: does once what it has had no cause to do. */
+  /** Exercises the data path while an AOT cache is recorded. */
   void rehearse() throws IOException, InterruptedException {
     Rehearsal.run(
         stateDir.path(),
@@ -449,7 +321,7 @@ final class NodeDaemon implements AutoCloseable {
     LOG.info("event=rehearsed node={}", config.node());
   }
 
-  /** Leaves everything so that a next process, or a power loss, finds it in order. */
+  /** Graceful shutdown. */
   @Override
   public void close() {
     LOG.info("event=stopping");
