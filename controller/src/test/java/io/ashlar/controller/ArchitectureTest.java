@@ -1,6 +1,7 @@
 package io.ashlar.controller;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -107,5 +108,19 @@ final class ArchitectureTest {
         .dependOnClassesThat()
         .haveNameMatching("io\\.grpc\\.Status(\\$Code)?")
         .check(CLASSES);
+  }
+
+  @Test
+  void reconcileStepsDoNotDependOnTheirCallers() {
+    noClasses()
+        .that()
+        .resideInAPackage("..reconcile.*")
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(
+            ".*\\.(VolumeReconciler|Sweeper|ReconcileLoop|ReplicaCollector|RecordRecovery)")
+        .check(CLASSES);
+    neverKnows("..reconcile.[volume|replica|snapshot]", "..reconcile.node");
+    slices().matching("..reconcile.(*)").should().beFreeOfCycles().check(CLASSES);
   }
 }

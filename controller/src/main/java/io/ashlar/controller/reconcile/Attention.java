@@ -2,11 +2,11 @@ package io.ashlar.controller.reconcile;
 
 import java.util.Optional;
 
-/** Where volumes are looked after, if that is here: another controller may be the leader. */
+/** The volume reconcile queue, which only the leading controller runs. */
 public interface Attention {
-  /** Has a volume looked at, soon; nothing if another controller leads, which hears of changes. */
+  /** Enqueues a volume. A no-op on a standby: the leader watches the metadata store. */
   void kick(String key);
 
-  /** What the work for this volume is waiting for, if that is known here. */
+  /** What the volume's reconciliation is waiting for, if this controller knows. */
   Optional<String> problem(String key);
 }

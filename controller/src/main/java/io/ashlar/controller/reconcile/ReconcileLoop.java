@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs work by key: never two at once for one key, a bounded number for all keys, again at once
- * when kicked meanwhile. Failures are repeated with a jittered delay that doubles up to a bound.
+ * A keyed work queue: one virtual thread per active key, bounded concurrency, and exponential
+ * backoff with jitter after a failure. Work for one key never overlaps. Thread-safe.
  */
 public final class ReconcileLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ReconcileLoop.class);
@@ -101,7 +101,7 @@ public final class ReconcileLoop implements AutoCloseable {
       return delay.plusMillis(ThreadLocalRandom.current().nextLong(delay.toMillis() + 1));
     }
 
-    /** Until the delay is over or somebody kicks; then the work runs again. */
+    /** Waits for the delay or the next kick. */
     private synchronized void sleep(Duration delay) {
       long endNanos = System.nanoTime() + delay.toNanos();
       long leftNanos = delay.toNanos();
@@ -118,7 +118,7 @@ public final class ReconcileLoop implements AutoCloseable {
     }
   }
 
-  /** Has the work for this key looked at, soon. */
+  /** Enqueues the key. */
   public void kick(String key) {
     if (closed) {
       return;

@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * After the store was restored from a backup: makes the record of every volume right again by what
- * its copies and its coordinator know. Until then nobody works with the record; who uses the volume
- * goes on meanwhile.
+ * Reconciles volume records with their replicas and coordinators after the metadata store was
+ * restored from a backup. The controller does not act on a record before that; attached volumes
+ * keep serving I/O. Thread-safe.
  */
 public final class RecordRecovery {
   private static final Logger log = LoggerFactory.getLogger(RecordRecovery.class);
@@ -45,11 +45,11 @@ public final class RecordRecovery {
     return problems.getOrDefault(
         record.id(),
         cluster.isOfThisEra(record)
-            ? "the controller has just begun, and nodes may know that the record is an old one"
-            : "the store was restored from a backup, and its copies are being asked");
+            ? "the controller has just started and is verifying the record with the nodes"
+            : "the store was restored from a backup, and its replicas are being queried");
   }
 
-  /** Asks all nodes once, for all volumes that need it. */
+  /** Queries each node once for all unverified records. */
   void sweep() {
     int era = cluster.clock().age().era();
     List<Versioned<VolumeRecord>> unsure =
@@ -76,11 +76,11 @@ public final class RecordRecovery {
     Fanout.toAll(nodes, node -> heard.put(node, cluster.agents().testimony(node))).values().stream()
         .flatMap(Optional::stream)
         .map(AgentException::getMessage)
-        .forEach(failed -> log.info("node not heard error={}", failed));
+        .forEach(failed -> log.info("node did not respond error={}", failed));
     return heard;
   }
 
-  /** Makes one record right at once, if all answer who may know better. */
+  /** Reconciles one record now, if every replica that may be newer responds. */
   public void recover(Versioned<VolumeRecord> volume) {
     recover(volume, ask(), cluster.clock().age().era());
   }
@@ -100,7 +100,7 @@ public final class RecordRecovery {
         if (cluster.volumes().swap(volume, next).isPresent()) {
           problems.remove(record.id());
           log.info(
-              "record is right again volume={} wasBehind={} epoch={} was={} inSync={}",
+              "restored record reconciled volume={} wasBehind={} epoch={} was={} inSync={}",
               record.id(),
               known.wasBehind(),
               known.membership().epoch(),
@@ -111,15 +111,15 @@ public final class RecordRecovery {
     }
   }
 
-  /** Whether a whole copy answers that an operator could choose. */
+  /** Whether a complete replica is available for promotion. */
   public boolean hasChoice(VolumeId volume) {
     return about(volume, ask()).copies().stream().anyMatch(Copy::whole);
   }
 
   /**
-   * An operator's word: the copy on this node is the volume, with what it has.
+   * Promotes the replica on this node, as an operator requested.
    *
-   * @throws RefusedException if there is none that is whole, or the record changes meanwhile
+   * @throws RefusedException if it is not complete, or the record changes concurrently
    */
   public void choose(Versioned<VolumeRecord> volume, NodeId node) {
     VolumeRecord record = volume.value();
@@ -142,7 +142,7 @@ public final class RecordRecovery {
       throw new RefusedException(
           Kind.STALE, "volume %s has changed meanwhile: look at it again", record.id());
     }
-    log.warn("copy chosen by an operator volume={} node={}", record.id(), node);
+    log.warn("replica promoted by an operator volume={} node={}", record.id(), node);
   }
 
   private static Heard about(VolumeId volume, Map<NodeId, Testimony> heard) {
@@ -156,7 +156,7 @@ public final class RecordRecovery {
   }
 
   private static String describe(VolumeRecord record, Set<Long> replicas) {
-    return "the store was restored from a backup, and %s may know better what the volume is"
+    return "the store was restored from a backup, and %s may have newer data"
         .formatted(
             replicas.stream()
                 .map(

@@ -17,21 +17,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes replicas that nobody owns: those in graves, and orphans, which are replicas of a volume
- * whose record, read after the node listed them, does not name them. A replica of a volume that has
- * neither record nor grave is left alone: the store may be the one that forgot.
+ * Garbage-collects replicas that have a tombstone, and orphans: replicas that their volume's
+ * record, read after the node listed them, does not name. A replica with neither record nor
+ * tombstone is never deleted, because the metadata store may have lost the record. Runs on sweeper
+ * threads.
  */
 public final class ReplicaCollector {
   private static final Logger log = LoggerFactory.getLogger(ReplicaCollector.class);
 
   private final Cluster cluster;
-  private final Set<String> unknownTold = ConcurrentHashMap.newKeySet();
+  private final Set<String> reportedUnknown = ConcurrentHashMap.newKeySet();
 
   public ReplicaCollector(Cluster cluster) {
     this.cluster = cluster;
   }
 
-  /** Deletes what can be deleted now of what is in graves. */
+  /** Deletes the tombstoned replicas of reachable nodes. */
   public void emptyGraves() {
     for (Versioned<Grave> grave : cluster.graves().cached().all()) {
       if (cluster.nodes().isReachable(grave.value().node())) {
@@ -50,7 +51,7 @@ public final class ReplicaCollector {
                 it ->
                     !cluster.isSure(it)
                         || it.holds(grave.replica(), grave.incarnation())
-                        || cluster.isSource(it.id(), grave.node()))
+                        || cluster.cloneSources().isSource(it.id(), grave.node()))
             .isPresent();
     if (mayBeNeeded) {
       return;
@@ -60,7 +61,7 @@ public final class ReplicaCollector {
     }
   }
 
-  /** Looks through everything that a node has. */
+  /** Deletes the orphans on one node. */
   public void collectOrphans(NodeId node) throws AgentException {
     // Saves a consistent read per replica; a stale cache only postpones a deletion.
     Set<Long> owned = new HashSet<>();
@@ -78,7 +79,7 @@ public final class ReplicaCollector {
 
     Optional<VolumeRecord> record = record(replica.volume());
     if (record.isEmpty()) {
-      tellUnknown(node, replica);
+      reportUnknown(node, replica);
     } else if (isOrphan(record.get(), node, replica)) {
       delete(node, replica.volume(), replica.replica(), replica.incarnation());
     }
@@ -105,16 +106,16 @@ public final class ReplicaCollector {
         && record.exists()
         && reconciled
         && completeCopyElsewhere
-        && !cluster.isSource(record.id(), node);
+        && !cluster.cloneSources().isSource(record.id(), node);
   }
 
   private boolean isCompleteElsewhere(Member member, NodeId node) {
     return member.inSync() && !member.node().equals(node) && cluster.nodes().isHeard(member.node());
   }
 
-  private void tellUnknown(NodeId node, Replica replica) {
+  private void reportUnknown(NodeId node, Replica replica) {
     Grave asGrave = new Grave(replica.volume(), replica.replica(), replica.incarnation(), node);
-    if (cluster.graves().get(asGrave.key()).isEmpty() && unknownTold.add(asGrave.key())) {
+    if (cluster.graves().get(asGrave.key()).isEmpty() && reportedUnknown.add(asGrave.key())) {
       log.warn(
           "replica of an unknown volume left alone node={} volume={} replica={}",
           node,
@@ -131,7 +132,7 @@ public final class ReplicaCollector {
     try {
       cluster.agents().deleteReplica(node, volume, replica, incarnation);
       log.info(
-          "replica without an owner deleted volume={} node={} replica={}",
+          "orphan replica deleted volume={} node={} replica={}",
           volume,
           node,
           Long.toHexString(replica));

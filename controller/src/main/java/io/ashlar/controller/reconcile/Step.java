@@ -2,21 +2,21 @@ package io.ashlar.controller.reconcile;
 
 import java.time.Duration;
 
-/** What one look at a volume came to. */
+/** The result of one reconcile step. */
 public sealed interface Step {
   /** Nothing (more) to do. */
   record Done() implements Step {}
 
-  /** The record has changed: look again at once. */
+  /** The record changed: requeue immediately. */
   record Again() implements Step {}
 
-  /** Look again later; {@code problem} says what is waited for. */
+  /** Requeue after a delay; {@code problem} says what the volume waits for. */
   record After(Duration delay, String problem) implements Step {}
 
   Step DONE = new Done();
   Step AGAIN = new Again();
 
-  /** Of two looks at the same volume that have changed nothing: when to look again. */
+  /** Combines two results that changed nothing into the earlier requeue. */
   static Step sooner(Step one, Step other) {
     if (!(one instanceof After first) || other instanceof Again) {
       return other;

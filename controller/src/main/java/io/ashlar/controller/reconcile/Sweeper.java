@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at everything from time to time, so that nothing is forgotten that a dead controller, a
- * lost kick or a node's return has left behind.
+ * Periodic full scans, which pick up work left by a controller crash, a missed watch event or a
+ * returning node. Runs on the leader.
  */
 public final class Sweeper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Sweeper.class);
@@ -33,8 +33,8 @@ public final class Sweeper implements AutoCloseable {
       Executors.newScheduledThreadPool(SWEEPS, Thread.ofVirtual().name("sweeper-", 0).factory());
 
   /**
-   * @param kick has a volume's work looked at
-   * @param observer shown all volumes at every sweep
+   * @param kick enqueues a volume
+   * @param observer receives all volumes at every sweep
    */
   public Sweeper(
       Cluster cluster,
@@ -53,14 +53,14 @@ public final class Sweeper implements AutoCloseable {
     every(volumesEvery, this::sweepVolumes);
     every(volumesEvery, reconciler::recoverRecords);
     every(volumesEvery, collector::emptyGraves);
-    every(volumesEvery, reconciler::lookAtRestartedNodes);
+    every(volumesEvery, reconciler::scanRestartedNodes);
     every(orphansEvery, this::forgetDeletedNodes);
     every(orphansEvery, this::sweepOrphans);
-    every(orphansEvery, reconciler::lookForCopies);
+    every(orphansEvery, reconciler::scanReplicas);
     return this;
   }
 
-  /** Volumes, now: a node has come (back). */
+  /** Sweeps the volumes now, because a node has joined or returned. */
   public void sweepSoon() {
     timer.execute(guarded(this::sweepVolumes));
   }
@@ -70,7 +70,7 @@ public final class Sweeper implements AutoCloseable {
         timer.scheduleWithFixedDelay(guarded(sweep), 0, period.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** A failed sweep is said and repeated; it must not end the timer. */
+  /** An exception would cancel the schedule. */
   private static Runnable guarded(Runnable sweep) {
     return () -> {
       try {

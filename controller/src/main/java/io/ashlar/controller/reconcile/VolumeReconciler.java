@@ -1,5 +1,18 @@
 package io.ashlar.controller.reconcile;
 
+import io.ashlar.controller.reconcile.replica.AttachedRepair;
+import io.ashlar.controller.reconcile.replica.DetachedRepair;
+import io.ashlar.controller.reconcile.replica.MissingReplicaScanner;
+import io.ashlar.controller.reconcile.replica.MoveProgress;
+import io.ashlar.controller.reconcile.replica.ReplicaAddition;
+import io.ashlar.controller.reconcile.replica.ReplicaEviction;
+import io.ashlar.controller.reconcile.replica.ReplicaReplacement;
+import io.ashlar.controller.reconcile.snapshot.SnapshotReconciler;
+import io.ashlar.controller.reconcile.volume.AbandonedAttachment;
+import io.ashlar.controller.reconcile.volume.CloneProgress;
+import io.ashlar.controller.reconcile.volume.CreationReconciler;
+import io.ashlar.controller.reconcile.volume.DeletionReconciler;
+import io.ashlar.controller.reconcile.volume.ExpansionReconciler;
 import io.ashlar.controller.state.Operations;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
@@ -8,20 +21,23 @@ import io.ashlar.model.Member;
 import java.time.Duration;
 import java.util.Optional;
 
-/** One look at one volume: the first thing that needs doing, in the order of importance. */
+/**
+ * Performs the most urgent pending action for one volume. {@link ReconcileLoop} serialises the
+ * steps of each volume.
+ */
 public final class VolumeReconciler {
   private final Cluster cluster;
-  private final Creation creation;
-  private final Deletion deletion;
-  private final CopyAddition addition;
-  private final Expansion expansion;
-  private final CopyReplacement replacement;
-  private final CopyDismissal dismissal;
-  private final UnnoticedLoss loss;
+  private final CreationReconciler creation;
+  private final DeletionReconciler deletion;
+  private final ReplicaAddition addition;
+  private final ExpansionReconciler expansion;
+  private final ReplicaReplacement replacement;
+  private final ReplicaEviction eviction;
+  private final MissingReplicaScanner loss;
   private final DetachedRepair repair;
   private final AttachedRepair attachedRepair;
-  private final SnapshotKeeping snapshots;
-  private final Cloning cloning;
+  private final SnapshotReconciler snapshots;
+  private final CloneProgress cloning;
   private final AbandonedAttachment abandoned;
   private final RecordRecovery recovery;
 
@@ -32,22 +48,22 @@ public final class VolumeReconciler {
   public VolumeReconciler(
       Cluster cluster, Clock clock, Duration repairDelay, Duration replaceGrace) {
     this.cluster = cluster;
-    this.creation = new Creation(cluster);
-    this.deletion = new Deletion(cluster);
-    this.addition = new CopyAddition(cluster, clock);
-    this.expansion = new Expansion(cluster);
-    this.replacement = new CopyReplacement(cluster, clock, replaceGrace);
-    this.dismissal = new CopyDismissal(cluster, replacement::mayStay);
-    this.loss = new UnnoticedLoss(cluster);
+    this.creation = new CreationReconciler(cluster);
+    this.deletion = new DeletionReconciler(cluster);
+    this.addition = new ReplicaAddition(cluster, clock);
+    this.expansion = new ExpansionReconciler(cluster);
+    this.replacement = new ReplicaReplacement(cluster, clock, replaceGrace);
+    this.eviction = new ReplicaEviction(cluster, replacement::mayStay);
+    this.loss = new MissingReplicaScanner(cluster);
     this.repair = new DetachedRepair(cluster, clock, repairDelay, loss);
     this.attachedRepair = new AttachedRepair(cluster);
-    this.snapshots = new SnapshotKeeping(cluster, clock);
-    this.cloning = new Cloning(cluster);
+    this.snapshots = new SnapshotReconciler(cluster, clock);
+    this.cloning = new CloneProgress(cluster);
     this.abandoned = new AbandonedAttachment(cluster);
     this.recovery = new RecordRecovery(cluster);
   }
 
-  /** Fences are not made here: they have a loop of their own and wait for nothing. */
+  /** Fencing has its own loop, so that it never waits for these steps. */
   public Step step(String key) {
     Optional<Versioned<VolumeRecord>> found = cluster.volumes().get(key);
     if (found.isEmpty()) {
@@ -79,29 +95,26 @@ public final class VolumeReconciler {
       return cloned;
     }
     Step kept = Step.sooner(cloned, snapshots.step(volume));
-    return kept instanceof Step.Again ? kept : Step.sooner(kept, keepVolume(volume));
+    return kept instanceof Step.Again ? kept : Step.sooner(kept, reconcileSpec(volume));
   }
 
-  private Step keepVolume(Versioned<VolumeRecord> volume) {
+  private Step reconcileSpec(Versioned<VolumeRecord> volume) {
     if (volume.value().operations().expanding().isPresent()) {
       Step told = expansion.step(volume);
-      return told instanceof Step.After ? replaceUntold(volume.key(), told) : told;
+      return told instanceof Step.After ? replaceUnreachable(volume.key(), told) : told;
     }
-    return keepCopies(volume);
+    return reconcileReplicas(volume);
   }
 
-  /**
-   * Nodes that are silent hear of a change when they are back. That may be never: their copies are
-   * replaced meanwhile like any others.
-   */
-  private Step replaceUntold(String key, Step told) {
+  /** An unreachable node may never return to be resized, so its replica is replaced as usual. */
+  private Step replaceUnreachable(String key, Step told) {
     Optional<Versioned<VolumeRecord>> volume =
-        cluster.volumes().get(key).filter(now -> expansion.waitsForSilentOnly(now.value()));
-    Step kept = volume.map(this::keepCopies).orElse(Step.DONE);
+        cluster.volumes().get(key).filter(now -> expansion.waitsOnlyForUnreachable(now.value()));
+    Step kept = volume.map(this::reconcileReplicas).orElse(Step.DONE);
     return kept instanceof Step.Again ? kept : told;
   }
 
-  private Step keepCopies(Versioned<VolumeRecord> volume) {
+  private Step reconcileReplicas(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
     if (record.operations().adding().isPresent()) {
       return addition.finish(volume);
@@ -110,7 +123,7 @@ public final class VolumeReconciler {
       cluster.volumes().swap(volume, record.notMoving());
       return Step.AGAIN;
     }
-    Optional<Step> changed = replacement.takeBack(volume).or(() -> dismissal.step(volume));
+    Optional<Step> changed = replacement.reinstate(volume).or(() -> eviction.step(volume));
     if (changed.isPresent()) {
       return changed.get();
     }
@@ -141,30 +154,30 @@ public final class VolumeReconciler {
     return repair.wanted(record) ? repair.step(record) : Step.DONE;
   }
 
-  /** Makes records right again that may be older than the volumes; most often there are none. */
+  /** Reconciles records that were restored from a backup. */
   void recoverRecords() {
     recovery.sweep();
   }
 
-  /** Looks whether all copies are there that nobody uses. */
-  void lookForCopies() {
-    loss.look();
+  /** Checks that the replicas of detached volumes exist. */
+  void scanReplicas() {
+    loss.scan();
   }
 
   boolean knowsOfLostReplicas() {
     return loss.foundAny();
   }
 
-  void lookAtRestartedNodes() {
-    loss.lookAtRestarted();
+  void scanRestartedNodes() {
+    loss.scanRestarted();
   }
 
-  /** Whether the sweep should have this volume looked at. */
+  /** Whether the sweep should enqueue this volume. */
   public boolean needsWork(VolumeRecord record) {
     return !cluster.isSure(record)
         || !record.operations().none()
         || record.copiesMissing() > 0
-        || dismissal.wanted(record)
+        || eviction.wanted(record)
         || abandoned.wanted(record)
         || replacement.wanted(record).isPresent()
         || snapshots.wanted(record)

@@ -1,7 +1,7 @@
 /**
- * Brings what is to what is wanted: finishes operations, adds missing copies, repairs detached
- * volumes, clears away replicas nobody owns. One virtual thread per volume that needs work, none
- * for the others; every step reads the record anew, acts idempotently and writes by
- * compare-and-set, so it can end anywhere.
+ * Level-triggered reconciliation of volume records. Every step rereads the record, acts
+ * idempotently and writes by compare-and-set, so a controller can stop at any point. This package
+ * has the loop and its entry points; the steps are in {@code volume}, {@code replica}, {@code
+ * snapshot} and {@code node}.
  */
 package io.ashlar.controller.reconcile;

@@ -6,6 +6,7 @@ import static io.ashlar.controller.reconcile.CopyBench.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.reconcile.node.DrainProtection;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.store.ClusterStore;

@@ -10,6 +10,7 @@ import io.ashlar.controller.csi.VolumeCreation;
 import io.ashlar.controller.csi.VolumeWaits;
 import io.ashlar.controller.csi.VolumeWork;
 import io.ashlar.controller.placement.PlacementRequest;
+import io.ashlar.controller.reconcile.volume.ParameterWarnings;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.VolumeRecord;

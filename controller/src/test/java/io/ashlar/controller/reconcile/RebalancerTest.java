@@ -4,6 +4,7 @@ import static io.ashlar.controller.reconcile.CopyBench.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.placement.PlacementRequest;
+import io.ashlar.controller.reconcile.node.Rebalancer;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;

@@ -3,6 +3,8 @@ package io.ashlar.controller.reconcile;
 import static io.ashlar.controller.reconcile.CopyBench.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.controller.reconcile.replica.ReplicaEviction;
+import io.ashlar.controller.reconcile.replica.ReplicaReplacement;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.FailureMode;
@@ -19,19 +21,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which copies go, and that none goes too early. */
-final class CopyDismissalTest {
+final class ReplicaEvictionTest {
   @TempDir Path folder;
   private CopyBench bench;
-  private CopyDismissal dismissal;
+  private ReplicaEviction eviction;
 
   @BeforeEach
   void start() {
     bench = new CopyBench(folder);
     bench.hear(1, 2, 3);
-    dismissal =
-        new CopyDismissal(
+    eviction =
+        new ReplicaEviction(
             bench.cluster,
-            new CopyReplacement(bench.cluster, () -> bench.now, Duration.ofMinutes(10))::mayStay);
+            new ReplicaReplacement(bench.cluster, () -> bench.now, Duration.ofMinutes(10))
+                ::mayStay);
   }
 
   @AfterEach
@@ -40,7 +43,7 @@ final class CopyDismissalTest {
   }
 
   private void steps() {
-    while (dismissal.step(bench.volume()).isPresent()) {}
+    while (eviction.step(bench.volume()).isPresent()) {}
   }
 
   private List<NodeId> leaving() {

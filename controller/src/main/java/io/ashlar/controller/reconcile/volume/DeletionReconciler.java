@@ -1,9 +1,10 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.volume;
 
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.Fanout;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.ContentSource;
-import io.ashlar.controller.state.Grave;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
@@ -18,23 +19,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes a volume: graves for all replicas, then the replicas that can be reached, then the
- * record. What cannot be reached stays in its grave until its node is back.
+ * Deletes a volume in crash-safe order: replica tombstones, reachable replicas, then the record.
+ * The tombstone of an unreachable replica stays until its node returns. Runs on the volume's
+ * reconcile thread.
  */
-final class Deletion {
-  private static final Logger log = LoggerFactory.getLogger(Deletion.class);
+public final class DeletionReconciler {
+  private static final Logger log = LoggerFactory.getLogger(DeletionReconciler.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final Cluster cluster;
 
-  Deletion(Cluster cluster) {
+  public DeletionReconciler(Cluster cluster) {
     this.cluster = cluster;
   }
 
-  Step step(Versioned<VolumeRecord> volume) {
+  public Step step(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
     record.membership().coordinator().ifPresent(coordinator -> close(record, coordinator));
-    record.replicas().forEach(member -> cluster.bury(record.id(), member));
+    record.replicas().forEach(member -> cluster.tombstones().add(record.id(), member));
     Map<Member, Optional<AgentException>> outcomes =
         Fanout.toAll(
             reachable(record),
@@ -45,12 +47,12 @@ final class Deletion {
                         member.node(), record.id(), member.replica(), member.incarnation()));
     for (Map.Entry<Member, Optional<AgentException>> outcome : outcomes.entrySet()) {
       if (outcome.getValue().isEmpty()) {
-        unbury(record, outcome.getKey());
+        cluster.tombstones().remove(record.id(), outcome.getKey());
       } else if (outcome.getValue().get().kind() == AgentException.Kind.FAILED) {
         return Step.after(RETRY, "%s", outcome.getValue().get().getMessage());
       }
     }
-    record.source().ifPresent(this::letGo);
+    record.source().ifPresent(this::releaseSource);
     if (cluster.volumes().delete(volume)) {
       log.info("volume deleted volume={} name={}", record.id(), record.spec().name());
     }
@@ -58,10 +60,10 @@ final class Deletion {
   }
 
   /**
-   * Of what was taken for this volume only: another one of its name begins with what the source has
-   * then.
+   * Releases the hidden snapshot taken for this clone, so that a later clone of the same name gets
+   * current data.
    */
-  private void letGo(ContentSource source) {
+  private void releaseSource(ContentSource source) {
     VolumeKeys.ofId(source.volume().value())
         .ifPresent(
             key ->
@@ -86,7 +88,7 @@ final class Deletion {
         .toList();
   }
 
-  /** Kindness only: the record refuses the coordinator from now on anyway. */
+  /** Best effort: the record already rejects the coordinator. */
   private void close(VolumeRecord record, CoordinatorRef coordinator) {
     if (!cluster.nodes().isReachable(coordinator.node())) {
       return;
@@ -96,10 +98,5 @@ final class Deletion {
     } catch (AgentException failed) {
       log.info("coordinator not closed volume={} error={}", record.id(), failed.getMessage());
     }
-  }
-
-  private void unbury(VolumeRecord record, Member member) {
-    Grave grave = new Grave(record.id(), member.replica(), member.incarnation(), member.node());
-    cluster.graves().get(grave.key()).ifPresent(cluster.graves()::delete);
   }
 }

@@ -1,4 +1,4 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.node;
 
 import io.ashlar.env.Clock;
 import java.time.Duration;

@@ -1,6 +1,8 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.volume;
 
 import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Attachment;
@@ -14,17 +16,17 @@ import org.slf4j.LoggerFactory;
  * Revokes the attachment of a volume to a node that has been given up. Only the attached node may
  * coordinate a volume, so until then no replica can be rebuilt.
  */
-final class AbandonedAttachment {
+public final class AbandonedAttachment {
   private static final Logger log = LoggerFactory.getLogger(AbandonedAttachment.class);
   private static final Duration RETRY = Duration.ofSeconds(5);
 
   private final Cluster cluster;
 
-  AbandonedAttachment(Cluster cluster) {
+  public AbandonedAttachment(Cluster cluster) {
     this.cluster = cluster;
   }
 
-  boolean wanted(VolumeRecord record) {
+  public boolean wanted(VolumeRecord record) {
     return record
             .membership()
             .attachment()
@@ -38,7 +40,7 @@ final class AbandonedAttachment {
         && !cluster.nodes().mostAreUnreachable();
   }
 
-  Step step(Versioned<VolumeRecord> volume) {
+  public Step step(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
     if (!wanted(record)) {
       return Step.DONE;

@@ -1,6 +1,8 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.replica;
 
 import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.CoordinatorRef;
@@ -12,22 +14,21 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Tells the coordinator of an attached volume to read its record again for as long as a member that
- * can be reached is not in sync, or is and should leave. The coordinator brings members in sync by
- * itself, but it never looks at the record without a reason, so it would not learn of a copy that
- * was added or replaced. Asked of the agent as an opening, which is no more than this hint where
- * one is open.
+ * Triggers resync and eviction on an attached volume. A coordinator does not poll its record, so
+ * the controller prompts it to reload while a reachable replica is out of sync or due to leave.
+ * Opening a coordinator that is already open has only that effect. Runs on the volume's reconcile
+ * thread.
  */
-final class AttachedRepair {
-  private static final Duration LOOK_AGAIN = Duration.ofSeconds(5);
+public final class AttachedRepair {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
   private final Cluster cluster;
 
-  AttachedRepair(Cluster cluster) {
+  public AttachedRepair(Cluster cluster) {
     this.cluster = cluster;
   }
 
-  boolean wanted(VolumeRecord record) {
+  public boolean wanted(VolumeRecord record) {
     return record.operations().fencing().isEmpty()
         && coordinatorNode(record.membership()).isPresent()
         && record.membership().members().stream()
@@ -44,7 +45,7 @@ final class AttachedRepair {
         && cluster.nodes().isReachable(member.node());
   }
 
-  /** The node where the volume is attached, if its coordinator runs there and can be told. */
+  /** The attached node, if it runs the coordinator and is reachable. */
   private Optional<NodeId> coordinatorNode(Membership membership) {
     Optional<NodeId> attached = membership.attachment().map(Attachment::node);
     return membership
@@ -53,13 +54,13 @@ final class AttachedRepair {
         .filter(node -> attached.equals(Optional.of(node)) && cluster.nodes().isReachable(node));
   }
 
-  Step step(VolumeRecord record) {
+  public Step step(VolumeRecord record) {
     NodeId node = coordinatorNode(record.membership()).orElseThrow();
     try {
       cluster.agents().openCoordinator(node, record.id());
-      return Step.after(LOOK_AGAIN, "members are being brought in sync on %s", node);
+      return Step.after(POLL_INTERVAL, "members are being brought in sync on %s", node);
     } catch (AgentException failed) {
-      return Step.after(LOOK_AGAIN, "%s", failed.getMessage());
+      return Step.after(POLL_INTERVAL, "%s", failed.getMessage());
     }
   }
 }

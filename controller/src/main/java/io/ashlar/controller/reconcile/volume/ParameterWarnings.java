@@ -1,6 +1,7 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.volume;
 
 import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.VolumeId;
 import java.util.HashMap;

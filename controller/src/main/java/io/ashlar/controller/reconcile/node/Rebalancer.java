@@ -1,4 +1,4 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.node;
 
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.orchestrator.Events;
@@ -6,6 +6,7 @@ import io.ashlar.controller.placement.Candidates;
 import io.ashlar.controller.placement.Move;
 import io.ashlar.controller.placement.Move.Reason;
 import io.ashlar.controller.placement.MovePlanner;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.Operations.Moving;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;

@@ -1,6 +1,8 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.volume;
 
 import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
@@ -8,20 +10,19 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Notes when the copies of a volume that was made from a snapshot have everything themselves, so
- * that the snapshot may go. Those that are not in sync do not count: a resync gives them what they
- * lack.
+ * Releases a clone's source snapshot once every in-sync replica has been filled from it. The other
+ * replicas get their data by resync. Runs on the volume's reconcile thread.
  */
-final class Cloning {
-  private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+public final class CloneProgress {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final Cluster cluster;
 
-  Cloning(Cluster cluster) {
+  public CloneProgress(Cluster cluster) {
     this.cluster = cluster;
   }
 
-  Step step(Versioned<VolumeRecord> volume) {
+  public Step step(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
     if (!record.needsSource()) {
       return Step.DONE;
@@ -29,19 +30,19 @@ final class Cloning {
     List<Member> members = record.membership().members().stream().filter(Member::inSync).toList();
     try {
       for (Member member : members) {
-        if (!hasAll(member)) {
-          return Step.after(LOOK_AGAIN, "node %s takes over its content", member.node());
+        if (!isFilled(member)) {
+          return Step.after(POLL_INTERVAL, "node %s is filling the clone", member.node());
         }
       }
     } catch (AgentException failed) {
-      return Step.after(LOOK_AGAIN, "%s", failed.getMessage());
+      return Step.after(POLL_INTERVAL, "%s", failed.getMessage());
     }
     // Fails if the members have changed meanwhile.
     cluster.volumes().swap(volume, record.takenOver());
     return Step.AGAIN;
   }
 
-  private boolean hasAll(Member member) throws AgentException {
+  private boolean isFilled(Member member) throws AgentException {
     return cluster.agents().listReplicas(member.node()).stream()
         .filter(replica -> replica.incarnation() == member.incarnation())
         .anyMatch(replica -> !replica.needsSource());

@@ -1,4 +1,4 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.replica;
 
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.orchestrator.Machine;
@@ -14,22 +14,22 @@ import java.util.stream.Stream;
  * What a drain by the orchestrator requires: every volume stays writable on uncordoned nodes. Only
  * as many replicas move as that takes, so a drain for a reboot usually moves none.
  */
-final class DrainPolicy {
+public final class DrainPolicy {
   private DrainPolicy() {}
 
-  static boolean isEvacuating(NodeDirectory nodes, NodeId node) {
+  public static boolean isEvacuating(NodeDirectory nodes, NodeId node) {
     return nodes.isCordoned(node) && nodes.machine(node).map(Machine::drainProtected).orElse(true);
   }
 
   /** The replicas that remain if every cordoned node is deleted, whether in sync yet or not. */
-  static Stream<Member> remaining(NodeDirectory nodes, VolumeRecord record) {
+  public static Stream<Member> remaining(NodeDirectory nodes, VolumeRecord record) {
     return record.replicas().stream()
         .filter(member -> !member.leaving() && member.state() != ReplicaState.FAILED)
         .filter(member -> nodes.isReachable(member.node()) && !nodes.isCordoned(member.node()));
   }
 
   /** The next replica to move off a cordoned node; a stale one first. */
-  static Optional<Member> nextToMove(NodeDirectory nodes, VolumeRecord record) {
+  public static Optional<Member> nextToMove(NodeDirectory nodes, VolumeRecord record) {
     return record.membership().members().stream()
         .filter(member -> !member.leaving() && isEvacuating(nodes, member.node()))
         .min(Comparator.comparing(Member::inSync))

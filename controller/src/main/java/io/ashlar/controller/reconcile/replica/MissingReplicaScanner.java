@@ -1,8 +1,9 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.replica;
 
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents.Replica;
 import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
@@ -15,11 +16,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Copies that a record names in sync, and that their node has not, or not all of: its machine or a
- * disk was replaced while nobody used the volume. Only a coordinator looks at copies, so without
- * one the record would go on naming them until the last one is replaced, too.
+ * Finds replicas of detached volumes that are recorded as in sync but missing or incomplete, after
+ * a machine or disk was replaced. Without a coordinator nothing else would notice before the last
+ * replica is lost too. Thread-safe.
  */
-final class UnnoticedLoss {
+public final class MissingReplicaScanner {
   private final Cluster cluster;
 
   /** By node: the process that was asked, and the incarnations that it lacked. */
@@ -27,18 +28,18 @@ final class UnnoticedLoss {
 
   private record Finding(long instance, Set<Long> lost) {}
 
-  UnnoticedLoss(Cluster cluster) {
+  public MissingReplicaScanner(Cluster cluster) {
     this.cluster = cluster;
   }
 
-  /** Asks all nodes. What the records name was there before that. */
-  void look() {
+  /** Queries all nodes. Records are read first, so each named replica predates the listing. */
+  public void scan() {
     findings.keySet().removeIf(node -> !cluster.nodes().isReachable(node));
     cluster.nodes().all().stream().filter(NodeStatus::reachable).forEach(this::ask);
   }
 
   /** Asks the nodes that have restarted since, perhaps as new machines with blank disks. */
-  void lookAtRestarted() {
+  public void scanRestarted() {
     for (NodeStatus node : cluster.nodes().all()) {
       Finding last = findings.get(node.id());
       if (node.reachable() && (last == null || last.instance() != node.record().instance())) {
@@ -67,24 +68,24 @@ final class UnnoticedLoss {
   }
 
   /** Their incarnations. */
-  static Set<Long> completeReplicas(Cluster cluster, NodeId node) throws AgentException {
+  public static Set<Long> completeReplicas(Cluster cluster, NodeId node) throws AgentException {
     return cluster.agents().listReplicas(node).stream()
         .filter(Replica::whole)
         .map(Replica::incarnation)
         .collect(Collectors.toSet());
   }
 
-  boolean foundAny() {
+  public boolean foundAny() {
     return findings.values().stream().anyMatch(finding -> !finding.lost().isEmpty());
   }
 
-  boolean concerns(Member member) {
+  public boolean concerns(Member member) {
     Finding finding = findings.get(member.node());
     return member.inSync() && finding != null && finding.lost().contains(member.incarnation());
   }
 
-  /** Whether a coordinator can do something about it: another copy is there. */
-  boolean canBeRepaired(VolumeRecord record) {
+  /** Whether a replica is missing and another can be the resync source. */
+  public boolean canBeRepaired(VolumeRecord record) {
     List<Member> members = record.membership().members();
     return members.stream().anyMatch(this::concerns)
         && members.stream()

@@ -1,6 +1,8 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.snapshot;
 
 import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
@@ -17,44 +19,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has coordinators take the snapshots that are wanted, and tell members of those that are not. Each
- * number is asked of one coordinator instance only: two might take it at different moments, and
- * copies know a snapshot by its number. So the record says whom it was asked of before it is, and
- * another instance gets another number. A detached volume's coordinator is opened by {@link
- * DetachedRepair}.
+ * Has coordinators take pending snapshots and propagate deletions. Replicas identify a snapshot by
+ * number, so each number is requested from only one coordinator instance, recorded beforehand: two
+ * could take it at different points in time. Runs on the volume's reconcile thread.
  */
-final class SnapshotKeeping {
-  private static final Logger log = LoggerFactory.getLogger(SnapshotKeeping.class);
+public final class SnapshotReconciler {
+  private static final Logger log = LoggerFactory.getLogger(SnapshotReconciler.class);
   private static final Duration RETRY = Duration.ofMillis(500);
-  private static final Duration LOOK_AGAIN = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
   private static final Duration UNUSED_MAX = Duration.ofMinutes(1);
 
   private final Cluster cluster;
   private final Clock clock;
 
-  /** When each was first seen without a use, by our own clock: whoever made it may have another. */
+  /** When each hidden snapshot was first seen unused, by this controller's clock. */
   private final Map<Hidden, Long> unusedSinceNanos = new ConcurrentHashMap<>();
 
   private record Hidden(VolumeId volume, long number) {}
 
-  SnapshotKeeping(Cluster cluster, Clock clock) {
+  public SnapshotReconciler(Cluster cluster, Clock clock) {
     this.cluster = cluster;
     this.clock = clock;
   }
 
   /** The volume is being deleted. */
-  void forget(VolumeId volume) {
+  public void forget(VolumeId volume) {
     unusedSinceNanos.keySet().removeIf(snapshot -> snapshot.volume().equals(volume));
   }
 
-  boolean wanted(VolumeRecord record) {
+  public boolean wanted(VolumeRecord record) {
     return record.exists()
         && (SnapshotChanges.needCoordinator(record)
             || record.snapshots().all().stream().anyMatch(VolumeSnapshot::hidden)
             || !SnapshotChanges.tidied(record).equals(record));
   }
 
-  Step step(Versioned<VolumeRecord> volume) {
+  public Step step(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
     VolumeRecord tidied = SnapshotChanges.tidied(record);
     if (!tidied.equals(record)) {
@@ -65,12 +65,12 @@ final class SnapshotKeeping {
       return hidden(volume);
     }
     if (record.needsSource()) {
-      return Step.after(RETRY, "its copies have yet to take over what it was made from");
+      return Step.after(RETRY, "the clone is still being filled");
     }
     Optional<CoordinatorRef> coordinator =
         record.membership().coordinator().filter(ref -> cluster.nodes().isReachable(ref.node()));
     if (coordinator.isEmpty()) {
-      return Step.after(LOOK_AGAIN, "its snapshots wait for a coordinator");
+      return Step.after(POLL_INTERVAL, "its snapshots wait for a coordinator");
     }
     try {
       Optional<VolumeSnapshot> next = SnapshotChanges.next(record);
@@ -82,7 +82,7 @@ final class SnapshotKeeping {
     }
   }
 
-  /** Of those that no user has, the first that nobody needs goes. */
+  /** Deletes the first hidden snapshot that no clone or rollback needs. */
   private Step hidden(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
     List<VolumeSnapshot> hidden =
@@ -106,17 +106,17 @@ final class SnapshotKeeping {
     }
     return hidden.isEmpty()
         ? Step.DONE
-        : Step.after(LOOK_AGAIN, "volumes that were made from it take over what they need");
+        : Step.after(POLL_INTERVAL, "its clones are still being filled");
   }
 
-  /** Whoever made the group was sure of it, and did not get round to all of its snapshots. */
+  /** Whether the group was committed: its creator published at least one of its snapshots. */
   private boolean isShown(String group) {
     return cluster.volumes().listFor("snapshots", group).stream()
         .flatMap(volume -> volume.value().snapshots().all().stream())
         .anyMatch(each -> each.group().equals(group) && !each.hidden());
   }
 
-  /** Whoever takes one for a new volume makes that soon after. */
+  /** A snapshot taken for a clone expires if the clone is not created soon. */
   private boolean isOver(VolumeRecord record, VolumeSnapshot snapshot) {
     List<VolumeRecord> made = cluster.madeFrom(record.id(), snapshot.number()).toList();
     Hidden key = new Hidden(record.id(), snapshot.number());
@@ -132,17 +132,17 @@ final class SnapshotKeeping {
       throws AgentException {
     VolumeRecord record = volume.value();
     if (wanted.coordinator() != ref.instance()) {
-      askAnew(volume, wanted);
+      renumber(volume, wanted);
     } else if (cluster.agents().takeSnapshot(ref, record.id(), wanted.number())) {
       log.info("snapshot taken volume={} number={}", record.id(), wanted.number());
     } else {
       // If the record has changed it may be there, and this does nothing.
-      askAnew(volume, wanted);
+      renumber(volume, wanted);
     }
     return Step.AGAIN;
   }
 
-  private void askAnew(Versioned<VolumeRecord> volume, VolumeSnapshot wanted) {
+  private void renumber(Versioned<VolumeRecord> volume, VolumeSnapshot wanted) {
     cluster
         .volumes()
         .swap(
@@ -155,7 +155,9 @@ final class SnapshotKeeping {
                 System.currentTimeMillis()));
   }
 
-  /** It reads the record again, and tells every member in its stream before it can end. */
+  /**
+   * The coordinator reloads the record and forwards the deletion to its replicas before it closes.
+   */
   private Step tell(Versioned<VolumeRecord> volume, CoordinatorRef ref) throws AgentException {
     VolumeRecord record = volume.value();
     cluster.agents().openCoordinator(ref.node(), record.id());

@@ -1,9 +1,11 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.volume;
 
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.Fanout;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.placement.PlacementRequest;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.Operations.Creating;
 import io.ashlar.controller.state.VolumeRecord;
@@ -24,27 +26,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the replicas of a new volume. A node that cannot is replaced by another one; if there is
- * none, the volume is made degraded if its failure mode can still write, else it is undone.
+ * Creates a new volume's replicas, replacing nodes that fail. With too few nodes the volume starts
+ * degraded if its failure mode allows writes, and is rolled back otherwise. Runs on the volume's
+ * reconcile thread.
  */
-final class Creation {
-  private static final Logger log = LoggerFactory.getLogger(Creation.class);
+public final class CreationReconciler {
+  private static final Logger log = LoggerFactory.getLogger(CreationReconciler.class);
   private static final Duration RETRY = Duration.ofMillis(300);
 
-  /** Failures of a node that answers, before another one is taken. */
+  /** Attempts on a reachable node before another is chosen. */
   private static final int TRIES_MAX = 5;
 
   private final Cluster cluster;
   private final Map<Long, Integer> tries = new ConcurrentHashMap<>();
 
-  Creation(Cluster cluster) {
+  public CreationReconciler(Cluster cluster) {
     this.cluster = cluster;
   }
 
-  Step step(Versioned<VolumeRecord> volume) {
+  public Step step(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
-    if (!cluster.hasSource(record)) {
-      cluster.volumes().swap(volume, record.deleting("what it was to begin with was deleted"));
+    if (!cluster.cloneSources().hasSource(record)) {
+      cluster.volumes().swap(volume, record.deleting("its source snapshot was deleted"));
       return Step.AGAIN;
     }
     View born = MembershipRules.view(MembershipRules.created(record.membership()));
@@ -73,7 +76,7 @@ final class Creation {
     return Step.AGAIN;
   }
 
-  /** Only nodes with a copy of the source can do it: one that cannot is left out. */
+  /** Only nodes with a replica of the source can clone it, so a failing one is dropped. */
   private Step notCloned(Versioned<VolumeRecord> volume, Member member, AgentException failure) {
     boolean again =
         cluster.nodes().isReachable(member.node())
@@ -85,7 +88,7 @@ final class Creation {
     VolumeRecord record = volume.value();
     List<Member> rest =
         record.membership().members().stream().filter(each -> !each.equals(member)).toList();
-    cluster.bury(record.id(), member);
+    cluster.tombstones().add(record.id(), member);
     cluster
         .volumes()
         .swap(
@@ -97,15 +100,15 @@ final class Creation {
   }
 
   private Step failed(Versioned<VolumeRecord> volume, Member member, AgentException failure) {
-    boolean hopeless =
+    boolean exhausted =
         failure.kind() == AgentException.Kind.REFUSED
             || !cluster.nodes().isReachable(member.node())
             || tries.merge(member.replica(), 1, Integer::sum) >= TRIES_MAX;
-    if (!hopeless) {
+    if (!exhausted) {
       return Step.after(RETRY, "%s", failure.getMessage());
     }
     log.warn(
-        "replica not made, placing it elsewhere volume={} node={} error={}",
+        "replica creation failed, placing it elsewhere volume={} node={} error={}",
         volume.value().id(),
         member.node(),
         failure.getMessage());
@@ -114,10 +117,10 @@ final class Creation {
     return Step.AGAIN;
   }
 
-  /** The grave comes first: if we die in between, the replica is still known. */
+  /** Writes the tombstone first, so that a crash does not leak the replica. */
   private void replace(Versioned<VolumeRecord> volume, Member member, AgentException failure) {
     VolumeRecord record = volume.value();
-    cluster.bury(record.id(), member);
+    cluster.tombstones().add(record.id(), member);
     List<Member> rest =
         new ArrayList<>(
             record.membership().members().stream().filter(each -> !each.equals(member)).toList());

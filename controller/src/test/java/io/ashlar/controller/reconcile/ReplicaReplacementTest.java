@@ -5,6 +5,7 @@ import static io.ashlar.controller.reconcile.CopyBench.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.reconcile.replica.ReplicaReplacement;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Attachment;
@@ -21,19 +22,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When a copy is given up, and that nothing is given up for nothing. */
-final class CopyReplacementTest {
+final class ReplicaReplacementTest {
   private static final Duration GRACE = Duration.ofMinutes(10);
   private static final Duration TICK = Duration.ofNanos(1);
 
   @TempDir Path folder;
   private CopyBench bench;
-  private CopyReplacement replacement;
+  private ReplicaReplacement replacement;
 
   @BeforeEach
   void start() {
     bench = new CopyBench(folder);
     bench.hear(1, 2, 3);
-    replacement = new CopyReplacement(bench.cluster, () -> bench.now, GRACE);
+    replacement = new ReplicaReplacement(bench.cluster, () -> bench.now, GRACE);
   }
 
   @AfterEach
@@ -143,14 +144,14 @@ final class CopyReplacementTest {
     assertThat(bench.volume().value().copiesMissing()).isZero();
     assertThat(bench.graves()).isEmpty();
     assertThat(wanted()).as("once is enough").isEmpty();
-    assertThat(replacement.takeBack(bench.volume())).as("it is still away").isEmpty();
+    assertThat(replacement.reinstate(bench.volume())).as("it is still away").isEmpty();
   }
 
   @Test
   void oneThatReturnsBeforeTheNewOneWasInSyncTakesItsPlaceAgain() {
     replace();
     bench.hear(2);
-    assertThat(replacement.takeBack(bench.volume())).contains(Step.AGAIN);
+    assertThat(replacement.reinstate(bench.volume())).contains(Step.AGAIN);
     assertThat(bench.members()).containsExactly(node(1), node(2));
     assertThat(bench.volume().value().membership().members()).noneMatch(Member::leaving);
     assertThat(bench.graves()).containsExactly(3L);
@@ -161,7 +162,7 @@ final class CopyReplacementTest {
   void oneThatReturnsAndDoesNotGetInSyncIsReplacedForGood() {
     replace();
     bench.hear(2);
-    assertThat(replacement.takeBack(bench.volume())).isPresent();
+    assertThat(replacement.reinstate(bench.volume())).isPresent();
     bench.pass(GRACE);
     bench.hear(1, 2, 3);
     assertThat(wanted()).isEmpty();
@@ -179,9 +180,9 @@ final class CopyReplacementTest {
     replace();
     bench.loseDisk(2);
     bench.hear(2);
-    assertThat(replacement.takeBack(bench.volume())).as("blank").isEmpty();
+    assertThat(replacement.reinstate(bench.volume())).as("blank").isEmpty();
     bench.trouble = AgentException.Kind.UNREACHABLE;
-    assertThat(replacement.takeBack(bench.volume())).as("no answer").isEmpty();
+    assertThat(replacement.reinstate(bench.volume())).as("no answer").isEmpty();
     bench.trouble = null;
     bench.putBack(2);
     bench.change(
@@ -190,7 +191,7 @@ final class CopyReplacementTest {
                 record
                     .membership()
                     .withMember(3, member -> member.withState(ReplicaState.IN_SYNC))));
-    assertThat(replacement.takeBack(bench.volume())).as("late").isEmpty();
+    assertThat(replacement.reinstate(bench.volume())).as("late").isEmpty();
   }
 
   @Test

@@ -1,7 +1,9 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.replica;
 
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.placement.PlacementRequest;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
@@ -20,31 +22,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has another copy made for one that is lost: its node has been silent for a grace time, because a
- * node that returns is cheaper than a new copy. There is no grace when the volume's failure mode
- * holds writes. The lost copy is marked as leaving, so that it goes once the others are as many as
- * wanted. If its node is back before, it takes its place again, since it lacks less than the new
- * one; if it is not in sync then within another grace time, it is lost as well. So is one whose
- * node is heard of and has no disk that works: nothing changes there until its daemon begins anew.
+ * Rebuilds replicas whose node has been unreachable for a grace period; a returning node only needs
+ * a delta resync. There is no grace period when writes are blocked or all of the node's disks have
+ * failed.
+ *
+ * <p>The lost replica is marked as leaving and kept until its replacement is in sync. If its node
+ * returns first, it is reinstated and gets one more grace period to resync. Runs on the volume's
+ * reconcile thread.
  */
-final class CopyReplacement {
-  private static final Logger log = LoggerFactory.getLogger(CopyReplacement.class);
+public final class ReplicaReplacement {
+  private static final Logger log = LoggerFactory.getLogger(ReplicaReplacement.class);
 
   private final Cluster cluster;
   private final Clock clock;
   private final Duration grace;
 
-  /** Replicas that were taken back, until they are in sync. */
-  private final Map<Long, Long> backSinceNanos = new ConcurrentHashMap<>();
+  /** Reinstated replicas, until they are in sync. */
+  private final Map<Long, Long> reinstatedAtNanos = new ConcurrentHashMap<>();
 
-  CopyReplacement(Cluster cluster, Clock clock, Duration grace) {
+  public ReplicaReplacement(Cluster cluster, Clock clock, Duration grace) {
     this.cluster = cluster;
     this.clock = clock;
     this.grace = grace;
   }
 
-  /** A member that needs another one in its place now, if there is one. */
-  Optional<Member> wanted(VolumeRecord record) {
+  /** A member that is due for replacement. */
+  public Optional<Member> wanted(VolumeRecord record) {
     if (!record.exists() || record.copiesMissing() > 0) {
       return Optional.empty();
     }
@@ -55,8 +58,8 @@ final class CopyReplacement {
   }
 
   /**
-   * Whoever uses the volume hears its copies itself, and takes those out of the in-sync set that
-   * are silent. Of a volume that nobody uses, the record goes on naming them.
+   * The coordinator of an attached volume evicts unresponsive replicas from the in-sync set. A
+   * detached volume's record still lists them as in sync.
    */
   private boolean isLost(VolumeRecord record, Member member) {
     Duration silent = cluster.nodes().unreachableFor(member.node());
@@ -64,30 +67,30 @@ final class CopyReplacement {
         cluster.nodes().hasOnlyFailedPools(member.node())
             || cluster.nodes().isDeleted(member.node());
     if (member.inSync()) {
-      backSinceNanos.remove(member.replica());
+      reinstatedAtNanos.remove(member.replica());
       return record.membership().attachment().isEmpty() && (broken || silent.compareTo(grace) > 0);
     }
     return broken
-        || hadItsTime(member)
-        || silent.compareTo(holdsWrites(record) ? Duration.ZERO : grace) > 0;
+        || resyncTimedOut(member)
+        || silent.compareTo(blocksWrites(record) ? Duration.ZERO : grace) > 0;
   }
 
-  /** Its node answers, and something else is wrong: its disk takes no writes, say. */
-  private boolean hadItsTime(Member member) {
-    Long since = backSinceNanos.get(member.replica());
+  /** The node is reachable but the resync does not complete, for example on a failing disk. */
+  private boolean resyncTimedOut(Member member) {
+    Long since = reinstatedAtNanos.get(member.replica());
     return since != null && clock.nanos() - since > grace.toNanos();
   }
 
-  /** Whether one that is leaving can stay after all. */
-  boolean mayStay(Member member) {
+  /** Whether a leaving replica can be reinstated. */
+  public boolean mayStay(Member member) {
     return cluster.nodes().isReachable(member.node())
         && !cluster.nodes().isDraining(member.node())
         && !DrainPolicy.isEvacuating(cluster.nodes(), member.node())
         && !cluster.nodes().hasOnlyFailedPools(member.node())
-        && (member.inSync() || !hadItsTime(member));
+        && (member.inSync() || !resyncTimedOut(member));
   }
 
-  /** Whether there is another member that a new copy can be made from. */
+  /** Whether another replica can be the resync source. */
   private boolean hasSource(VolumeRecord record, Member lost) {
     return record.membership().members().stream()
         .anyMatch(
@@ -97,27 +100,25 @@ final class CopyReplacement {
                     && cluster.nodes().isHeard(member.node()));
   }
 
-  private static boolean holdsWrites(VolumeRecord record) {
+  private static boolean blocksWrites(VolumeRecord record) {
     return record.membership().inSync().size() < record.spec().copiesToWrite();
   }
 
   /**
-   * A member that is not in sync and whose node, when asked, does not have it: the disk was lost or
-   * replaced. There is nothing to wait for and nothing to keep, as long as another copy is there:
-   * else the disk may be found again, and this copy be all that an operator has left. A member is
-   * named in the record only when its replica exists, so what is not there now was there once. Asks
-   * nodes.
+   * An out-of-sync member that its node no longer has, after a disk was lost or replaced. It is
+   * dropped only while another replica is available: otherwise the disk, if found again, may hold
+   * the last data. Queries the nodes.
    */
-  Optional<Member> gone(VolumeRecord record) {
+  public Optional<Member> gone(VolumeRecord record) {
     return record.membership().members().stream()
         .filter(member -> !member.inSync() && cluster.nodes().isReachable(member.node()))
         .filter(member -> hasSource(record, member))
-        .filter(member -> isThere(record, member).equals(Optional.of(false)))
+        .filter(member -> existsOnNode(record, member).equals(Optional.of(false)))
         .findFirst();
   }
 
-  /** What its node says; nothing if that does not answer. */
-  private Optional<Boolean> isThere(VolumeRecord record, Member member) {
+  /** Empty if the node does not respond. */
+  private Optional<Boolean> existsOnNode(VolumeRecord record, Member member) {
     try {
       return Optional.of(
           cluster.agents().listReplicas(member.node()).stream()
@@ -130,19 +131,17 @@ final class CopyReplacement {
     }
   }
 
-  /** Takes it out of the record, so that a copy is added where there is room, perhaps there. */
-  Step forget(Versioned<VolumeRecord> volume, Member gone) {
+  /** Removes the member, so that a replica can be added, possibly on the same node. */
+  public Step forget(Versioned<VolumeRecord> volume, Member gone) {
     VolumeRecord record = volume.value();
     if (cluster.volumes().swap(volume, record.without(gone.replica())).isPresent()) {
       log.warn(
-          "copy is gone from its node's disk, another one is made volume={} node={}",
-          record.id(),
-          gone.node());
+          "replica missing from its node, rebuilding volume={} node={}", record.id(), gone.node());
     }
     return Step.AGAIN;
   }
 
-  Step step(Versioned<VolumeRecord> volume, Member lost) {
+  public Step step(Versioned<VolumeRecord> volume, Member lost) {
     VolumeRecord record = volume.value();
     Set<NodeId> holders = record.replicas().stream().map(Member::node).collect(Collectors.toSet());
     boolean possible =
@@ -156,18 +155,18 @@ final class CopyReplacement {
     if (hasBeenInSync(lost)) {
       Membership without = MembershipRules.leaving(record.membership(), lost.replica(), true);
       if (cluster.volumes().swap(volume, record.withMembership(without)).isPresent()) {
-        log.warn("copy is lost, another one is made volume={} node={}", record.id(), lost.node());
+        log.warn("replica lost, rebuilding volume={} node={}", record.id(), lost.node());
       }
       return Step.AGAIN;
     }
-    cluster.bury(record.id(), lost);
+    cluster.tombstones().add(record.id(), lost);
     if (cluster.volumes().swap(volume, record.without(lost.replica())).isPresent()) {
-      log.warn("unfinished copy given up volume={} node={}", record.id(), lost.node());
+      log.warn("incomplete replica dropped volume={} node={}", record.id(), lost.node());
     }
     return Step.AGAIN;
   }
 
-  /** Others hold a part at most. */
+  /** Other replicas hold partial data at most. */
   private static boolean hasBeenInSync(Member member) {
     return switch (member.state()) {
       case IN_SYNC, OUTDATED -> true;
@@ -177,10 +176,9 @@ final class CopyReplacement {
   }
 
   /**
-   * A lost copy is back before the one in its place was ever in sync: that one goes instead. Asks
-   * nodes.
+   * Reinstates a lost replica that returned before its replacement was in sync. Queries the nodes.
    */
-  Optional<Step> takeBack(Versioned<VolumeRecord> volume) {
+  public Optional<Step> reinstate(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
     List<Member> members = record.membership().members();
     Optional<Member> unfinished =
@@ -193,20 +191,20 @@ final class CopyReplacement {
     }
     return members.stream()
         .filter(each -> each.leaving() && hasBeenInSync(each) && mayStay(each))
-        .filter(each -> isThere(record, each).equals(Optional.of(true)))
+        .filter(each -> existsOnNode(record, each).equals(Optional.of(true)))
         .findFirst()
-        .map(back -> takeBack(volume, back, unfinished.get()));
+        .map(back -> reinstate(volume, back, unfinished.get()));
   }
 
-  private Step takeBack(Versioned<VolumeRecord> volume, Member back, Member unfinished) {
+  private Step reinstate(Versioned<VolumeRecord> volume, Member back, Member unfinished) {
     VolumeRecord record = volume.value();
     Membership with = MembershipRules.leaving(record.membership(), back.replica(), false);
-    cluster.bury(record.id(), unfinished);
+    cluster.tombstones().add(record.id(), unfinished);
     VolumeRecord next = record.withMembership(with).without(unfinished.replica());
     if (cluster.volumes().swap(volume, next).isPresent()) {
-      backSinceNanos.putIfAbsent(back.replica(), clock.nanos());
+      reinstatedAtNanos.putIfAbsent(back.replica(), clock.nanos());
       log.info(
-          "lost copy is back, the new one goes volume={} node={} newNode={}",
+          "lost replica returned, dropping its replacement volume={} node={} newNode={}",
           record.id(),
           back.node(),
           unfinished.node());

@@ -1,4 +1,4 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.replica;
 
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.NodeStatus;
@@ -11,13 +11,14 @@ import java.util.List;
 
 /**
  * Decides when a move is over. A move is an ordinary replacement whose {@link Moving} marker keeps
- * {@link CopyReplacement} from taking the old replica back, so removing the marker early undoes it.
+ * {@link ReplicaReplacement} from taking the old replica back, so removing the marker early undoes
+ * it.
  */
-final class MoveProgress {
+public final class MoveProgress {
   private MoveProgress() {}
 
   /** True once the move has completed, or has to yield to a failure, a drain or new rules. */
-  static boolean isOver(NodeDirectory nodes, VolumeRecord record) {
+  public static boolean isOver(NodeDirectory nodes, VolumeRecord record) {
     return record.operations().moving().filter(move -> !continues(nodes, record, move)).isPresent();
   }
 

@@ -1,7 +1,9 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.volume;
 
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.Fanout;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.Operations.Expanding;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
@@ -14,20 +16,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tells that a volume's spec was changed, and its size with that: to the members first, then to the
- * node where the volume is attached, whose coordinator then reads the record again. Members that
- * cannot be reached stay noted and are told when they are back.
+ * Propagates a changed size or spec to the replicas and then to the attached node, so the device
+ * never outgrows an in-sync replica. Unreachable replicas stay pending until they return. Runs on
+ * the volume's reconcile thread.
  */
-final class Expansion {
+public final class ExpansionReconciler {
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final Cluster cluster;
 
-  Expansion(Cluster cluster) {
+  public ExpansionReconciler(Cluster cluster) {
     this.cluster = cluster;
   }
 
-  Step step(Versioned<VolumeRecord> volume) {
+  public Step step(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
     List<Long> noted = record.operations().expanding().map(Expanding::replicas).orElseThrow();
     List<Member> members =
@@ -63,11 +65,8 @@ final class Expansion {
     return left.isEmpty() ? Step.AGAIN : Step.after(RETRY, "%s", problem);
   }
 
-  /**
-   * Whether all that have yet to be told are silent, and nobody else waits for them: the
-   * coordinator of an attached volume does for those that are in sync.
-   */
-  boolean waitsForSilentOnly(VolumeRecord record) {
+  /** Whether every pending replica is unreachable and no coordinator waits for it. */
+  public boolean waitsOnlyForUnreachable(VolumeRecord record) {
     List<Long> noted = record.operations().expanding().map(Expanding::replicas).orElse(List.of());
     boolean attached = record.membership().attachment().isPresent();
     return record.replicas().stream()
@@ -76,7 +75,7 @@ final class Expansion {
             member -> cluster.nodes().isReachable(member.node()) || (attached && member.inSync()));
   }
 
-  /** Whether a reachable copy that counts has not been told: the device must not grow yet. */
+  /** Whether an in-sync replica is pending, so that the device must not grow yet. */
   private boolean inSyncLeft(VolumeRecord record, List<Long> left) {
     return record.membership().members().stream()
         .anyMatch(member -> member.inSync() && left.contains(member.replica()));

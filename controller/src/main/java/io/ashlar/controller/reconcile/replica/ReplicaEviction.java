@@ -1,6 +1,8 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.replica;
 
 import io.ashlar.controller.placement.PlacementRules;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
@@ -13,27 +15,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has copies go that are not wanted any more: those on a node that is drained, and those that are
- * too many. Such a member is marked as leaving, does not count any more, so that another copy is
- * made where one is missing, and stays in sync until the others are as many as wanted. Then its
- * coordinator takes it out of the in-sync set, and we give it up.
+ * Evicts surplus replicas and those on draining nodes, make-before-break. A replica marked as
+ * leaving no longer counts, which triggers a replacement, but stays in sync until the others reach
+ * the wanted count. The coordinator then removes it from the in-sync set and this class deletes it.
+ * Runs on the volume's reconcile thread.
  */
-final class CopyDismissal {
-  private static final Logger log = LoggerFactory.getLogger(CopyDismissal.class);
+public final class ReplicaEviction {
+  private static final Logger log = LoggerFactory.getLogger(ReplicaEviction.class);
 
   private final Cluster cluster;
   private final Predicate<Member> mayStay;
 
   /**
-   * @param mayStay whether a member that is leaving is of use again
+   * @param mayStay whether a leaving replica can be reinstated
    */
-  CopyDismissal(Cluster cluster, Predicate<Member> mayStay) {
+  public ReplicaEviction(Cluster cluster, Predicate<Member> mayStay) {
     this.cluster = cluster;
     this.mayStay = mayStay;
   }
 
-  /** Whether {@link #step} may find something; no more than a look at the record. */
-  boolean wanted(VolumeRecord record) {
+  /** Whether {@link #step} may have work; makes no requests. */
+  public boolean wanted(VolumeRecord record) {
     return record.exists()
         && (record.copiesMissing() < 0
             || DrainPolicy.nextToMove(cluster.nodes(), record).isPresent()
@@ -45,23 +47,24 @@ final class CopyDismissal {
     return cluster.nodes().isDraining(member.node());
   }
 
-  /** The next change of the record that is due; none if there is none now. */
-  Optional<Step> step(Versioned<VolumeRecord> volume) {
+  /** Applies the next change to the record, if one is due. */
+  public Optional<Step> step(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
     if (!wanted(record)) {
       return Optional.empty();
     }
     Optional<Member> out = first(record, member -> member.leaving() && !member.inSync());
-    if (record.canSpareLeaving() && out.isPresent() && othersAreThere(record)) {
-      return Optional.of(giveUp(volume, out.get()));
+    if (record.canSpareLeaving() && out.isPresent() && hasLiveInSyncReplica(record)) {
+      return Optional.of(remove(volume, out.get()));
     }
     Optional<Member> drained = first(record, member -> !member.leaving() && isDrained(member));
     if (drained.isPresent()) {
       return Optional.of(mark(volume, drained.get(), true));
     }
-    Optional<Member> welcome = first(record, member -> member.leaving() && mayStay.test(member));
-    if (record.copiesMissing() > 0 && welcome.isPresent()) {
-      return Optional.of(mark(volume, welcome.get(), false));
+    Optional<Member> reinstatable =
+        first(record, member -> member.leaving() && mayStay.test(member));
+    if (record.copiesMissing() > 0 && reinstatable.isPresent()) {
+      return Optional.of(mark(volume, reinstatable.get(), false));
     }
     if (record.copiesMissing() < 0) {
       return Optional.of(mark(volume, surplus(record), true));
@@ -71,10 +74,10 @@ final class CopyDismissal {
   }
 
   /**
-   * The record may name in sync what is lost: then one that has left is all that an operator can
-   * make the volume of.
+   * The recorded in-sync replicas may be lost. The leaving one would then be the only candidate for
+   * promotion.
    */
-  private boolean othersAreThere(VolumeRecord record) {
+  private boolean hasLiveInSyncReplica(VolumeRecord record) {
     return record.membership().members().stream()
         .anyMatch(
             member ->
@@ -86,8 +89,8 @@ final class CopyDismissal {
   }
 
   /**
-   * The one whose loss costs least: not in sync, on a silent node, against the placement rules, not
-   * where the volume is used. Of several such, one that is not alone in its zone.
+   * The cheapest replica to lose: out of sync, then unreachable, then misplaced, then remote from
+   * the attachment. Ties prefer a replica that shares its zone.
    */
   private Member surplus(VolumeRecord record) {
     List<Member> staying =
@@ -132,15 +135,18 @@ final class CopyDismissal {
             MembershipRules.leaving(record.membership(), member.replica(), leaving));
     if (cluster.volumes().swap(volume, next).isPresent()) {
       log.info(
-          "copy is to {} volume={} node={}", leaving ? "go" : "stay", record.id(), member.node());
+          "replica marked to {} volume={} node={}",
+          leaving ? "go" : "stay",
+          record.id(),
+          member.node());
     }
     return Step.AGAIN;
   }
 
-  private Step giveUp(Versioned<VolumeRecord> volume, Member member) {
-    cluster.bury(volume.value().id(), member);
+  private Step remove(Versioned<VolumeRecord> volume, Member member) {
+    cluster.tombstones().add(volume.value().id(), member);
     if (cluster.volumes().swap(volume, volume.value().without(member.replica())).isPresent()) {
-      log.info("copy has left volume={} node={}", volume.value().id(), member.node());
+      log.info("replica evicted volume={} node={}", volume.value().id(), member.node());
     }
     return Step.AGAIN;
   }

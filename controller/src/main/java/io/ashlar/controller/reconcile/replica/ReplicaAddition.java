@@ -1,8 +1,10 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.replica;
 
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.placement.PlacementRequest;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
@@ -24,39 +26,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a degraded volume its missing copy when a node can take it. The record notes the replica
- * before it is made and names it a member, EMPTY, when it exists; the coordinator then brings it in
- * sync.
+ * Adds a replica to a degraded volume. The intent is recorded first, so a crash leaks nothing, and
+ * the replica becomes an EMPTY member only once it exists. The coordinator then resyncs it. Runs on
+ * the volume's reconcile thread.
  */
-final class CopyAddition {
-  private static final Logger log = LoggerFactory.getLogger(CopyAddition.class);
+public final class ReplicaAddition {
+  private static final Logger log = LoggerFactory.getLogger(ReplicaAddition.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
 
-  /** Failures of a node that speaks, before another one is taken: its daemon may be starting. */
-  static final int TRIES_MAX = 10;
+  /** Attempts on a reachable node before another is chosen; its daemon may be starting. */
+  public static final int TRIES_MAX = 10;
 
-  /** Nothing is added there then for so long. */
-  static final Duration AVOIDED = Duration.ofMinutes(1);
+  /** How long placement then avoids that node. */
+  public static final Duration AVOIDED = Duration.ofMinutes(1);
 
   private final Cluster cluster;
   private final Clock clock;
   private final Map<Long, Integer> tries = new ConcurrentHashMap<>();
   private final Map<Failed, Long> failedAtNanos = new ConcurrentHashMap<>();
 
-  /** A node that has refused one volume, or answers to none. */
+  /** A node that refused one volume or, without a volume, did not respond. */
   private record Failed(NodeId node, Optional<VolumeId> volume) {
     boolean concerns(VolumeId wanted) {
       return volume.isEmpty() || volume.get().equals(wanted);
     }
   }
 
-  CopyAddition(Cluster cluster, Clock clock) {
+  public ReplicaAddition(Cluster cluster, Clock clock) {
     this.cluster = cluster;
     this.clock = clock;
   }
 
-  /** A node is chosen and noted, if there is one; the sweep asks again otherwise. */
-  Step begin(Versioned<VolumeRecord> volume) {
+  /** Records a target node. Without one, the next sweep retries. */
+  public Step begin(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
     List<Placement.Chosen> chosen = plan(cluster, record, avoided(record.id())).chosen();
     if (chosen.isEmpty()) {
@@ -68,13 +70,13 @@ final class CopyAddition {
   }
 
   /** Where one more replica would go. */
-  static Placement.Plan plan(Cluster cluster, VolumeRecord record, Set<NodeId> avoided) {
+  public static Placement.Plan plan(Cluster cluster, VolumeRecord record, Set<NodeId> avoided) {
     Set<NodeId> without = new HashSet<>(avoided);
     without.addAll(nodes(record, true));
     return cluster.plan(PlacementRequest.more(1, record.spec(), nodes(record, false), without));
   }
 
-  /** Those that are leaving leave their zones, too: the new copy may take the place. */
+  /** Leaving replicas do not occupy their zones, so the new replica may use those. */
   private static Set<NodeId> nodes(VolumeRecord record, boolean leaving) {
     return record.replicas().stream()
         .filter(member -> member.leaving() == leaving)
@@ -90,7 +92,7 @@ final class CopyAddition {
         .collect(Collectors.toSet());
   }
 
-  Step finish(Versioned<VolumeRecord> volume) {
+  public Step finish(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
     Member member = record.operations().adding().orElseThrow().member();
     try {
@@ -100,23 +102,23 @@ final class CopyAddition {
               member,
               record.id(),
               record.spec().sizeBytes(),
-              viewAtBirth(record.membership()),
+              initialView(record.membership()),
               Optional.empty());
     } catch (AgentException failed) {
       return failed(volume, member, failed);
     }
     tries.remove(member.replica());
     if (cluster.volumes().swap(volume, record.added()).isPresent()) {
-      log.info("copy added volume={} node={}", record.id(), member.node());
+      log.info("replica added volume={} node={}", record.id(), member.node());
     }
     return Step.AGAIN;
   }
 
   /**
-   * One epoch below the present one. A coordinator may be serving in that, and a replica that was
-   * born with its promise, given to nobody, would refuse this coordinator's SEAL for ever.
+   * One epoch below the current one. A replica created with the current epoch already promised
+   * would forever reject the SEAL of the coordinator serving that epoch.
    */
-  private static View viewAtBirth(Membership membership) {
+  private static View initialView(Membership membership) {
     View now = MembershipRules.view(membership);
     int epoch = Math.max(0, now.epoch() - 1);
     return new View(epoch, now.inSync(), now.lineage(), now.generation());
@@ -124,20 +126,20 @@ final class CopyAddition {
 
   private Step failed(Versioned<VolumeRecord> volume, Member member, AgentException failed) {
     boolean refused = failed.kind() == AgentException.Kind.REFUSED;
-    boolean hopeless =
+    boolean exhausted =
         refused
             || !cluster.nodes().isReachable(member.node())
             || tries.merge(member.replica(), 1, Integer::sum) >= TRIES_MAX;
-    if (hopeless) {
+    if (exhausted) {
       log.warn(
-          "copy not added volume={} node={} error={}",
+          "replica not added volume={} node={} error={}",
           volume.value().id(),
           member.node(),
           failed.getMessage());
       tries.remove(member.replica());
       Optional<VolumeId> of = refused ? Optional.of(volume.value().id()) : Optional.empty();
       failedAtNanos.put(new Failed(member.node(), of), clock.nanos());
-      cluster.bury(volume.value().id(), member);
+      cluster.tombstones().add(volume.value().id(), member);
       cluster.volumes().swap(volume, volume.value().notAdding());
     }
     return Step.after(RETRY, "%s", failed.getMessage());

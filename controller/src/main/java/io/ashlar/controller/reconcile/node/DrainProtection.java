@@ -1,4 +1,4 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.node;
 
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.orchestrator.DrainGuards;
@@ -7,6 +7,10 @@ import io.ashlar.controller.orchestrator.Events.Notice;
 import io.ashlar.controller.orchestrator.Machine;
 import io.ashlar.controller.orchestrator.Machines;
 import io.ashlar.controller.placement.Placement;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.replica.DrainPolicy;
+import io.ashlar.controller.reconcile.replica.MissingReplicaScanner;
+import io.ashlar.controller.reconcile.replica.ReplicaAddition;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
@@ -127,7 +131,7 @@ public final class DrainProtection {
       return Set.of();
     }
     try {
-      return UnnoticedLoss.completeReplicas(cluster, node);
+      return MissingReplicaScanner.completeReplicas(cluster, node);
     } catch (AgentException unknown) {
       return Set.of();
     }
@@ -188,7 +192,7 @@ public final class DrainProtection {
       why = "has no reachable in-sync replica to copy from";
     } else if (DrainPolicy.remaining(cluster.nodes(), record).count()
         < record.spec().copiesToWrite()) {
-      Placement.Plan plan = CopyAddition.plan(cluster, record, Set.of());
+      Placement.Plan plan = ReplicaAddition.plan(cluster, record, Set.of());
       if (!plan.chosen().isEmpty()) {
         return Optional.empty();
       }

@@ -1,6 +1,8 @@
-package io.ashlar.controller.reconcile;
+package io.ashlar.controller.reconcile.replica;
 
 import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.env.Clock;
@@ -16,30 +18,28 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Brings the members of a detached volume in sync: has a node that holds an in-sync member open a
- * coordinator without a front-end, and close it when all are and it has nothing to do for snapshots
- * either; and also when a copy is lost that the record names in sync. Not at once after a detach:
- * the volume is probably on its way to another node, which would have to wait for this
- * coordinator's leases. A snapshot that a user waits for is worth that.
+ * Opens a coordinator without a front-end while a detached volume needs a resync, an eviction or a
+ * snapshot change. It waits after a detach, because the next attachment would have to wait for this
+ * coordinator's leases; a pending snapshot skips the wait. Runs on the volume's reconcile thread.
  */
-final class DetachedRepair {
-  private static final Duration LOOK_AGAIN = Duration.ofSeconds(2);
+public final class DetachedRepair {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
   private final Cluster cluster;
   private final Clock clock;
   private final Duration delay;
-  private final UnnoticedLoss loss;
+  private final MissingReplicaScanner loss;
   private final Map<VolumeId, Long> detachedSinceNanos = new ConcurrentHashMap<>();
 
-  DetachedRepair(Cluster cluster, Clock clock, Duration delay, UnnoticedLoss loss) {
+  public DetachedRepair(Cluster cluster, Clock clock, Duration delay, MissingReplicaScanner loss) {
     this.cluster = cluster;
     this.clock = clock;
     this.delay = delay;
     this.loss = loss;
   }
 
-  /** Whether there is something to do for this volume, now or after the delay. */
-  boolean wanted(VolumeRecord record) {
+  /** Whether the volume needs work, now or after the delay. */
+  public boolean wanted(VolumeRecord record) {
     boolean detached = record.exists() && record.membership().attachment().isEmpty();
     if (!detached || record.operations().fencing().isPresent()) {
       detachedSinceNanos.remove(record.id());
@@ -50,7 +50,7 @@ final class DetachedRepair {
   }
 
   /** The volume is being deleted. */
-  void forget(VolumeId volume) {
+  public void forget(VolumeId volume) {
     detachedSinceNanos.remove(volume);
   }
 
@@ -67,7 +67,7 @@ final class DetachedRepair {
                         && cluster.nodes().isReachable(member.node()));
   }
 
-  Step step(VolumeRecord record) {
+  public Step step(VolumeRecord record) {
     long sinceNanos = detachedSinceNanos.getOrDefault(record.id(), clock.nanos());
     Duration left = delay.minusNanos(clock.nanos() - sinceNanos);
     if (left.isPositive() && SnapshotChanges.next(record).isEmpty()) {
@@ -76,24 +76,24 @@ final class DetachedRepair {
     try {
       if (!needsCoordinator(record)) {
         close(record);
-        return Step.after(LOOK_AGAIN, "closing the coordinator that is not needed any more");
+        return Step.after(POLL_INTERVAL, "closing the coordinator that is not needed any more");
       }
       return open(record);
     } catch (AgentException failed) {
-      return Step.after(LOOK_AGAIN, "%s", failed.getMessage());
+      return Step.after(POLL_INTERVAL, "%s", failed.getMessage());
     }
   }
 
   private Step open(VolumeRecord record) throws AgentException {
     Optional<NodeId> where = coordinatorNode(record.membership());
     if (where.isEmpty()) {
-      return Step.after(LOOK_AGAIN, "no in-sync member can be reached");
+      return Step.after(POLL_INTERVAL, "no in-sync member can be reached");
     }
     cluster.agents().openCoordinator(where.get(), record.id());
-    return Step.after(LOOK_AGAIN, "a coordinator is open on %s", where.get());
+    return Step.after(POLL_INTERVAL, "a coordinator is open on %s", where.get());
   }
 
-  /** Where one is recorded already, else where an in-sync copy is. */
+  /** The recorded coordinator's node, or else a node with an in-sync replica. */
   private Optional<NodeId> coordinatorNode(Membership membership) {
     Optional<NodeId> recorded =
         membership.coordinator().map(CoordinatorRef::node).filter(cluster.nodes()::isReachable);

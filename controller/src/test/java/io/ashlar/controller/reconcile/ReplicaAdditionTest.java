@@ -5,6 +5,7 @@ import static io.ashlar.controller.reconcile.CopyBench.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.reconcile.replica.ReplicaAddition;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.FailureMode;
@@ -21,10 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A volume that lacks a copy gets one on n3, step by step. */
-final class CopyAdditionTest {
+final class ReplicaAdditionTest {
   @TempDir Path folder;
   private CopyBench bench;
-  private CopyAddition addition;
+  private ReplicaAddition addition;
 
   @BeforeEach
   void start() {
@@ -33,7 +34,7 @@ final class CopyAdditionTest {
     bench.createDegraded(FailureMode.SOFT);
     bench.change(record -> record.without(2));
     bench.cluster.bury(CopyBench.VOLUME, CopyBench.member(2));
-    addition = new CopyAddition(bench.cluster, () -> bench.now);
+    addition = new ReplicaAddition(bench.cluster, () -> bench.now);
   }
 
   @AfterEach
@@ -133,7 +134,7 @@ final class CopyAdditionTest {
   void aNodeThatSpeaksAndFailsAllTheTimeIsNotTriedForEver() {
     final Member noted = begun();
     bench.trouble = AgentException.Kind.UNREACHABLE;
-    for (int tries = 1; tries < CopyAddition.TRIES_MAX; tries++) {
+    for (int tries = 1; tries < ReplicaAddition.TRIES_MAX; tries++) {
       addition.finish(bench.volume());
       assertThat(record().operations().adding()).isPresent();
     }
@@ -146,7 +147,7 @@ final class CopyAdditionTest {
     assertThat(addition.begin(bench.volume())).isEqualTo(Step.AGAIN);
     assertThat(record().operations().adding().orElseThrow().member().node()).isEqualTo(node(2));
     bench.change(VolumeRecord::notAdding);
-    bench.pass(CopyAddition.AVOIDED.plusNanos(1));
+    bench.pass(ReplicaAddition.AVOIDED.plusNanos(1));
     bench.hear(1, 3);
     assertThat(addition.begin(bench.volume())).as("it gets another chance").isEqualTo(Step.AGAIN);
   }
@@ -167,7 +168,7 @@ final class CopyAdditionTest {
   void itTakesThePlaceOfACopyThatIsLeavingInItsZone() throws IOException {
     bench.close();
     bench = new CopyBench(Files.createDirectory(folder.resolve("zones")));
-    addition = new CopyAddition(bench.cluster, () -> bench.now);
+    addition = new ReplicaAddition(bench.cluster, () -> bench.now);
     bench.hear(1, "a", false);
     bench.hear(2, "b", false);
     bench.hear(3, "a", false);

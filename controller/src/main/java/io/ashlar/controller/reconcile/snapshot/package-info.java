@@ -1,0 +1,2 @@
+/** Snapshot creation, deletion and expiry. */
+package io.ashlar.controller.reconcile.snapshot;
