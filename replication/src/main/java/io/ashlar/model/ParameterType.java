@@ -12,6 +12,7 @@ public enum ParameterType {
   LABEL_KEY("a node label key"),
   SELECTOR("a label selector such as disk=ssd,rack in (a,b)"),
   NODE("a node name"),
+  SECTOR("512 or 4096"),
   TEXT("any text");
 
   private final String expected;
@@ -43,6 +44,7 @@ public enum ParameterType {
       case LABEL_KEY -> matching(text, LabelSelector.KEY);
       case SELECTOR -> LabelSelector.parse(text).map(_ -> text);
       case NODE -> matching(text, "\\S+");
+      case SECTOR -> matching(lower.replaceFirst("^4k(i|ib|b)?$", "4096"), "512|4096");
       case TEXT -> Optional.of(text);
     };
   }

@@ -61,6 +61,11 @@ public enum VolumeParameter {
       ParameterType.NODE,
       "",
       "Places the first replica on this node if possible."),
+  SECTOR_SIZE(
+      Support.IMMUTABLE,
+      ParameterType.SECTOR,
+      "4096",
+      "Logical sector size in bytes. A clone or restore defaults to that of its source."),
   NOCACHE(Support.IGNORED, ParameterType.TEXT, "", "There is no per-volume read cache."),
   SPOT_INSTANCES(
       Support.IGNORED, ParameterType.TEXT, "", "Use node-selector to avoid spot instances."),

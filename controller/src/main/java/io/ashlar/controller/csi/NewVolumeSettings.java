@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Resolves the settings of a new volume from its source, its classes and its claim, which wins. */
 final class NewVolumeSettings {
@@ -60,7 +61,7 @@ final class NewVolumeSettings {
     return effective.encryption();
   }
 
-  VolumeSpec spec(long sizeBytes, List<VolumeUse> uses) {
+  VolumeSpec spec(long sizeBytes, List<VolumeUse> uses, Optional<VolumeSource> source) {
     boolean upgraded = work.cluster().volumes().allowsLevel(VolumeSpec.SETTINGS_LEVEL);
     return new VolumeSpec(
         request.getName(),
@@ -71,9 +72,21 @@ final class NewVolumeSettings {
         parameters,
         labels,
         uses,
-        effective.settings(),
+        settings(source),
         upgraded ? allowedTopologies() : List.of(),
         claim.filter(_ -> upgraded));
+  }
+
+  /** A partition table counts in sectors, so a clone keeps the sector size unless it sets one. */
+  private Map<String, String> settings(Optional<VolumeSource> source) {
+    String key = VolumeParameter.SECTOR_SIZE.key();
+    Map<String, String> settings = new TreeMap<>(effective.settings());
+    if (!parameters.containsKey(key) && !labels.containsKey(key)) {
+      source
+          .map(it -> it.volume().spec().settings().get(key))
+          .ifPresent(it -> settings.put(key, it));
+    }
+    return settings;
   }
 
   /**

@@ -143,7 +143,8 @@ public final class VolumeCreation {
     NewVolumeSettings settings =
         new NewVolumeSettings(work, wanted.request, wanted.parameters, template);
     Optional<VolumeSource> source = source(wanted);
-    VolumeSpec spec = settings.spec(sizeBytes(wanted.request, wanted.uses, source), wanted.uses);
+    VolumeSpec spec =
+        settings.spec(sizeBytes(wanted.request, wanted.uses, source), wanted.uses, source);
     Placement.Plan plan = place(spec, source, settings.preferred());
     // A volume from a snapshot begins where that is; further copies are made of it then.
     int needed = source.isPresent() ? 1 : spec.failureMode().copiesToWrite(spec.replicas());

@@ -16,6 +16,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.MembershipRecovery.Copy;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeParameter;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -90,6 +91,7 @@ final class ControlMapping {
         .setMembership(membership(record, address))
         .setFormat(FormatState.valueOf(record.format().name()))
         .setFsType(record.fsType())
+        .setSectorBytes(Integer.parseInt(VolumeParameter.SECTOR_SIZE.in(record.spec().settings())))
         .setReadOnly(record.publication().map(Publication::readOnly).orElse(false))
         .setCompression(record.spec().compression().text())
         .build();

@@ -4,6 +4,7 @@ import io.ashlar.block.BlockDevice;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.DeviceGeometry;
+import io.ashlar.model.Blocks;
 import io.ashlar.net.Bugs;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -20,6 +21,7 @@ final class AttachedDevice implements BlockDevice {
   private record Waiting(long session, BlockRequest request) {}
 
   private final boolean readOnly;
+  private final int sectorBytes;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
 
   /** Sessions of the front-ends, and what each is called at the present coordinator. */
@@ -32,6 +34,11 @@ final class AttachedDevice implements BlockDevice {
 
   /** Front-ends offer a {@code readOnly} one as such, and let nothing through that changes it. */
   AttachedDevice(boolean readOnly) {
+    this(readOnly, Blocks.BLOCK_BYTES);
+  }
+
+  AttachedDevice(boolean readOnly, int sectorBytes) {
+    this.sectorBytes = sectorBytes;
     this.readOnly = readOnly;
   }
 
@@ -79,7 +86,7 @@ final class AttachedDevice implements BlockDevice {
 
   @Override
   public DeviceGeometry geometry() {
-    return behind == null ? lastGeometry : behind.geometry();
+    return (behind == null ? lastGeometry : behind.geometry()).withSectorBytes(sectorBytes);
   }
 
   @Override
@@ -129,7 +136,7 @@ final class AttachedDevice implements BlockDevice {
       request.payload().retain();
     }
     return new BlockRequest(
-        request.kind(),
+        effectiveKind(request),
         request.offsetBytes(),
         request.lengthBytes(),
         request.fua(),
@@ -144,6 +151,18 @@ final class AttachedDevice implements BlockDevice {
           }
           request.completion().done(status, data);
         });
+  }
+
+  /**
+   * The coordinator skips the partial blocks of a trim. Every trimmed sector must read as zeros,
+   * because a loop device sends write-zeroes requests as hole punches.
+   */
+  private BlockRequest.Kind effectiveKind(BlockRequest request) {
+    boolean partialTrim =
+        request.kind() == BlockRequest.Kind.TRIM
+            && sectorBytes < Blocks.BLOCK_BYTES
+            && (request.offsetBytes() | request.lengthBytes()) % Blocks.BLOCK_BYTES != 0;
+    return partialTrim ? BlockRequest.Kind.ZERO : request.kind();
   }
 
   @Override

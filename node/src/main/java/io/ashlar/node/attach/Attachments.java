@@ -3,6 +3,7 @@ package io.ashlar.node.attach;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.keys.KeyException;
+import io.ashlar.model.Blocks;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.net.DataLoop;
@@ -65,11 +66,12 @@ public final class Attachments implements AutoCloseable {
         VolumeId volume,
         long generation,
         boolean readOnly,
+        int sectorBytes,
         Optional<VolumeKey> key,
         boolean deviceWaits) {
       this.key = key;
       this.deviceWaits = deviceWaits;
-      this.device = new AttachedDevice(readOnly);
+      this.device = new AttachedDevice(readOnly, sectorBytes);
       this.volume = volume;
       this.generation = generation;
     }
@@ -226,6 +228,12 @@ public final class Attachments implements AutoCloseable {
    * @throws IOException if the device cannot be made
    */
   public FuseVolume attach(VolumeId volume, Map<String, String> secrets) throws IOException {
+    return attach(volume, secrets, false);
+  }
+
+  /** With {@code forReplay}, a newly created device is writable even if the attachment is not. */
+  FuseVolume attach(VolumeId volume, Map<String, String> secrets, boolean forReplay)
+      throws IOException {
     synchronized (locks.computeIfAbsent(volume, any -> new Object())) {
       VolumeView view = controller.volume(volume.value());
       requireHere(view);
@@ -237,7 +245,9 @@ public final class Attachments implements AutoCloseable {
           leave(current);
         }
         boolean deviceWaits = fuse.held().contains(new HeldKey(volume, generation));
-        current = new Attached(volume, generation, view.getReadOnly(), key, deviceWaits);
+        current =
+            new Attached(
+                volume, generation, view.getReadOnly(), sectorBytes(view), key, deviceWaits);
         notes.add(volume); // may fail: what is in the map has a coordinator
         attached.put(volume, current);
         Attached opened = current;
@@ -252,10 +262,20 @@ public final class Attachments implements AutoCloseable {
       FuseVolume device =
           fuse.attach(
               new FuseFrontend.Exposure(
-                  volume, generation, sizeBytes, view.getReadOnly(), current.device, loop));
+                  volume,
+                  generation,
+                  sizeBytes,
+                  view.getReadOnly() && !forReplay,
+                  current.device,
+                  loop,
+                  sectorBytes(view)));
       resuming.remove(volume);
       return device;
     }
+  }
+
+  private static int sectorBytes(VolumeView view) {
+    return view.getSectorBytes() == 0 ? Blocks.BLOCK_BYTES : view.getSectorBytes();
   }
 
   private void requireHere(VolumeView view) {

@@ -50,6 +50,12 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
     }
   }
 
+  @Override
+  public AttachedVolume attachForReplay(VolumeId volume) throws IOException {
+    attachments.revokeDevice(volume);
+    return described(attachments.attach(volume, Map.of(), true));
+  }
+
   private static AttachedVolume described(FuseVolume device) {
     return new AttachedVolume(device.devicePath(), device.sizeBytes(), device.generation());
   }

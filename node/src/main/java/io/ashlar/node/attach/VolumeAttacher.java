@@ -25,6 +25,14 @@ public interface VolumeAttacher {
    */
   AttachedVolume attach(VolumeId volume, Map<String, String> secrets) throws IOException;
 
+  /**
+   * Replaces the unused device of a read-only attachment with a writable one, for journal replay.
+   * After {@link #revokeDevice}, the next device is read-only again.
+   */
+  default AttachedVolume attachForReplay(VolumeId volume) throws IOException {
+    throw new IOException("volume " + volume + " cannot be made writable for journal replay");
+  }
+
   /** What is attached at this moment, without waiting. */
   Optional<AttachedVolume> find(VolumeId volume);
 

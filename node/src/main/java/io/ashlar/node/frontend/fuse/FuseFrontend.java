@@ -43,7 +43,19 @@ public final class FuseFrontend {
       long sizeBytes,
       boolean readOnly,
       BlockDevice device,
-      Executor loop) {
+      Executor loop,
+      int sectorBytes) {
+    /** With 4 KiB sectors. */
+    public Exposure(
+        VolumeId volume,
+        long generation,
+        long sizeBytes,
+        boolean readOnly,
+        BlockDevice device,
+        Executor loop) {
+      this(volume, generation, sizeBytes, readOnly, device, loop, LoopDevices.BLOCK_BYTES);
+    }
+
     public Exposure {
       require(
           sizeBytes > 0 && sizeBytes % LoopDevices.BLOCK_BYTES == 0,
@@ -221,7 +233,9 @@ public final class FuseFrontend {
 
       created.server().start(false);
       created.grown(exposure.sizeBytes());
-      created.boundTo(LoopDevices.bind(mountPoint.resolve(fileName(key)), exposure.readOnly()));
+      created.boundTo(
+          LoopDevices.bind(
+              mountPoint.resolve(fileName(key)), exposure.readOnly(), exposure.sectorBytes()));
       // Only now: the next process pairs a held connection with the newest loop device of its name.
       keeper.hold(
           new Held(key, new FuseMetadata(FuseInit.CONTRACT).encode()),

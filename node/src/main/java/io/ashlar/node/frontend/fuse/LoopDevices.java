@@ -103,16 +103,17 @@ final class LoopDevices {
     return Long.parseLong(Files.readString(sys(index).resolve("size")).strip()) * 512;
   }
 
-  /** Binds a free device to the file, for direct I/O in blocks of 4 KiB. */
-  static Loop bind(Path file, boolean readOnly) throws IOException {
+  /** Binds a free device to the file, for direct I/O. */
+  static Loop bind(Path file, boolean readOnly, int sectorBytes) throws IOException {
     IOException last = null;
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       Loop loop = new Loop(DeviceNodes.freeLoop(), file.toString());
-      ChildProcess.Result result = ChildProcess.run(LIMIT, bindCommand(loop, readOnly));
+      ChildProcess.Result result =
+          ChildProcess.run(LIMIT, bindCommand(loop, readOnly, sectorBytes));
       if (result.isOk()) {
         return verified(loop);
       }
-      last = ChildProcess.failure(bindCommand(loop, readOnly), result);
+      last = ChildProcess.failure(bindCommand(loop, readOnly, sectorBytes), result);
       if (!result.said().contains("busy")) {
         break;
       }
@@ -120,9 +121,9 @@ final class LoopDevices {
     throw last;
   }
 
-  private static List<String> bindCommand(Loop loop, boolean readOnly) {
+  private static List<String> bindCommand(Loop loop, boolean readOnly, int sectorBytes) {
     List<String> command = new ArrayList<>(List.of("losetup", "--direct-io=on"));
-    command.addAll(List.of("--sector-size", Integer.toString(BLOCK_BYTES)));
+    command.addAll(List.of("--sector-size", Integer.toString(sectorBytes)));
     if (readOnly) {
       command.add("--read-only");
     }
