@@ -5,16 +5,17 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs seeds: {@code SimMain FIRST COUNT [trace] [all] [threads=N] [minutes=N]}. Prints which
- * events met which states, and how often which fault happened. Ends with 1 at the first seed that
- * fails, after printing it; with {@code all} only when all are done. With {@code trace} prints what
- * happened in each run. When the minutes are over no seed is begun any more.
+ * Runs seeds: {@code SimMain FIRST COUNT [trace] [all] [fingerprints] [threads=N] [minutes=N]}.
+ * Prints which events met which states, and how often which fault happened. Ends with 1 at the
+ * first seed that fails, after printing it; with {@code all} only when all are done. With {@code
+ * trace} prints what happened in each run. When the minutes are over no seed is begun any more.
  */
 public final class SimMain {
   private final long first;
   private final long count;
   private final boolean verbose;
   private final boolean goesOn;
+  private final boolean printsFingerprints;
   private final long startedAt = System.nanoTime();
   private final long nanosMax;
   private final AtomicLong next;
@@ -26,6 +27,7 @@ public final class SimMain {
     this.count = count;
     this.verbose = options.contains("trace");
     this.goesOn = options.contains("all");
+    this.printsFingerprints = count <= 3 || options.contains("fingerprints");
     long minutes = number(options, "minutes", 7 * 24 * 60);
     this.nanosMax = minutes * 60 * SimCluster.SECOND;
     this.next = new AtomicLong(first);
@@ -43,6 +45,11 @@ public final class SimMain {
     }
     main.report();
     System.exit(main.failures > 0 ? 1 : 0);
+  }
+
+  /** Runs one seed for the planted-bug runner; throws on a violation. */
+  static void runSeed(long seed) {
+    new SimCluster(seed, false).run();
   }
 
   private static long number(List<String> options, String name, long otherwise) {
@@ -71,7 +78,7 @@ public final class SimMain {
 
   private synchronized void passed(long seed, SimCluster cluster, SimSummary summary) {
     all.add(summary);
-    if (count <= 3) {
+    if (printsFingerprints) {
       System.out.printf("seed %d fingerprint %016x%n", seed, cluster.fingerprint());
     }
     if (all.seeds % 1000 == 0) {

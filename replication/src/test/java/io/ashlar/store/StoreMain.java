@@ -18,8 +18,7 @@ public final class StoreMain {
     switch (args[0]) {
       case "hunt" -> hunt(first, Long.parseLong(args[2]), StoreMain::one);
       case "hunt-pools" -> hunt(first, Long.parseLong(args[2]), StoreMain::onePool);
-      case "hunt-snapshots" ->
-          hunt(first, Long.parseLong(args[2]), seed -> SnapshotRun.run(seed, 8, 200));
+      case "hunt-snapshots" -> hunt(first, Long.parseLong(args[2]), StoreMain::oneWithSnapshots);
       case "damage" -> damage(first, Long.parseLong(args[2]));
       case "crashes" -> crashes(first, Long.parseLong(args[2]), Integer.parseInt(args[3]));
       case "shadow" -> shadow(first, Long.parseLong(args[2]));
@@ -130,6 +129,10 @@ public final class StoreMain {
     CrashWorkload.crash(seed, 20);
     ShadowRun.run(seed, 5, 120);
     DamageRun.run(seed);
+  }
+
+  private static void oneWithSnapshots(long seed) {
+    SnapshotRun.run(seed, 8, 200);
   }
 
   private static void onePool(long seed) {
