@@ -69,7 +69,11 @@ public final class GroupSnapshots {
         var _ = show(volumeIds, its);
         return same(name, volumeIds, ofGroup(its));
       }
-      volumeIds.forEach(id -> requireWhole(work.require(id).value()));
+      List<VolumeRecord> volumes = volumeIds.stream().map(id -> work.require(id).value()).toList();
+      volumes.forEach(GroupSnapshots::requireWhole);
+      if (tries == 0) {
+        SnapshotSync.run(work.cluster().agents(), volumes, deadline);
+      }
       String group = "group-%016x".formatted(work.cluster().rng().nextLong());
       if (attempt(name, volumeIds, group, deadline) && show(volumeIds, group)) {
         List<Taken> taken = ofGroup(group);

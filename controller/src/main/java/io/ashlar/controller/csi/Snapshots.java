@@ -59,7 +59,7 @@ public final class Snapshots {
     }
     var _ = work.require(volumeId);
     requireFree(name, volumeId);
-    want(volumeId, name, false);
+    want(volumeId, name, false, deadline);
     withdrawUnlessFree(name, volumeId);
     return await(volumeId, name, false, deadline);
   }
@@ -70,13 +70,16 @@ public final class Snapshots {
    */
   SnapshotIds forCopy(String volumeId, String copyName) {
     CallDeadline deadline = work.deadline();
-    var _ = work.require(volumeId);
-    want(volumeId, copyName, true);
+    want(volumeId, copyName, true, deadline);
     Taken taken = await(volumeId, copyName, true, deadline);
     return new SnapshotIds(volumeId, taken.snapshot().number());
   }
 
-  private void want(String volumeId, String name, boolean hidden) {
+  private void want(String volumeId, String name, boolean hidden, CallDeadline deadline) {
+    VolumeRecord volume = work.require(volumeId).value();
+    if (volume.snapshots().named(name, hidden).isEmpty()) {
+      SnapshotSync.run(work.cluster().agents(), List.of(volume), deadline);
+    }
     var _ = work.update(volumeId, OptionalLong.empty(), record -> wanted(record, name, hidden));
   }
 

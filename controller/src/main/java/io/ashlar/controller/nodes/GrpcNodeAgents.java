@@ -15,9 +15,11 @@ import io.ashlar.control.v1.ListReplicasRequest;
 import io.ashlar.control.v1.NodeAgentGrpc;
 import io.ashlar.control.v1.NodeAgentGrpc.NodeAgentBlockingStub;
 import io.ashlar.control.v1.OpenCoordinatorRequest;
+import io.ashlar.control.v1.PageCacheGrpc;
 import io.ashlar.control.v1.ReleaseAnswersRequest;
 import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.control.v1.ResizeRequest;
+import io.ashlar.control.v1.SyncRequest;
 import io.ashlar.control.v1.TakeSnapshotRequest;
 import io.ashlar.control.v1.VolumeStatusRequest;
 import io.ashlar.grpc.Channels;
@@ -204,6 +206,18 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
       }
       throw failed;
     }
+  }
+
+  @Override
+  public void sync(NodeId node, VolumeId volume, Duration timeout) throws AgentException {
+    SyncRequest request = SyncRequest.newBuilder().setVolumeId(volume.value()).build();
+    call(
+        node,
+        "syncing a volume",
+        stub ->
+            PageCacheGrpc.newBlockingStub(stub.getChannel())
+                .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .sync(request));
   }
 
   @Override

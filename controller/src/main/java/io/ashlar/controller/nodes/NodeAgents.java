@@ -89,6 +89,12 @@ public interface NodeAgents {
   boolean takeSnapshot(CoordinatorRef coordinator, VolumeId volume, int number)
       throws AgentException;
 
+  /** Has the node write back its page cache for a volume. */
+  default void sync(NodeId node, VolumeId volume, Duration timeout) throws AgentException {
+    throw new AgentException(
+        AgentException.Kind.REFUSED, node, "syncing a volume", "not supported", null);
+  }
+
   /** Has a coordinator answer no write until {@link #releaseAnswers}, or until the time is over. */
   void holdAnswers(CoordinatorRef coordinator, VolumeId volume, long token, Duration longest)
       throws AgentException;

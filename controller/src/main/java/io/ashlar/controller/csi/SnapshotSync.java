@@ -1,0 +1,37 @@
+package io.ashlar.controller.csi;
+
+import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.nodes.Fanout;
+import io.ashlar.controller.nodes.NodeAgents;
+import io.ashlar.controller.state.VolumeRecord;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Syncs attached volumes before a snapshot, so that it has the writes that were only in the page
+ * cache. Best effort: after a failure or a timeout the snapshot is still crash-consistent.
+ */
+final class SnapshotSync {
+  private static final Logger log = LoggerFactory.getLogger(SnapshotSync.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private SnapshotSync() {}
+
+  /** Syncs in parallel, and leaves at least half of the call's time for the snapshot. */
+  static void run(NodeAgents agents, List<VolumeRecord> volumes, CallDeadline deadline) {
+    Duration timeout = Duration.ofNanos(Math.clamp(deadline.leftNanos() / 2, 0, TIMEOUT.toNanos()));
+    List<VolumeRecord> attached =
+        volumes.stream().filter(it -> it.membership().attachment().isPresent()).toList();
+    Fanout.toAll(
+            attached,
+            it -> agents.sync(it.membership().attachment().orElseThrow().node(), it.id(), timeout))
+        .forEach((volume, failure) -> failure.ifPresent(it -> warn(volume, it)));
+  }
+
+  private static void warn(VolumeRecord volume, AgentException failure) {
+    log.warn(
+        "event=snapshot_not_synced volume={} reason=\"{}\"", volume.id(), failure.getMessage());
+  }
+}
