@@ -14,7 +14,8 @@ VolumeAttributesClass:
 DriverInfo:
   Name: csi.ashlar.io
   SupportedSizeRange:
-    # mkfs.xfs refuses less than 300 MiB.
+    # Above the minimum of XFS, so that volumes have the claimed size.
+    # The group snapshot tests claim 1Mi regardless.
     Min: 304Mi
     Max: 64Ti
   SupportedFsType:

@@ -64,17 +64,18 @@ final class NewVolumeSettings {
   VolumeSpec spec(long sizeBytes, List<VolumeUse> uses, Optional<VolumeSource> source) {
     boolean upgraded = work.cluster().volumes().allowsLevel(VolumeSpec.SETTINGS_LEVEL);
     return new VolumeSpec(
-        request.getName(),
-        sizeBytes,
-        effective.replicas(),
-        effective.failureMode(),
-        effective.compression(),
-        parameters,
-        labels,
-        uses,
-        settings(source),
-        upgraded ? allowedTopologies() : List.of(),
-        claim.filter(_ -> upgraded));
+            request.getName(),
+            sizeBytes,
+            effective.replicas(),
+            effective.failureMode(),
+            effective.compression(),
+            parameters,
+            labels,
+            uses,
+            settings(source),
+            upgraded ? allowedTopologies() : List.of(),
+            claim.filter(_ -> upgraded))
+        .withSize(sizeBytes, upgraded ? request.getCapacityRange().getRequiredBytes() : 0);
   }
 
   /** A partition table counts in sectors, so a clone keeps the sector size unless it sets one. */

@@ -2,6 +2,7 @@ package io.ashlar.controller.csi;
 
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.model.Blocks;
@@ -25,16 +26,31 @@ final class Sizes {
 
   private Sizes() {}
 
-  /** Size of a new volume for these uses. */
+  /** Size of a new volume for these uses: at least the minimum of its file system. */
   static long forNew(CapacityRange range, List<VolumeUse> uses) {
     requireSane(range);
     long minimum = minimum(uses);
-    long size = pick(wanted(range, minimum), range.getLimitBytes());
-    if (size < minimum) {
+    long limit = range.getLimitBytes();
+    if (limit != 0 && limit < minimum) {
       throw new RefusedException(
-          Kind.SIZE, "%d bytes are too small for %s: at least %d are needed", size, uses, minimum);
+          Kind.SIZE, "%d bytes are too small for %s: at least %d are needed", limit, uses, minimum);
     }
-    return size;
+    return pick(Math.max(minimum, wanted(range, minimum)), limit);
+  }
+
+  /** At least the size of the source, which the request that created the source always gets. */
+  static long forClone(CapacityRange range, List<VolumeUse> uses, VolumeSnapshot source) {
+    requireSane(range);
+    long least = source.sizeBytes();
+    long required = range.getRequiredBytes();
+    boolean tooSmall =
+        (range.getLimitBytes() != 0 && range.getLimitBytes() < least)
+            || (required != 0 && required < source.restoreBytes() && forNew(range, uses) < least);
+    if (tooSmall) {
+      throw new RefusedException(
+          Kind.SIZE, "the source has %d bytes: a volume made from it needs as many", least);
+    }
+    return forNew(range.toBuilder().setRequiredBytes(Math.max(least, required)).build(), uses);
   }
 
   /** Without a required size: the default, or less if the limit says so. */

@@ -22,7 +22,7 @@ final class SnapshotMessages {
     return Snapshot.newBuilder()
         .setSnapshotId(taken.id())
         .setSourceVolumeId(taken.volume().id().value())
-        .setSizeBytes(taken.snapshot().sizeBytes())
+        .setSizeBytes(taken.snapshot().restoreBytes())
         .setCreationTime(
             Timestamp.newBuilder().setSeconds(created.getEpochSecond()).setNanos(created.getNano()))
         .setReadyToUse(true)

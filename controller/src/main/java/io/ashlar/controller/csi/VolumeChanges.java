@@ -47,8 +47,12 @@ public final class VolumeChanges {
           && (range.getLimitBytes() == 0 || sizeBytes <= range.getLimitBytes());
     }
 
-    private VolumeRecord applied(VolumeRecord record) {
-      return record.withSpec(applied(record.spec()));
+    private VolumeRecord applied(VolumeRecord record, boolean upgraded) {
+      VolumeSpec next = applied(record.spec());
+      if (upgraded && next.sizeBytes() != record.spec().sizeBytes()) {
+        next = next.withSize(next.sizeBytes(), size.orElseThrow().getRequiredBytes());
+      }
+      return record.withSpec(next);
     }
 
     private VolumeSpec applied(VolumeSpec spec) {
@@ -94,8 +98,9 @@ public final class VolumeChanges {
     VolumeWork.requireRevision(found, expected);
     CallDeadline deadline = work.deadline();
     requireRoom(before, wanted.applied(before.spec()).sizeBytes() - before.spec().sizeBytes());
+    boolean upgraded = work.cluster().volumes().allowsLevel(VolumeSpec.SETTINGS_LEVEL);
     Versioned<VolumeRecord> changed =
-        work.update(volumeId, expected, wanted::applied)
+        work.update(volumeId, expected, record -> wanted.applied(record, upgraded))
             .orElseThrow(() -> VolumeWork.gone(volumeId));
     return work.await(
             changed.key(),

@@ -98,24 +98,12 @@ public final class VolumeCreation {
     };
   }
 
-  /** Without a required size that of the source; a larger volume has more room behind. */
   private static long sizeBytes(
       CreateVolumeRequest request, List<VolumeUse> uses, Optional<VolumeSource> source) {
     CapacityRange range = request.getCapacityRange();
-    if (source.isEmpty()) {
-      return Sizes.forNew(range, uses);
-    }
-    long least = source.get().info().sizeBytes();
-    boolean tooSmall =
-        (range.getRequiredBytes() != 0 && range.getRequiredBytes() < least)
-            || (range.getLimitBytes() != 0 && range.getLimitBytes() < least);
-    if (tooSmall) {
-      throw new RefusedException(
-          Kind.SIZE, "the source has %d bytes: a volume made from it needs as many", least);
-    }
-    CapacityRange atLeast =
-        range.toBuilder().setRequiredBytes(Math.max(least, range.getRequiredBytes())).build();
-    return Sizes.forNew(atLeast, uses);
+    return source
+        .map(it -> Sizes.forClone(range, uses, it.info()))
+        .orElseGet(() -> Sizes.forNew(range, uses));
   }
 
   /** A clone has to begin on a node of its source. If its rules allow none, it is moved later. */

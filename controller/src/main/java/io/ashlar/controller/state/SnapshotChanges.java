@@ -59,7 +59,8 @@ public final class SnapshotChanges {
         record.fsType(),
         snapshot.coordinator(),
         snapshot.hidden(),
-        snapshot.group());
+        snapshot.group(),
+        record.spec().requestedBytes());
   }
 
   /** The snapshot that is there under this name. */

@@ -2,6 +2,7 @@ package io.ashlar.controller.state;
 
 import io.ashlar.model.StoredAs;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * A snapshot as users know it. It is there once the membership has one with its number.
@@ -15,6 +16,7 @@ import java.util.Objects;
  *     and goes when they have taken everything over
  * @param group id of the group that it was taken with, of one moment; "" if by itself. Hidden until
  *     that is certain
+ * @param requestedBytes the request that {@code sizeBytes} was rounded up from, if it was
  */
 public record VolumeSnapshot(
     @StoredAs(value = "number", identity = true) int number,
@@ -25,10 +27,40 @@ public record VolumeSnapshot(
     @StoredAs("fsType") String fsType,
     @StoredAs("coordinator") long coordinator,
     @StoredAs("hidden") Boolean hidden,
-    @StoredAs("group") String group) {
+    @StoredAs("group") String group,
+    @StoredAs(value = "requestedBytes", since = 2) Optional<Long> requestedBytes) {
   public VolumeSnapshot {
     hidden = Objects.requireNonNullElse(hidden, false); // older records have neither
     group = Objects.requireNonNullElse(group, "");
+    requestedBytes = Objects.requireNonNullElse(requestedBytes, Optional.empty());
+  }
+
+  public VolumeSnapshot(
+      int number,
+      String name,
+      long sizeBytes,
+      long createdMillis,
+      FormatState format,
+      String fsType,
+      long coordinator,
+      Boolean hidden,
+      String group) {
+    this(
+        number,
+        name,
+        sizeBytes,
+        createdMillis,
+        format,
+        fsType,
+        coordinator,
+        hidden,
+        group,
+        Optional.empty());
+  }
+
+  /** The size to request for a restore. external-provisioner refuses a smaller claim by itself. */
+  public long restoreBytes() {
+    return requestedBytes.orElse(sizeBytes);
   }
 
   private String goingName() {
@@ -46,13 +78,31 @@ public record VolumeSnapshot(
   /** It is as good as the others of its group. */
   VolumeSnapshot shown(String nextName) {
     return new VolumeSnapshot(
-        number, nextName, sizeBytes, createdMillis, format, fsType, coordinator, false, group);
+        number,
+        nextName,
+        sizeBytes,
+        createdMillis,
+        format,
+        fsType,
+        coordinator,
+        false,
+        group,
+        requestedBytes);
   }
 
   /** It has become one of another group. */
   VolumeSnapshot in(String nextGroup) {
     return new VolumeSnapshot(
-        number, name, sizeBytes, createdMillis, format, fsType, coordinator, hidden, nextGroup);
+        number,
+        name,
+        sizeBytes,
+        createdMillis,
+        format,
+        fsType,
+        coordinator,
+        hidden,
+        nextGroup,
+        requestedBytes);
   }
 
   /** Of its own kind only: names of hidden ones are nobody's business. */
@@ -66,6 +116,15 @@ public record VolumeSnapshot(
    */
   VolumeSnapshot going() {
     return new VolumeSnapshot(
-        number, goingName(), sizeBytes, createdMillis, format, fsType, coordinator, true, "");
+        number,
+        goingName(),
+        sizeBytes,
+        createdMillis,
+        format,
+        fsType,
+        coordinator,
+        true,
+        "",
+        requestedBytes);
   }
 }

@@ -26,6 +26,7 @@ import java.util.TreeMap;
  *     default
  * @param allowedTopologies of the class; a node has to match one of them under fixed-topology
  * @param claim as last processed: only labels that differ from these are applied
+ * @param requestedBytes the request that {@code sizeBytes} was rounded up from, if it was
  */
 public record VolumeSpec(
     @StoredAs("name") String name,
@@ -38,7 +39,8 @@ public record VolumeSpec(
     @StoredAs("uses") List<VolumeUse> uses,
     @StoredAs(value = "settings", since = 2) Map<String, String> settings,
     @StoredAs(value = "allowedTopologies", since = 2) List<Map<String, String>> allowedTopologies,
-    @StoredAs(value = "claim", since = 2) Optional<ClaimState> claim) {
+    @StoredAs(value = "claim", since = 2) Optional<ClaimState> claim,
+    @StoredAs(value = "requestedBytes", since = 2) Optional<Long> requestedBytes) {
   /** The feature level that settings, allowed topologies and the claim need. */
   public static final int SETTINGS_LEVEL = 2;
 
@@ -50,6 +52,7 @@ public record VolumeSpec(
     settings = new TreeMap<>(Objects.requireNonNullElse(settings, Map.of()));
     allowedTopologies = List.copyOf(Objects.requireNonNullElse(allowedTopologies, List.of()));
     claim = Objects.requireNonNullElse(claim, Optional.empty());
+    requestedBytes = Objects.requireNonNullElse(requestedBytes, Optional.empty());
   }
 
   /** With default placement and no claim. */
@@ -73,6 +76,35 @@ public record VolumeSpec(
         uses,
         Map.of(),
         List.of(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** With the size that was requested. */
+  public VolumeSpec(
+      String name,
+      long sizeBytes,
+      int replicas,
+      FailureMode failureMode,
+      Compression compression,
+      SortedMap<String, String> parameters,
+      SortedMap<String, String> labels,
+      List<VolumeUse> uses,
+      Map<String, String> settings,
+      List<Map<String, String>> allowedTopologies,
+      Optional<ClaimState> claim) {
+    this(
+        name,
+        sizeBytes,
+        replicas,
+        failureMode,
+        compression,
+        parameters,
+        labels,
+        uses,
+        settings,
+        allowedTopologies,
+        claim,
         Optional.empty());
   }
 
@@ -86,6 +118,11 @@ public record VolumeSpec(
   }
 
   public VolumeSpec withSizeBytes(long next) {
+    return next == sizeBytes ? this : withSize(next, next);
+  }
+
+  /** With a size that was rounded up from {@code requested}; 0 if none was requested. */
+  public VolumeSpec withSize(long next, long requested) {
     return new VolumeSpec(
         name,
         next,
@@ -97,7 +134,8 @@ public record VolumeSpec(
         uses,
         settings,
         allowedTopologies,
-        claim);
+        claim,
+        Optional.of(requested).filter(it -> it > 0 && it < next));
   }
 
   public VolumeSpec withCopies(int nextReplicas, FailureMode nextMode) {
@@ -112,7 +150,8 @@ public record VolumeSpec(
         uses,
         settings,
         allowedTopologies,
-        claim);
+        claim,
+        requestedBytes);
   }
 
   public VolumeSpec withCompression(Compression next) {
@@ -127,7 +166,8 @@ public record VolumeSpec(
         uses,
         settings,
         allowedTopologies,
-        claim);
+        claim,
+        requestedBytes);
   }
 
   public VolumeSpec withSettings(Map<String, String> next) {
@@ -142,7 +182,8 @@ public record VolumeSpec(
         uses,
         next,
         allowedTopologies,
-        claim);
+        claim,
+        requestedBytes);
   }
 
   /** Records that the labels of a claim were processed, and which of them were applied. */
@@ -160,7 +201,8 @@ public record VolumeSpec(
         uses,
         settings,
         allowedTopologies,
-        Optional.of(next));
+        Optional.of(next),
+        requestedBytes);
   }
 
   /** One message for each setting that has no effect. */

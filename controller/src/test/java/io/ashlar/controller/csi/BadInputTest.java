@@ -95,7 +95,7 @@ final class BadInputTest {
         sized("negative size", -1, 0, INVALID, "negative"),
         sized("negative limit", 0, -1, INVALID, "negative"),
         sized("limit below size", 2 * MIB, MIB, INVALID, "more than limit_bytes"),
-        sized("below ext4", MIB, 0, SIZE, "too small"),
+        sized("below ext4", MIB, 15 * MIB, SIZE, "too small"),
         sized("below ext4 by limit", 0, MIB, SIZE, "no multiple|too small"),
         sized("huge", (1L << 50) + 1, 0, SIZE, "largest volume"),
         sized("largest long", Long.MAX_VALUE, 0, SIZE, "largest volume"),
@@ -105,7 +105,7 @@ final class BadInputTest {
             volumeNamed("x")
                 .clearVolumeCapabilities()
                 .addVolumeCapabilities(mount("xfs"))
-                .setCapacityRange(range(299 * MIB, 0)),
+                .setCapacityRange(range(299 * MIB, 299 * MIB)),
             SIZE,
             "too small"),
         parameter(
