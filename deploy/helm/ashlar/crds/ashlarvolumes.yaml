@@ -5,7 +5,7 @@ metadata:
   name: ashlarvolumes.ashlar.io
   annotations:
     # Raise with every change: the controllers apply a definition only if it is newer.
-    ashlar.io/definition-revision: "2"
+    ashlar.io/definition-revision: "3"
 spec:
   group: ashlar.io
   scope: Cluster
@@ -27,6 +27,7 @@ spec:
         - {name: Node, type: string, jsonPath: .status.node, description: where it is attached}
         - {name: State, type: string, jsonPath: .status.state}
         - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
+        - {name: Claim, type: string, jsonPath: .status.claim}
         - {name: Id, type: string, jsonPath: .status.id, priority: 1}
         - {name: Mode, type: string, jsonPath: .spec.failureMode.kind, priority: 1}
         - {name: Compression, type: string, jsonPath: .spec.compression, priority: 1}
@@ -64,6 +65,7 @@ spec:
               properties:
                 id: {type: string, description: CSI volume id}
                 size: {type: string}
+                claim: {type: string, description: namespace/name of its current or last PersistentVolumeClaim}
                 copies: {type: string, description: copies in sync of those wanted}
                 node: {type: string, description: where it is attached}
                 key: {type: string, description: what wraps the key of an encrypted volume}

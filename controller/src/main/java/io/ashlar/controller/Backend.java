@@ -1,11 +1,13 @@
 package io.ashlar.controller;
 
+import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.admission.ReplicaLocations;
 import io.ashlar.controller.csi.ClaimLabels;
 import io.ashlar.controller.keys.ClusterKeyStore;
 import io.ashlar.controller.kubernetes.PodPlacement;
 import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.nodes.VolumeHealthView;
+import io.ashlar.controller.orchestrator.ClaimUsers;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.store.ClusterStore;
@@ -53,6 +55,15 @@ interface Backend extends AutoCloseable {
   default Optional<PodPlacement> placePods(
       PodPlacement.Options options, ReplicaLocations locations) {
     return Optional.empty();
+  }
+
+  /** Verifies users of the orchestrator. */
+  default Optional<Authenticator> authenticator() {
+    return Optional.empty();
+  }
+
+  default ClaimUsers claimUsers() {
+    return ClaimUsers.UNKNOWN;
   }
 
   @Override

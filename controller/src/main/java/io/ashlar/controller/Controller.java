@@ -1,6 +1,7 @@
 package io.ashlar.controller;
 
 import io.ashlar.controller.ControllerConfig.BackendConfig;
+import io.ashlar.controller.api.ApiContext;
 import io.ashlar.controller.api.ApiServer;
 import io.ashlar.controller.api.ClusterStatus;
 import io.ashlar.controller.csi.ControllerService;
@@ -28,6 +29,8 @@ import io.ashlar.controller.reconcile.VolumeReconciler;
 import io.ashlar.controller.state.ControllerRecord;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.StoreClock;
+import io.ashlar.controller.telemetry.ControllerReports;
+import io.ashlar.controller.telemetry.NodeStats;
 import io.ashlar.controller.upgrade.FeatureGate;
 import io.ashlar.controller.upgrade.FeatureNegotiation;
 import io.ashlar.csi.server.CallInterceptor;
@@ -141,12 +144,13 @@ public final class Controller implements AutoCloseable {
     periodic.every(TICK.multipliedBy(2), "feature-level", negotiation::step);
     Supervision supervision = new Supervision(cluster, backend, config.automation(), clock);
     supervision.observe(periodic);
+    Supplier<List<String>> controllers = controllers(config, metadata);
     NodesService nodesService =
         new NodesService(
             nodes,
             storeClock,
             new ClusterIdentity(store, rng::nextLong),
-            controllers(config, metadata),
+            controllers,
             Optional.of(features),
             supervision.rollouts()::notReadyReason);
     Leadership leadership = leadership(config, cluster, supervision, metrics);
@@ -162,13 +166,20 @@ public final class Controller implements AutoCloseable {
             config.times().callWait(),
             config.keyFile(),
             keys);
+    ControllerReports reports =
+        part(
+            new ControllerReports(
+                supervision.eventLog(),
+                leadership::problems,
+                () -> peers(config, controllers.get()),
+                tls));
     StatusMapper status = new StatusMapper();
     control =
         part(
             new ControlServer(
                 config.controlListen().address(),
                 tls,
-                services(nodesService, trust, cluster, keys),
+                services(nodesService, reports, trust, cluster, keys),
                 new CallInterceptor(status, CallObserver.NONE)));
     http = part(new HttpEndpoint(config.httpListen().address(), metrics::scrape, ready::get));
     part(new CsiServer(
@@ -181,14 +192,21 @@ public final class Controller implements AutoCloseable {
             new CallInterceptor(status, metrics)))
         .start();
     Files.createDirectories(config.api().socket().getParent());
+    ApiContext context =
+        new ApiContext(
+            work.waiting(API_WAIT),
+            trust,
+            () -> status(features, negotiation, metadata),
+            agents::channelTo,
+            new NodeStats(agents::channelTo),
+            reports,
+            backend.orchestrator().map(Orchestrator::claims),
+            backend.claimUsers());
     api =
         part(
             new ApiServer(
-                work.waiting(API_WAIT),
-                trust,
-                () -> status(features, negotiation, metadata),
-                config.api().socket(),
-                config.api().remote()));
+                context, backend.authenticator(), config.api().socket(), config.api().remote()));
+    periodic.every(Duration.ofMinutes(10), "api-certificate", api::reloadCertificate);
     ready.set(true);
     log.info(
         "controller ready control={} http={} api={}",
@@ -210,9 +228,14 @@ public final class Controller implements AutoCloseable {
   }
 
   private static List<BindableService> services(
-      NodesService nodes, Optional<Trust> trust, Cluster cluster, WrappingKeys keys) {
+      NodesService nodes,
+      ControllerReports reports,
+      Optional<Trust> trust,
+      Cluster cluster,
+      WrappingKeys keys) {
     List<BindableService> services = new ArrayList<>();
     services.add(nodes);
+    services.add(reports);
     services.add(
         new VolumesService(cluster.volumes(), cluster.nodes(), cluster.clock(), keys.cluster()));
     trust
@@ -256,6 +279,12 @@ public final class Controller implements AutoCloseable {
     ControllerRecord self = new ControllerRecord(name.get(), config.controlListen().toString(), 1);
     Controllers controllers = part(new Controllers(metadata.controllers, self, clock));
     return controllers.start()::addresses;
+  }
+
+  private static List<String> peers(ControllerConfig config, List<String> controllers) {
+    return controllers.stream()
+        .filter(it -> !it.equals(config.controlListen().toString()))
+        .toList();
   }
 
   private static String version() {

@@ -12,6 +12,7 @@ import io.ashlar.controller.kubernetes.PodPlacement;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.store.etcd.EtcdClients;
 import io.ashlar.csi.server.CsiEndpoint;
+import io.ashlar.model.Durations;
 import io.ashlar.model.FeatureLevel;
 import java.net.URI;
 import java.nio.file.Path;
@@ -84,21 +85,28 @@ final class ControllerOptions {
       names = "--api-listen",
       paramLabel = "HOST:PORT",
       defaultValue = "",
-      description = "Serve the operators' JSON API here too, with TLS; needs the next two.")
+      description =
+          "Serve the JSON API and the web UI over HTTPS. Outside Kubernetes, needs --api-tls-dir"
+              + " and a token or users file.")
   private String apiListen;
 
   @Option(
       names = "--api-tls-dir",
       paramLabel = "DIR",
-      description = "Folder with tls.crt and tls.key for it, read at the start.")
+      description = "Directory with the API's tls.crt and tls.key; reloaded every ten minutes.")
   private Path apiTlsDir;
 
   @Option(
       names = "--api-token-file",
       paramLabel = "FILE",
-      description =
-          "File with the token, of 32 characters at least, that its clients have to know.")
+      description = "File with an admin token of at least 32 characters.")
   private Path apiTokenFile;
+
+  @Option(
+      names = "--api-users-file",
+      paramLabel = "FILE",
+      description = "File with a line 'NAME viewer|admin TOKEN' for each API user.")
+  private Path apiUsersFile;
 
   @Option(
       names = "--namespace",
@@ -257,24 +265,15 @@ final class ControllerOptions {
       description = "Move replicas gradually when a zone returns or a node joins.")
   private boolean rebalance;
 
-  /** {@code 500ms}, {@code 5s} or {@code 2m}. */
+  /** Adapts {@link Durations} to picocli. */
   static final class Time implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-      if (text.matches("[0-9]{1,9}ms")) {
-        return Duration.ofMillis(number(text, 2));
+      try {
+        return Durations.parse(text);
+      } catch (IllegalArgumentException invalid) {
+        throw new TypeConversionException(invalid.getMessage());
       }
-      if (text.matches("[0-9]{1,9}s")) {
-        return Duration.ofSeconds(number(text, 1));
-      }
-      if (text.matches("[0-9]{1,9}m")) {
-        return Duration.ofMinutes(number(text, 1));
-      }
-      throw new TypeConversionException("'" + text + "' is not a time such as 500ms, 5s or 2m");
-    }
-
-    private static long number(String text, int unitLength) {
-      return Long.parseLong(text.substring(0, text.length() - unitLength));
     }
   }
 
@@ -310,13 +309,20 @@ final class ControllerOptions {
 
   private Optional<ApiServer.Remote> apiRemote() {
     boolean wanted = !apiListen.isEmpty();
+    boolean tokens = apiTokenFile != null || apiUsersFile != null;
+    boolean builtIn = store.equals("kubernetes") && !tlsSecret.isEmpty();
     require(
-        wanted == (apiTlsDir != null) && wanted == (apiTokenFile != null),
-        "--api-listen, --api-tls-dir and --api-token-file belong together: the API is not served"
-            + " over the network without TLS and a token");
+        wanted ? builtIn || (apiTlsDir != null && tokens) : apiTlsDir == null && !tokens,
+        "--api-listen, --api-tls-dir and --api-token-file or --api-users-file belong together: the"
+            + " API is not served over the network without TLS and a token");
     return wanted
         ? Optional.of(
-            new ApiServer.Remote(HostPort.parse(apiListen).address(), apiTlsDir, apiTokenFile))
+            new ApiServer.Remote(
+                HostPort.parse(apiListen).address(),
+                apiTlsDir,
+                apiTokenFile,
+                apiUsersFile,
+                "ashlar-api." + namespace + ".svc"))
         : Optional.empty();
   }
 

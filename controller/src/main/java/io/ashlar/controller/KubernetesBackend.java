@@ -1,19 +1,23 @@
 package io.ashlar.controller;
 
 import io.ashlar.controller.ControllerConfig.BackendConfig;
+import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.admission.ReplicaLocations;
 import io.ashlar.controller.csi.ClaimLabels;
 import io.ashlar.controller.keys.ClusterKeyStore;
 import io.ashlar.controller.kubernetes.AuthoritySecret;
 import io.ashlar.controller.kubernetes.ClusterKeySecret;
+import io.ashlar.controller.kubernetes.KubernetesAuthenticator;
 import io.ashlar.controller.kubernetes.KubernetesClients;
 import io.ashlar.controller.kubernetes.KubernetesOrchestrator;
 import io.ashlar.controller.kubernetes.NamedSecrets;
 import io.ashlar.controller.kubernetes.PersistentVolumeClaims;
 import io.ashlar.controller.kubernetes.PodPlacement;
+import io.ashlar.controller.kubernetes.PodsByClaim;
 import io.ashlar.controller.kubernetes.ServiceAccountTokens;
 import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.nodes.VolumeHealthView;
+import io.ashlar.controller.orchestrator.ClaimUsers;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.store.ClusterStore;
@@ -22,6 +26,7 @@ import io.ashlar.controller.store.kubernetes.CrdInstaller;
 import io.ashlar.controller.store.kubernetes.KubernetesStore;
 import io.ashlar.controller.store.kubernetes.LeaseElection;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +36,7 @@ import java.util.function.BiConsumer;
 final class KubernetesBackend implements Backend {
   private final KubernetesClient client = KubernetesClients.open();
   private final KubernetesStore store = new KubernetesStore(client);
+  private final PodsByClaim pods = new PodsByClaim(client);
   private final BackendConfig.Kubernetes config;
   private final Optional<Trust> trust;
   private final KubernetesOrchestrator orchestrator;
@@ -97,7 +103,18 @@ final class KubernetesBackend implements Backend {
   }
 
   @Override
+  public Optional<Authenticator> authenticator() {
+    return Optional.of(new KubernetesAuthenticator(client, Instant::now));
+  }
+
+  @Override
+  public ClaimUsers claimUsers() {
+    return pods;
+  }
+
+  @Override
   public void close() {
+    pods.close();
     orchestrator.close();
     store.close();
     client.close();

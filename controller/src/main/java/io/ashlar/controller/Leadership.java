@@ -2,6 +2,7 @@ package io.ashlar.controller;
 
 import io.ashlar.controller.reconcile.Attention;
 import io.ashlar.controller.store.LeaderElection.Candidate;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -48,6 +49,10 @@ final class Leadership implements Candidate, Attention {
   @Override
   public Optional<String> problem(String key) {
     return term.flatMap(leading -> leading.problem(key));
+  }
+
+  Map<String, String> problems() {
+    return term.map(Leading::problems).orElse(Map.of());
   }
 
   void sweepSoon() {

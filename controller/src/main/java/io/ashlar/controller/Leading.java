@@ -10,7 +10,9 @@ import io.ashlar.controller.store.CachedRecords;
 import io.ashlar.controller.store.ClusterStore.Subscription;
 import io.ashlar.controller.store.Records.Versioned;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -58,6 +60,12 @@ final class Leading implements AutoCloseable {
 
   Optional<String> problem(String key) {
     return fences.problem(key).or(() -> volumes.problem(key));
+  }
+
+  Map<String, String> problems() {
+    Map<String, String> all = new HashMap<>(volumes.problems());
+    all.putAll(fences.problems());
+    return all;
   }
 
   void sweepSoon() {

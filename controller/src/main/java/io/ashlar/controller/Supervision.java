@@ -13,6 +13,7 @@ import io.ashlar.controller.reconcile.node.DrainProtection;
 import io.ashlar.controller.reconcile.node.Rebalancer;
 import io.ashlar.controller.reconcile.volume.ParameterWarnings;
 import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.telemetry.EventLog;
 import io.ashlar.env.Clock;
 import java.time.Duration;
 import java.util.Map;
@@ -26,6 +27,7 @@ final class Supervision {
   private final Cluster cluster;
   private final Clock clock;
   private final Optional<Orchestrator> orchestrator;
+  private final EventLog eventLog;
   private final Events events;
   private final BiConsumer<String, HealthReport> status;
   private final RolloutGate rollouts;
@@ -39,7 +41,8 @@ final class Supervision {
     this.cluster = cluster;
     this.clock = clock;
     orchestrator = backend.orchestrator();
-    events = new Events(orchestrator.map(Orchestrator::events));
+    eventLog = new EventLog(orchestrator.map(Orchestrator::events));
+    events = new Events(Optional.of(eventLog));
     status = backend.showHealth(cluster.health());
     rollouts = new RolloutGate(cluster, clock);
     rebalance = automation.rebalance();
@@ -47,6 +50,10 @@ final class Supervision {
         orchestrator
             .filter(_ -> automation.podFailover())
             .map(it -> new NodeLossDetector(cluster.nodes(), it.machines(), clock));
+  }
+
+  EventLog eventLog() {
+    return eventLog;
   }
 
   RolloutGate rollouts() {

@@ -20,6 +20,7 @@ import io.ashlar.node.agent.ControllerRecords;
 import io.ashlar.node.agent.EngineEvents;
 import io.ashlar.node.agent.Enrolment;
 import io.ashlar.node.agent.NodeAgentService;
+import io.ashlar.node.agent.NodeStatsService;
 import io.ashlar.node.agent.NodeStatus;
 import io.ashlar.node.agent.SeenStoreAge;
 import io.ashlar.node.agent.VolumeProblems;
@@ -161,9 +162,15 @@ final class NodeDaemon implements AutoCloseable {
     var _ = transport.listen(config.replicationListen().address(), replicas::incoming);
     LOG.info("event=codecs_loaded {}", codecs.result());
     attachments.resume(RESUME_TIMEOUT);
+    DisksService disksService = new DisksService(disks.changes());
     this.agent =
         controlPlane
             .agentServer(agentLoops, tls)
+            // Adding a disk can erase any device, so it needs an authenticated controller.
+            .addServices(tls.isPresent() ? List.of(disksService.bindService()) : List.of())
+            .addService(
+                new NodeStatsService(
+                    loop, store, disksService, coordinators, metrics, clock::nanos))
             .intercept(new CallInterceptor(new StatusMapper(), CallObserver.NONE))
             .addService(
                 new NodeAgentService(
@@ -196,7 +203,7 @@ final class NodeDaemon implements AutoCloseable {
     this.admin =
         new CsiServer(
                 config.adminSocket(),
-                List.of(new DisksService(disks.changes())),
+                List.of(disksService),
                 new CallInterceptor(new StatusMapper(), CallObserver.NONE))
             .start();
     status.started(nodeService::deadMounts);

@@ -3,7 +3,7 @@ package io.ashlar.cli;
 import java.io.Console;
 import java.util.Optional;
 
-/** Somebody who reads and can answer. */
+/** The interactive terminal, if there is one. */
 final class Terminal {
   private Terminal() {}
 
@@ -11,5 +11,15 @@ final class Terminal {
   @SuppressWarnings("SystemConsoleNull")
   static Optional<Console> console() {
     return Optional.ofNullable(System.console()).filter(Console::isTerminal);
+  }
+
+  /** Names come from other users, and must not carry escape sequences to the screen. */
+  static String printable(String text) {
+    return text.replaceAll("[\\p{Cc}\\p{Cf}]", "?");
+  }
+
+  /** Turns wrapping off meanwhile, because a wrapped line cannot be redrawn. */
+  static String overwriteLine(String line) {
+    return "\r\033[K\033[?7l" + line + "\033[?7h";
   }
 }

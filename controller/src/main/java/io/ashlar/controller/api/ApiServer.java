@@ -1,41 +1,38 @@
 package io.ashlar.controller.api;
 
-import io.ashlar.controller.api.Resource.Route;
+import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.csi.VolumeWork;
 import io.ashlar.controller.nodes.Trust;
+import io.ashlar.controller.telemetry.EventLog;
 import io.ashlar.http.GuardedHttp;
-import io.javalin.config.JavalinConfig;
-import io.javalin.http.Context;
-import io.javalin.http.HttpResponseException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
-/**
- * Serves the API: on a Unix socket to whoever may open that, and, if it is wanted, on a port with
- * TLS to whoever has the token.
- */
+/** Serves the API and the web UI on a Unix socket, and optionally over HTTPS. */
 public final class ApiServer implements AutoCloseable {
   static final String ROOT = "/api/v1";
 
-  private static final String PROBLEM_TYPE = "application/problem+json";
-  private static final String FAILURE = "failure";
-  private static final long BODY_BYTES_MAX = 64 << 10;
-
   /**
-   * @param tlsFolder with {@code tls.crt} and {@code tls.key}, as a mounted Secret has them
-   * @param tokenFile with what clients have to know
+   * @param tlsFolder with {@code tls.crt} and {@code tls.key}; null for a certificate from the
+   *     cluster's authority
+   * @param tokenFile with one admin token; may be null
+   * @param usersFile with named tokens and their roles; may be null
+   * @param dnsName for a certificate from the cluster's authority
    */
-  public record Remote(InetSocketAddress listen, Path tlsFolder, Path tokenFile) {}
+  public record Remote(
+      InetSocketAddress listen, Path tlsFolder, Path tokenFile, Path usersFile, String dnsName) {
+    public Remote(InetSocketAddress listen, Path tlsFolder, Path tokenFile) {
+      this(listen, tlsFolder, tokenFile, null, "localhost");
+    }
+  }
 
-  private final List<Resource> resources;
-  private final OpenApi document;
   private final GuardedHttp local;
-  private final Optional<GuardedHttp> remote;
+  private final Optional<HttpsListener> remote;
 
   /**
    * Binds and serves.
@@ -45,7 +42,14 @@ public final class ApiServer implements AutoCloseable {
    */
   public ApiServer(VolumeWork work, Optional<Trust> trust, Path socket, Optional<Remote> remote)
       throws IOException {
-    this(resources(work, trust), socket, remote);
+    this(
+        new Router(
+            coreResources(ApiContext.withoutTelemetry(work, trust, null)),
+            new AuditLog(new EventLog(Optional.empty()))),
+        trust,
+        Optional.empty(),
+        socket,
+        remote);
   }
 
   /** The same, with {@code /cluster}. */
@@ -56,85 +60,70 @@ public final class ApiServer implements AutoCloseable {
       Path socket,
       Optional<Remote> remote)
       throws IOException {
-    this(resources(work, trust, status), socket, remote);
+    this(ApiContext.withoutTelemetry(work, trust, status), Optional.empty(), socket, remote);
   }
 
-  private ApiServer(List<Resource> resources, Path socket, Optional<Remote> remote)
+  /** The same, with live data and the orchestrator's users. */
+  public ApiServer(
+      ApiContext context, Optional<Authenticator> users, Path socket, Optional<Remote> remote)
       throws IOException {
-    this.resources = resources;
-    this.document = new OpenApi(resources);
-    this.local = GuardedHttp.on(socket, this::configure);
+    this(
+        new Router(resources(context), new AuditLog(context.reports().localEvents())),
+        context.trust(),
+        users,
+        socket,
+        remote);
+  }
+
+  private ApiServer(
+      Router router,
+      Optional<Trust> trust,
+      Optional<Authenticator> users,
+      Path socket,
+      Optional<Remote> remote)
+      throws IOException {
+    this.local = GuardedHttp.on(socket, config -> router.configure(config, _ -> Session.LOCAL));
     try {
-      this.remote = remote.isPresent() ? Optional.of(open(remote.get())) : Optional.empty();
+      this.remote =
+          remote.isPresent()
+              ? Optional.of(new HttpsListener(remote.get(), trust, users, router))
+              : Optional.empty();
     } catch (IOException | RuntimeException failed) {
       local.close();
       throw failed;
     }
   }
 
-  static List<Resource> resources(
-      VolumeWork work, Optional<Trust> trust, Supplier<ClusterStatus> status) {
-    return Stream.concat(resources(work, trust).stream(), Stream.of(new ClusterResource(status)))
-        .toList();
+  static List<Resource> resources(ApiContext context) {
+    List<Resource> all = new ArrayList<>(coreResources(context));
+    all.add(new ClusterResource(context.status()));
+    all.add(new StatusResource(context));
+    all.add(new AttachmentsResource(context));
+    all.add(new DisksResource(context));
+    all.add(new IoResource(context));
+    all.add(new EventsResource(context));
+    all.add(new SessionResource());
+    return all;
   }
 
-  private static List<Resource> resources(VolumeWork work, Optional<Trust> trust) {
+  private static List<Resource> coreResources(ApiContext context) {
     return List.of(
-        new VolumesResource(work),
-        new SnapshotsResource(work),
-        new NodesResource(work.cluster(), trust));
+        new VolumesResource(context), new SnapshotsResource(context), new NodesResource(context));
   }
 
-  private GuardedHttp open(Remote remote) throws IOException {
-    AccessToken token = new AccessToken(remote.tokenFile);
-    return GuardedHttp.on(
-        remote.listen,
-        ServerIdentity.read(remote.tlsFolder),
-        config -> {
-          config.routes.before(token::require);
-          configure(config);
-        });
-  }
-
-  private void configure(JavalinConfig config) {
-    config.http.maxRequestSize = BODY_BYTES_MAX;
-    config.http.prefer405over404 = true;
-    // The server answers its own refusals in its own way unless they are named.
-    config.routes.exception(HttpResponseException.class, ApiServer::refuse);
-    config.routes.exception(Exception.class, ApiServer::refuse);
-    for (Resource resource : resources) {
-      resource.routes().forEach(route -> add(config, route));
-    }
-    config.routes.get(
-        ROOT + "/openapi.json",
-        exchange -> Json.answer(exchange, 200, Json.TYPE, document.whole()));
-  }
-
-  private static void add(JavalinConfig config, Route route) {
-    config.routes.addHttpHandler(
-        route.method(),
-        ROOT + route.path(),
-        exchange -> {
-          exchange.attribute(FAILURE, route.failure());
-          route.handler().handle(exchange);
-        });
-  }
-
-  private static void refuse(Exception cause, Context exchange) {
-    String failure = exchange.attribute(FAILURE);
-    Problem problem =
-        Problems.of(failure == null ? "the request was not understood" : failure, cause);
-    Json.answer(exchange, problem.status(), PROBLEM_TYPE, problem);
+  /** New connections get the current certificate. */
+  public void reloadCertificate() {
+    remote.ifPresent(HttpsListener::reloadCertificate);
   }
 
   /** Of the one with TLS; 0 without it. */
   public int port() {
-    return remote.map(GuardedHttp::port).orElse(0);
+    return remote.map(HttpsListener::port).orElse(0);
   }
 
   @Override
   public void close() {
-    remote.ifPresent(GuardedHttp::close);
+    remote.ifPresent(HttpsListener::close);
     local.close();
   }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.javalin.http.Context;
@@ -35,12 +36,15 @@ final class Json {
       if (value == null) {
         throw new RefusedException(Kind.INVALID, "the body is null: want a JSON object");
       }
+      if (MAPPER.readTree(body) instanceof ObjectNode fields) {
+        AuditLog.noteBody(exchange, fields);
+      }
       return value;
     } catch (JsonProcessingException wrong) {
       JsonLocation at = wrong.getLocation();
       throw new RefusedException(
           Kind.INVALID,
-          "the body is not what it has to be%s: %s",
+          "invalid request body%s: %s",
           at == null ? "" : " (line %d, column %d)".formatted(at.getLineNr(), at.getColumnNr()),
           wrong.getOriginalMessage());
     } catch (IOException impossible) {

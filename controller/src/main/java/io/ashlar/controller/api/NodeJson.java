@@ -1,12 +1,16 @@
 package io.ashlar.controller.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.controller.placement.Candidate;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.PoolState;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /** A node as the API shows it; nodes.yaml says what the fields mean. */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 record NodeJson(
     String name,
     boolean reachable,
@@ -21,13 +25,14 @@ record NodeJson(
     List<PoolState> pools,
     SortedMap<String, String> topology,
     String agentAddress,
-    String replicationAddress) {
+    String replicationAddress,
+    List<DiskJson> disks) {
 
   /**
    * @param node with what the volumes' records have put on it
    * @param attached volumes there
    */
-  static NodeJson of(Candidate node, long attached) {
+  static NodeJson of(Candidate node, long attached, Optional<NodeStatsReply> stats) {
     NodeRecord record = node.node().record();
     return new NodeJson(
         record.id().value(),
@@ -43,6 +48,7 @@ record NodeJson(
         record.pools(),
         record.topology(),
         record.agentAddress(),
-        record.replicationAddress());
+        record.replicationAddress(),
+        stats.map(it -> DiskJson.allOf(record.id(), it)).orElse(null));
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.controller.api;
 
+import io.ashlar.control.v1.NodeStatsReply;
+import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.placement.Candidates;
 import io.ashlar.controller.reconcile.Cluster;
@@ -8,12 +10,14 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.controller.telemetry.NodeStats;
 import io.ashlar.model.NodeId;
 import io.ashlar.tls.Pem;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -21,13 +25,12 @@ import java.util.Set;
 final class NodesResource implements Resource {
   private final Cluster cluster;
   private final Optional<Trust> trust;
+  private final NodeStats stats;
 
-  /**
-   * @param trust of the daemons; none where they talk in plain text
-   */
-  NodesResource(Cluster cluster, Optional<Trust> trust) {
-    this.cluster = cluster;
-    this.trust = trust;
+  NodesResource(ApiContext context) {
+    this.cluster = context.cluster();
+    this.trust = context.trust();
+    this.stats = context.stats();
   }
 
   private record Page(List<NodeJson> items) {}
@@ -89,18 +92,22 @@ final class NodesResource implements Resource {
                 () ->
                     new RefusedException(
                         Kind.WRONG_STATE,
-                        "this controller hands out no tokens: nodes talk in plain text (it has no"
-                            + " --tls), or Kubernetes says who they are"));
+                        "nodes need no --tls-token here: the controller runs with --plain-text, or"
+                            + " on Kubernetes, where they use their service account"));
     Json.answer(exchange, 200, Json.TYPE, made);
   }
 
-  private static RefusedException unknown(String name) {
+  static RefusedException unknown(String name) {
     return new RefusedException(Kind.NOT_FOUND, "no node '%s' has ever registered", name);
   }
 
   private void list(Context exchange) {
     Requests.requireOnly(exchange, Set.of());
-    Json.answer(exchange, 200, Json.TYPE, new Page(all(cluster.volumes().cached().values())));
+    Json.answer(
+        exchange,
+        200,
+        Json.TYPE,
+        new Page(json(cluster.nodes().all(), cluster.volumes().cached().values())));
   }
 
   private void get(Context exchange) {
@@ -109,10 +116,12 @@ final class NodesResource implements Resource {
 
   private NodeJson find(Context exchange, List<VolumeRecord> volumes) {
     String name = exchange.pathParam("node");
-    return all(volumes).stream()
-        .filter(node -> node.name().equals(name))
-        .findFirst()
-        .orElseThrow(() -> unknown(name));
+    NodeStatus node =
+        cluster.nodes().all().stream()
+            .filter(it -> it.id().value().equals(name))
+            .findFirst()
+            .orElseThrow(() -> unknown(name));
+    return json(List.of(node), volumes).getFirst();
   }
 
   /** Volumes would look for their copies there for ever. */
@@ -135,12 +144,15 @@ final class NodesResource implements Resource {
     exchange.status(204);
   }
 
-  private List<NodeJson> all(List<VolumeRecord> volumes) {
-    return Candidates.of(cluster.nodes().all(), volumes).stream()
+  private List<NodeJson> json(List<NodeStatus> nodes, List<VolumeRecord> volumes) {
+    Map<NodeId, NodeStatsReply> samples = stats.of(nodes.stream().map(NodeStatus::id).toList());
+    return Candidates.of(nodes, volumes).stream()
         .map(
             node ->
                 NodeJson.of(
-                    node, volumes.stream().filter(each -> each.attachedTo(node.id())).count()))
+                    node,
+                    volumes.stream().filter(each -> each.attachedTo(node.id())).count(),
+                    Optional.ofNullable(samples.get(node.id()))))
         .toList();
   }
 }

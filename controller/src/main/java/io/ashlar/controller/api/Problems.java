@@ -16,7 +16,7 @@ final class Problems {
   private static final int BROKEN = 400;
   private static final int INTERNAL = 500;
   private static final int UNAVAILABLE = 503;
-  private static final String LATER = "Repeat the request in a while.";
+  private static final String LATER = "Try again later.";
 
   private Problems() {}
 
@@ -35,17 +35,29 @@ final class Problems {
 
   private static Meaning meaning(Kind kind) {
     return switch (kind) {
-      case INVALID -> new Meaning(400, "Correct it; /api/v1/openapi.json says what can be asked.");
-      case BAD_TOKEN -> new Meaning(400, "Begin again, without 'after'.");
-      case SIZE -> new Meaning(400, "Ask for another size.");
-      case FORBIDDEN -> new Meaning(403, "Ask as somebody who may.");
-      case NO_KEY -> new Meaning(400, "Give controllers and nodes an --encryption-key-file.");
-      case NOT_FOUND -> new Meaning(404, "See what there is by listing.");
-      case CONFLICT -> new Meaning(409, "Choose another name, or ask for what is there.");
-      case WRONG_STATE -> new Meaning(409, "Do first what the reason says, then repeat it.");
-      case IN_PROGRESS -> new Meaning(409, "Repeat the request: it joins what is under way.");
-      case STALE -> new Meaning(412, "Decide again, on what is present, with its revision.");
-      case EXHAUSTED -> new Meaning(507, "Add nodes or disks, or ask for less.");
+      case INVALID -> new Meaning(400, "Correct the request; see --help or /api/v1/openapi.json.");
+      case BAD_TOKEN -> new Meaning(400, "Restart the listing without 'after'.");
+      case SIZE -> new Meaning(400, "Choose a different size.");
+      case FORBIDDEN ->
+          new Meaning(
+              403,
+              "Use a token with that role. On Kubernetes, bind the ClusterRole ashlar-viewer or"
+                  + " ashlar-admin to the user.");
+      case NO_KEY ->
+          new Meaning(
+              400,
+              "On Kubernetes, check the Secret ashlar-cluster-key and that 'ashlar cluster get'"
+                  + " shows feature level 2. Elsewhere, start controllers and nodes with"
+                  + " --encryption-key-file.");
+      case NOT_FOUND ->
+          new Meaning(
+              404, "Check the name against the listing. A claim is written NAMESPACE/NAME.");
+      case CONFLICT -> new Meaning(409, "Use another name, or the existing object's properties.");
+      case WRONG_STATE -> new Meaning(409, "Resolve this, then try again.");
+      case IN_PROGRESS -> new Meaning(409, "Repeat the request to keep waiting.");
+      case STALE -> new Meaning(412, "Review the current object and retry with its revision.");
+      case EXHAUSTED ->
+          new Meaning(507, "Add nodes or disks, or request less space or fewer replicas.");
       case UNREACHABLE -> new Meaning(UNAVAILABLE, LATER);
     };
   }
@@ -77,12 +89,13 @@ final class Problems {
               "http",
               title,
               http.getMessage(),
-              meaning(Kind.INVALID).remedy,
+              http.getStatus() == 401
+                  ? "Sign in again, or check --token-file."
+                  : meaning(Kind.INVALID).remedy,
               null);
       // Most often it hears no answer any more.
       case IOException broken ->
-          new Problem(
-              BROKEN, "http", title, "the request did not come whole: " + broken, LATER, null);
+          new Problem(BROKEN, "http", title, "incomplete request: " + broken, LATER, null);
       default -> {
         log.error("request failed", cause);
         yield new Problem(

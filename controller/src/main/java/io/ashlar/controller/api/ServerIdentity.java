@@ -1,6 +1,8 @@
 package io.ashlar.controller.api;
 
+import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.tls.Pem;
+import io.ashlar.tls.TlsIdentity;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -9,18 +11,18 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
 
-/**
- * The certificate that an operator gives the API, as a Secret of type {@code kubernetes.io/tls}.
- */
+/** The API's TLS certificate: an operator's, or one from the cluster's authority. */
 final class ServerIdentity {
   /** The key store lives in memory only. */
-  private static final String PASSWORD = "in-memory";
+  static final String PASSWORD = "in-memory";
 
   private ServerIdentity() {}
 
@@ -29,21 +31,31 @@ final class ServerIdentity {
    *
    * @throws IOException if they are not there or not what they should be
    */
-  static SslContextFactory.Server read(Path folder) throws IOException {
+  static KeyStore read(Path folder) throws IOException {
     try {
-      Certificate[] certificates =
-          Pem.certificates(Files.readString(folder.resolve("tls.crt"))).toArray(Certificate[]::new);
-      KeyStore store = KeyStore.getInstance("PKCS12");
-      store.load(null, null);
-      store.setKeyEntry(
-          "api", key(folder.resolve("tls.key")), PASSWORD.toCharArray(), certificates);
-      SslContextFactory.Server tls = new SslContextFactory.Server();
-      tls.setKeyStore(store);
-      tls.setKeyStorePassword(PASSWORD);
-      return tls;
+      return store(
+          key(folder.resolve("tls.key")),
+          Pem.certificates(Files.readString(folder.resolve("tls.crt"))));
     } catch (GeneralSecurityException | IllegalArgumentException wrong) {
       throw new IOException("no certificate and key for the API in " + folder, wrong);
     }
+  }
+
+  static KeyStore issue(CertificateAuthority authority, String dnsName) throws IOException {
+    TlsIdentity identity = authority.identity(dnsName, Instant.now());
+    try {
+      return store(identity.key().orElseThrow(), identity.chain());
+    } catch (GeneralSecurityException failed) {
+      throw new IOException("cannot issue the API's certificate", failed);
+    }
+  }
+
+  private static KeyStore store(PrivateKey key, List<X509Certificate> chain)
+      throws GeneralSecurityException, IOException {
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    store.setKeyEntry("api", key, PASSWORD.toCharArray(), chain.toArray(Certificate[]::new));
+    return store;
   }
 
   private static PrivateKey key(Path file) throws IOException {

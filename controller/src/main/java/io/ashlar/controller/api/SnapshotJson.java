@@ -18,9 +18,10 @@ record SnapshotJson(
     boolean volumeDeleted,
     long sizeBytes,
     String created,
-    String group) {
+    String group,
+    ClaimJson claim) {
 
-  static SnapshotJson of(Snapshots.Taken taken) {
+  static SnapshotJson of(Snapshots.Taken taken, VolumeLookup volumes) {
     return new SnapshotJson(
         taken.id(),
         taken.snapshot().name(),
@@ -29,6 +30,7 @@ record SnapshotJson(
         taken.volume().deleted(),
         taken.snapshot().sizeBytes(),
         Instant.ofEpochMilli(taken.snapshot().createdMillis()).toString(),
-        taken.snapshot().isOfGroup() ? taken.snapshot().group() : null);
+        taken.snapshot().isOfGroup() ? taken.snapshot().group() : null,
+        volumes.claim(taken.volume()).orElse(null));
   }
 }

@@ -3,10 +3,8 @@ package io.ashlar.controller.api;
 import io.ashlar.controller.csi.GroupSnapshots;
 import io.ashlar.controller.csi.Pages;
 import io.ashlar.controller.csi.Snapshots;
-import io.ashlar.controller.csi.VolumeWork;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
-import io.ashlar.controller.state.VolumeRecord;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import java.util.List;
@@ -20,14 +18,14 @@ import java.util.Set;
 final class SnapshotsResource implements Resource {
   private static final String SNAPSHOT = "snapshot";
 
-  private final VolumeWork work;
+  private final ApiContext context;
   private final Snapshots snapshots;
   private final GroupSnapshots groups;
 
-  SnapshotsResource(VolumeWork work) {
-    this.work = work;
-    this.snapshots = new Snapshots(work);
-    this.groups = new GroupSnapshots(work);
+  SnapshotsResource(ApiContext context) {
+    this.context = context;
+    this.snapshots = new Snapshots(context.work());
+    this.groups = new GroupSnapshots(context.work());
   }
 
   private record Page(List<SnapshotJson> items, String next) {}
@@ -70,14 +68,17 @@ final class SnapshotsResource implements Resource {
             Requests.pageSize(exchange),
             Requests.query(exchange, "after").orElse(""),
             taken -> volumeId.isEmpty() || volumeId.get().equals(taken.volume().id().value()));
-    List<SnapshotJson> items = page.entries().stream().map(SnapshotJson::of).toList();
+    List<SnapshotJson> items = json(page.entries());
     Json.answer(exchange, 200, Json.TYPE, new Page(items, page.nextToken()));
   }
 
-  private String volumeId(String idOrName) {
-    VolumeRecord found =
-        work.findByIdOrName(idOrName).orElseThrow(() -> VolumeWork.gone(idOrName)).value();
-    return found.id().value();
+  private String volumeId(String reference) {
+    return context.volumes().require(reference).value().id().value();
+  }
+
+  private List<SnapshotJson> json(List<Snapshots.Taken> taken) {
+    VolumeLookup volumes = context.volumes();
+    return taken.stream().map(it -> SnapshotJson.of(it, volumes)).toList();
   }
 
   private void create(Context exchange) {
@@ -96,9 +97,7 @@ final class SnapshotsResource implements Resource {
       throw new RefusedException(Kind.INVALID, "volumes are missing: want their ids or names");
     }
     List<SnapshotJson> items =
-        groups.create(wanted.name, wanted.volumes.stream().map(this::volumeId).toList()).stream()
-            .map(SnapshotJson::of)
-            .toList();
+        json(groups.create(wanted.name, wanted.volumes.stream().map(this::volumeId).toList()));
     Json.answer(exchange, 200, Json.TYPE, new Page(items, ""));
   }
 
@@ -111,7 +110,8 @@ final class SnapshotsResource implements Resource {
     exchange.status(204);
   }
 
-  private static void answer(Context exchange, Snapshots.Taken taken) {
-    Json.answer(exchange, 200, Json.TYPE, SnapshotJson.of(taken));
+  private void answer(Context exchange, Snapshots.Taken taken) {
+    AuditLog.noteVolume(exchange, taken.volume().id().value());
+    Json.answer(exchange, 200, Json.TYPE, SnapshotJson.of(taken, context.volumes()));
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.controller.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ashlar.control.v1.ReplicaUsage;
 import io.ashlar.controller.nodes.NodeAgents.Resync;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.SnapshotIds;
@@ -14,6 +15,7 @@ import io.ashlar.model.NodeId;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /**
@@ -41,7 +43,14 @@ record VolumeJson(
     List<String> warnings,
     String node,
     String rollbackTo,
-    List<Copy> copies) {
+    List<Copy> copies,
+    int copiesToWrite,
+    List<Fault> faults,
+    ClaimJson claim,
+    List<String> pods,
+    Long usedBytes,
+    Long storedBytes,
+    Long snapshotBytes) {
 
   /** Of a volume that is a device and nothing else. */
   static final String RAW = "none";
@@ -53,6 +62,8 @@ record VolumeJson(
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Copy(String node, String state, boolean reachable, Boolean leaving, Progress resync) {}
 
+  record Fault(String kind, String detail) {}
+
   record Progress(long doneBytes, long leftBytes, long bytesPerSecond, long secondsLeft) {
     private static Progress of(Resync resync) {
       return new Progress(
@@ -61,20 +72,21 @@ record VolumeJson(
   }
 
   /**
-   * @param problem why work on it does not get on; or empty
    * @param resyncs those under way, as far as they were asked for
    */
   static VolumeJson of(
-      Versioned<VolumeRecord> volume, HealthReport health, String problem, List<Resync> resyncs) {
+      Versioned<VolumeRecord> volume, VolumeDetails details, List<Resync> resyncs) {
     VolumeRecord record = volume.value();
     VolumeSpec spec = record.spec();
+    HealthReport health = details.health(record);
+    Optional<ReplicaUsage> usage = details.usage(record);
     VolumeSummary summary = VolumeSummary.of(record);
     return new VolumeJson(
         record.id().value(),
         spec.name(),
         Long.toString(volume.revision()),
-        health.state().text(),
-        health.message() + problem,
+        health.stateText(),
+        health.message() + details.problem(volume.key()).map(it -> ": " + it).orElse(""),
         spec.sizeBytes(),
         fileSystem(record),
         spec.replicas(),
@@ -89,7 +101,14 @@ record VolumeJson(
         record.membership().rollback() == 0
             ? null
             : SnapshotIds.of(record.id(), record.membership().rollback()),
-        record.replicas().stream().map(member -> copy(member, health, resyncs)).toList());
+        record.replicas().stream().map(member -> copy(member, health, resyncs)).toList(),
+        spec.copiesToWrite(),
+        health.faults().stream().map(it -> new Fault(it.kind().reason(), it.detail())).toList(),
+        details.claim(record).orElse(null),
+        details.pods(record).orElse(null),
+        usage.map(ReplicaUsage::getUsedBytes).orElse(null),
+        usage.map(ReplicaUsage::getStoredBytes).orElse(null),
+        usage.map(ReplicaUsage::getSnapshotBytes).orElse(null));
   }
 
   static String fileSystem(VolumeRecord record) {
@@ -104,7 +123,7 @@ record VolumeJson(
         !health.unreachable().contains(member.node()),
         member.leaving() ? true : null,
         resyncs.stream()
-            .filter(resync -> resync.replica() == member.replica())
+            .filter(resync -> resync.replica() == member.replica() && !member.inSync())
             .findFirst()
             .map(Progress::of)
             .orElse(null));

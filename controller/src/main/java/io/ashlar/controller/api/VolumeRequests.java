@@ -143,7 +143,7 @@ final class VolumeRequests {
         : range.setLimitBytes((sizeBytes + SIZE_UNIT - 1) / SIZE_UNIT * SIZE_UNIT).build();
   }
 
-  private static VolumeCapability capability(String fileSystem) {
+  static VolumeCapability capability(String fileSystem) {
     VolumeCapability.Builder capability = VolumeCapability.newBuilder();
     capability.getAccessModeBuilder().setMode(Mode.SINGLE_NODE_WRITER);
     if (fileSystem.equals(VolumeJson.RAW)) {

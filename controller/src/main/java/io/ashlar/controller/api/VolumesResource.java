@@ -13,6 +13,7 @@ import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents.Resync;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSummary;
 import io.ashlar.controller.store.Records.Versioned;
@@ -28,22 +29,31 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code /volumes}. In paths a volume is named by its id or by its name. */
+/** {@code /volumes}. In paths a volume is named by its id, name or claim. */
 final class VolumesResource implements Resource {
   private static final Logger log = LoggerFactory.getLogger(VolumesResource.class);
   private static final String VOLUME = "volume";
+  private static final List<String> STATES =
+      Stream.concat(
+              Arrays.stream(VolumeSummary.State.values()).map(VolumeSummary.State::text),
+              Stream.of(
+                  VolumeFault.Kind.OUT_OF_SPACE.reason(), VolumeFault.Kind.DATA_LOST.reason()))
+          .toList();
 
+  private final ApiContext context;
   private final VolumeWork work;
   private final VolumeCreation creation;
   private final VolumeChanges changes;
   private final VolumeDeletion deletion;
   private final Snapshots snapshots;
 
-  VolumesResource(VolumeWork work) {
-    this.work = work;
+  VolumesResource(ApiContext context) {
+    this.context = context;
+    this.work = context.work();
     this.creation = new VolumeCreation(work);
     this.changes = new VolumeChanges(work);
     this.deletion = new VolumeDeletion(work);
@@ -70,15 +80,18 @@ final class VolumesResource implements Resource {
   }
 
   private void list(Context exchange) {
-    Requests.requireOnly(exchange, Set.of("limit", "after", "state", "node"));
+    Requests.requireOnly(exchange, Set.of("limit", "after", "state", "node", "namespace"));
     Pages<Versioned<VolumeRecord>> page =
         Pages.ofVolumes(
             work.cluster().volumes().cached().all(),
             Requests.pageSize(exchange),
             Requests.query(exchange, "after").orElse(""),
-            inState(exchange).and(onNode(exchange)));
+            inState(exchange).and(onNode(exchange)).and(inNamespace(exchange)));
+    VolumeDetails details = new VolumeDetails(context, page.entries());
     List<VolumeJson> items =
-        page.entries().stream().map(volume -> json(volume, List.of())).toList();
+        page.entries().stream()
+            .map(volume -> VolumeJson.of(volume, details, details.resyncs(volume.value())))
+            .toList();
     Json.answer(exchange, 200, Json.TYPE, new Page(items, page.nextToken()));
   }
 
@@ -87,20 +100,18 @@ final class VolumesResource implements Resource {
     if (text.isEmpty()) {
       return record -> true;
     }
-    VolumeSummary.State wanted =
-        Arrays.stream(VolumeSummary.State.values())
-            .filter(state -> state.text().equalsIgnoreCase(text.get()))
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        Kind.INVALID,
-                        "state is '%s': want one of %s",
-                        text.get(),
-                        Arrays.stream(VolumeSummary.State.values())
-                            .map(VolumeSummary.State::text)
-                            .toList()));
-    return record -> work.cluster().health().of(record).state() == wanted;
+    if (STATES.stream().noneMatch(text.get()::equalsIgnoreCase)) {
+      throw new RefusedException(
+          Kind.INVALID, "state is '%s': expected one of %s", text.get(), STATES);
+    }
+    return record -> work.cluster().health().of(record).stateText().equalsIgnoreCase(text.get());
+  }
+
+  private Predicate<VolumeRecord> inNamespace(Context exchange) {
+    Optional<String> namespace = Requests.query(exchange, "namespace");
+    VolumeLookup lookup = context.volumes();
+    return record ->
+        namespace.isEmpty() || lookup.claim(record).map(ClaimJson::namespace).equals(namespace);
   }
 
   private static Predicate<VolumeRecord> onNode(Context exchange) {
@@ -120,6 +131,7 @@ final class VolumesResource implements Resource {
             .map(snapshot -> snapshots.requireByIdOrName(snapshot).volume())
             .or(() -> Optional.ofNullable(wanted.fromVolume()).map(it -> require(it).value()));
     VolumeRecord created = creation.create(request, source);
+    AuditLog.noteVolume(exchange, created.id().value());
     answer(exchange, created.id().value());
   }
 
@@ -168,11 +180,13 @@ final class VolumesResource implements Resource {
   }
 
   private String id(Context exchange) {
-    return require(exchange.pathParam(VOLUME)).value().id().value();
+    String id = require(exchange.pathParam(VOLUME)).value().id().value();
+    AuditLog.noteVolume(exchange, id);
+    return id;
   }
 
-  private Versioned<VolumeRecord> require(String idOrName) {
-    return work.findByIdOrName(idOrName).orElseThrow(() -> VolumeWork.gone(idOrName));
+  private Versioned<VolumeRecord> require(String reference) {
+    return context.volumes().require(reference);
   }
 
   private void answer(Context exchange, String volumeId) {
@@ -182,8 +196,7 @@ final class VolumesResource implements Resource {
   }
 
   private VolumeJson json(Versioned<VolumeRecord> volume, List<Resync> resyncs) {
-    return VolumeJson.of(
-        volume, work.cluster().health().of(volume.value()), work.problem(volume.key()), resyncs);
+    return VolumeJson.of(volume, new VolumeDetails(context, List.of(volume)), resyncs);
   }
 
   /** From the coordinator, if there may be any and it can be asked. */

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * ControllerPublishVolume and ControllerUnpublishVolume. A node that may still be writing, because
  * its coordinator is recorded, is fenced before the volume is anybody else's or nobody's.
  */
-final class Publishing {
+public final class Publishing {
   private static final Logger log = LoggerFactory.getLogger(Publishing.class);
 
   private final VolumeWork work;
@@ -45,12 +45,12 @@ final class Publishing {
     }
   }
 
-  Publishing(VolumeWork work) {
+  public Publishing(VolumeWork work) {
     this.work = work;
   }
 
   /** The record in which the volume is attached to the node. */
-  VolumeRecord publish(ControllerPublishVolumeRequest request) {
+  public VolumeRecord publish(ControllerPublishVolumeRequest request) {
     Requests.requireVolumeId(request.getVolumeId());
     Requests.requireNodeId(request.getNodeId());
     if (!request.hasVolumeCapability()) {
@@ -212,7 +212,7 @@ final class Publishing {
             });
   }
 
-  void unpublish(ControllerUnpublishVolumeRequest request) {
+  public void unpublish(ControllerUnpublishVolumeRequest request) {
     Requests.requireVolumeId(request.getVolumeId());
     CallDeadline deadline = work.deadline();
     Optional<Versioned<VolumeRecord>> volume = work.find(request.getVolumeId());

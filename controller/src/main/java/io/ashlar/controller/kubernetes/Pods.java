@@ -30,8 +30,7 @@ final class Pods {
    * @param volumeOfClaim by the claim's name; empty for other drivers
    */
   static Optional<Workload> workload(Pod pod, Function<String, Optional<VolumeId>> volumeOfClaim) {
-    String phase = pod.getStatus().getPhase();
-    if ("Succeeded".equals(phase) || "Failed".equals(phase)) {
+    if (hasTerminated(pod)) {
       return Optional.empty();
     }
     Set<VolumeId> ours = new HashSet<>();
@@ -62,7 +61,12 @@ final class Pods {
                 meta.getDeletionTimestamp() != null));
   }
 
-  private static Optional<String> claimName(Pod pod, Volume volume) {
+  static boolean hasTerminated(Pod pod) {
+    String phase = pod.getStatus().getPhase();
+    return "Succeeded".equals(phase) || "Failed".equals(phase);
+  }
+
+  static Optional<String> claimName(Pod pod, Volume volume) {
     return volume.getEphemeral() != null
         ? Optional.of(pod.getMetadata().getName() + "-" + volume.getName())
         : Optional.ofNullable(volume.getPersistentVolumeClaim()).map(it -> it.getClaimName());

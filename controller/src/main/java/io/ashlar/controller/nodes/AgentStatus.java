@@ -1,5 +1,6 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.controller.state.RefusedException;
 import io.ashlar.model.NodeId;
 import io.grpc.StatusRuntimeException;
 
@@ -30,5 +31,23 @@ final class AgentStatus {
             ? failed.getStatus().getCode().name()
             : failed.getStatus().getDescription();
     return new AgentException(kind, node, what, why, failed);
+  }
+
+  /** For a disk operation, whose refusal goes to the operator. */
+  static RefusedException diskRefusal(NodeId node, StatusRuntimeException failed) {
+    String reason = failed.getStatus().getDescription();
+    RefusedException.Kind kind =
+        switch (failed.getStatus().getCode()) {
+          case INVALID_ARGUMENT -> RefusedException.Kind.INVALID;
+          case NOT_FOUND -> RefusedException.Kind.NOT_FOUND;
+          case ABORTED, DEADLINE_EXCEEDED -> RefusedException.Kind.IN_PROGRESS;
+          case UNAVAILABLE, CANCELLED -> RefusedException.Kind.UNREACHABLE;
+          case UNIMPLEMENTED -> {
+            reason = "it runs an older release or with --plain-text; run 'ashlar disk' on the node";
+            yield RefusedException.Kind.WRONG_STATE;
+          }
+          default -> RefusedException.Kind.WRONG_STATE;
+        };
+    return new RefusedException(kind, "node %s: %s", node, reason);
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.controller.nodes;
 
 import io.ashlar.control.v1.CertificatesGrpc;
+import io.ashlar.control.v1.ControllerReportsGrpc;
 import io.ashlar.grpc.GuardedServers;
 import io.ashlar.grpc.PeerCheck;
 import io.ashlar.tls.Tls;
@@ -56,6 +57,9 @@ public final class ControlServer implements AutoCloseable {
 
   /** Who has no certificate yet may ask for one. */
   private static boolean mayCall(String service, Optional<String> peer) {
+    if (service.equals(ControllerReportsGrpc.SERVICE_NAME)) {
+      return peer.equals(Optional.of(TlsNames.CONTROLLER));
+    }
     return service.equals(CertificatesGrpc.SERVICE_NAME)
         || peer.filter(TlsNames::isNode).isPresent();
   }

@@ -33,6 +33,7 @@ import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import io.ashlar.tls.Tls;
 import io.ashlar.tls.TlsNames;
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -277,9 +278,7 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
                         what,
                         "the node has never registered",
                         null));
-    ManagedChannel channel =
-        channels.computeIfAbsent(new Target(node, status.record().agentAddress()), this::connect);
-    Channels.connectAtOnce(channel);
+    ManagedChannel channel = channel(status);
     try {
       return rpc.apply(
           NodeAgentGrpc.newBlockingStub(channel)
@@ -287,6 +286,19 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
     } catch (StatusRuntimeException refused) {
       throw AgentStatus.failure(node, what, refused);
     }
+  }
+
+  /** Implements {@link NodeChannels}. */
+  public Optional<Channel> channelTo(NodeId node) {
+    return nodes.find(node).filter(NodeStatus::reachable).map(this::channel);
+  }
+
+  private ManagedChannel channel(NodeStatus node) {
+    ManagedChannel channel =
+        channels.computeIfAbsent(
+            new Target(node.id(), node.record().agentAddress()), this::connect);
+    Channels.connectAtOnce(channel);
+    return channel;
   }
 
   private ManagedChannel connect(Target target) {

@@ -143,6 +143,11 @@ public final class ReconcileLoop implements AutoCloseable {
     return Optional.ofNullable(problems.get(key));
   }
 
+  /** The same for all keys. */
+  public Map<String, String> problems() {
+    return Map.copyOf(problems);
+  }
+
   @Override
   public void close() {
     closed = true;

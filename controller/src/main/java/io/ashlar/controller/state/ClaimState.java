@@ -18,6 +18,11 @@ public record ClaimState(
     labels.keySet().removeIf(key -> !VolumeParameter.hasPrefix(key));
   }
 
+  /** {@code namespace/name}. */
+  public String qualifiedName() {
+    return namespace + "/" + name;
+  }
+
   public boolean isSameClaim(ClaimState other) {
     return namespace.equals(other.namespace) && name.equals(other.name);
   }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A volume's record combined with node liveness. The record alone is not enough: only a coordinator
@@ -58,6 +59,17 @@ public record HealthReport(
         unreachable,
         available == 0 ? List.of() : resyncing,
         faults);
+  }
+
+  /** The state as users see it: a volume that lost data or refuses writes is not Healthy. */
+  public String stateText() {
+    return overridingFault().map(VolumeFault.Kind::reason).orElse(state.text());
+  }
+
+  private Optional<VolumeFault.Kind> overridingFault() {
+    return Stream.of(VolumeFault.Kind.DATA_LOST, VolumeFault.Kind.OUT_OF_SPACE)
+        .filter(kind -> state == State.HEALTHY && has(kind))
+        .findFirst();
   }
 
   /** Degraded or blocked. */

@@ -74,6 +74,7 @@ components:
         topology: {type: object, additionalProperties: {type: string}}
         zone: {type: string, description: From its topology or its Node label; empty if it has none.}
         computeOnly: {type: boolean, description: Whether a label or the lack of a pool keeps replicas off it.}
+        disks: {type: array, items: {$ref: "#/components/schemas/Disk"}, description: Absent if the node did not report.}
         agentAddress: {type: string}
         replicationAddress: {type: string}
     NodeChange:
@@ -101,3 +102,16 @@ components:
         totalBytes: {type: integer}
         freeBytes: {type: integer}
         failed: {type: boolean}
+    Disk:
+      type: object
+      additionalProperties: false
+      required: [node, id, path, state, totalBytes, freeBytes, shards, detail]
+      properties:
+        node: {type: string}
+        id: {type: string, description: "Empty for a disk that is left out."}
+        path: {type: string}
+        state: {enum: [in-use, draining, drained, failed, left-out]}
+        totalBytes: {type: integer}
+        freeBytes: {type: integer}
+        shards: {type: integer}
+        detail: {type: string, description: "Why it failed, is left out or does not drain."}

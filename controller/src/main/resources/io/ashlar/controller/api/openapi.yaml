@@ -32,7 +32,7 @@ components:
     token:
       type: http
       scheme: bearer
-      description: Over the network only; whoever may open the controller's Unix socket needs none.
+      description: GET needs the viewer role, other methods the admin role. The Unix socket needs no token.
   parameters:
     IfMatch:
       name: If-Match

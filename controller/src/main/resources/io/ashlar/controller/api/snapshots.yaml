@@ -83,6 +83,7 @@ components:
         id: {type: string, description: What a VolumeSnapshotContent has as snapshotHandle.}
         name: {type: string}
         volume: {type: string, description: Id of the volume that it was taken of.}
+        claim: {$ref: "#/components/schemas/Claim"}
         volumeName: {type: string}
         volumeDeleted: {type: boolean, description: "The volume was deleted; its copies are kept for its snapshots."}
         sizeBytes: {type: integer, description: Of the volume at that time.}

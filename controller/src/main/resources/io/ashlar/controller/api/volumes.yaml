@@ -7,6 +7,7 @@ paths:
         - {name: limit, in: query, description: Volumes of a page at most., schema: {type: integer, minimum: 1, maximum: 1000, default: 500}}
         - {name: after, in: query, description: What the page before said is next., schema: {type: string}}
         - {name: state, in: query, description: Only those in this state., schema: {$ref: "#/components/schemas/VolumeState"}}
+        - {name: namespace, in: query, description: Only those with a claim in this namespace., schema: {type: string}}
         - {name: node, in: query, description: Only those with a copy on this node or attached there., schema: {type: string}}
       responses:
         "200":
@@ -24,7 +25,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
   /volumes/{volume}:
     parameters:
-      - {name: volume, in: path, required: true, description: Its id or its name., schema: {type: string}}
+      - {name: volume, in: path, required: true, description: "Its id, its name, or namespace:claim.", schema: {type: string}}
     get:
       operationId: getVolume
       summary: One volume, with how far its copies are that are being brought in sync.
@@ -57,7 +58,7 @@ components:
       content: {application/json: {schema: {$ref: "#/components/schemas/Volume"}}}
   schemas:
     VolumeState:
-      enum: [Creating, Deleting, Deleted, Fencing, Blocked, Degraded, Healthy]
+      enum: [Creating, Deleting, Deleted, Fencing, Blocked, Degraded, OutOfSpace, DataLost, Healthy]
     NewVolume:
       type: object
       additionalProperties: false
@@ -107,7 +108,7 @@ components:
       type: object
       additionalProperties: false
       required: [id, name, revision, state, message, sizeBytes, fileSystem, replicas, failureMode, compression, parameters,
-        labels, copies]
+        labels, copies, copiesToWrite, faults]
       properties:
         id: {type: string, description: "Never used again, also when the name is; what a PersistentVolume has as volumeHandle."}
         name: {type: string}
@@ -127,6 +128,27 @@ components:
         node: {type: string, description: Where it is attached; missing if nowhere.}
         rollbackTo: {type: string, description: Id of the snapshot whose content it has when it is attached next.}
         copies: {type: array, items: {$ref: "#/components/schemas/Copy"}}
+        copiesToWrite: {type: integer, description: "In-sync copies that writes need."}
+        faults: {type: array, items: {$ref: "#/components/schemas/Fault"}}
+        claim: {$ref: "#/components/schemas/Claim"}
+        pods: {type: array, items: {type: string}, description: Pods that use the claim; absent if unknown.}
+        usedBytes: {type: integer, description: "Written and not trimmed; absent if no in-sync replica reported."}
+        storedBytes: {type: integer, description: "What usedBytes take in one replica, after compression."}
+        snapshotBytes: {type: integer, description: "Held only by snapshots, before compression."}
+    Claim:
+      type: object
+      additionalProperties: false
+      required: [namespace, name]
+      properties:
+        namespace: {type: string}
+        name: {type: string}
+    Fault:
+      type: object
+      additionalProperties: false
+      required: [kind, detail]
+      properties:
+        kind: {enum: [DeadMount, OutOfSpace, DataLost]}
+        detail: {type: string}
     Copy:
       type: object
       additionalProperties: false
@@ -138,7 +160,7 @@ components:
         leaving: {type: boolean, description: It goes as soon as the others are as many as wanted.}
         resync:
           type: object
-          description: How far it is, if it is being brought in sync; only where one volume is asked for.
+          description: How far it is, if it is being brought in sync.
           additionalProperties: false
           required: [doneBytes, leftBytes, bytesPerSecond, secondsLeft]
           properties:

@@ -107,9 +107,10 @@ final class ApiContractTest {
     described.removeIf(each -> each.startsWith("parameters "));
     Set<String> served =
         ApiServer.resources(
-                new VolumeWork(null, null, null, null, null, Optional.empty()),
-                Optional.empty(),
-                null)
+                ApiContext.withoutTelemetry(
+                    new VolumeWork(null, null, null, null, null, Optional.empty()),
+                    Optional.empty(),
+                    null))
             .stream()
             .flatMap(resource -> resource.routes().stream())
             .map(ApiContractTest::text)
@@ -138,7 +139,7 @@ final class ApiContractTest {
     Answer refused = api.ask("POST", "/nodes/n9/token", null);
 
     assertThat(refused.status()).isEqualTo(409);
-    assertThat(refused.text("detail")).contains("--tls");
+    assertThat(refused.text("detail")).contains("--tls-token", "--plain-text");
     assertThat(api.ask("POST", "/nodes/a%20b/token", null).status()).isEqualTo(400);
   }
 

@@ -16,6 +16,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** {@link DiskChanges} by gRPC; runs on threads that may wait. */
 public final class DisksService extends DisksGrpc.DisksImplBase {
@@ -29,13 +30,11 @@ public final class DisksService extends DisksGrpc.DisksImplBase {
 
   @Override
   public void list(ListDisksRequest request, StreamObserver<ListDisksReply> observer) {
-    answer(
-        observer,
-        () -> {
-          ListDisksReply.Builder reply = ListDisksReply.newBuilder();
-          disks.list().forEach(view -> reply.addDisks(disk(view)));
-          return reply.build();
-        });
+    answer(observer, () -> ListDisksReply.newBuilder().addAllDisks(all()).build());
+  }
+
+  public List<Disk> all() throws InterruptedException {
+    return disks.list().stream().map(DisksService::disk).toList();
   }
 
   @Override

@@ -421,14 +421,16 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
                   it -> {
                     reply.setCoordinatorHere(true).setState(it.state().name());
                     reply.setMessage(it.machine().waitingFor());
-                    it.machine().progress().ifPresent(at -> reply.addResyncs(progress(at)));
+                    it.machine()
+                        .progress()
+                        .ifPresent(at -> reply.addResyncs(progress(at, nanos.getAsLong())));
                   });
           answer(observer, reply.build());
         });
   }
 
-  private ResyncProgress progress(Progress at) {
-    long seconds = Math.max(1, (nanos.getAsLong() - at.startedAt()) / 1_000_000_000L);
+  static ResyncProgress progress(Progress at, long nowNanos) {
+    long seconds = Math.max(1, (nowNanos - at.startedAt()) / 1_000_000_000L);
     long rate = at.extentsDone() * Blocks.EXTENT_BYTES / seconds;
     long left = at.extentsLeft() * Blocks.EXTENT_BYTES;
     return ResyncProgress.newBuilder()

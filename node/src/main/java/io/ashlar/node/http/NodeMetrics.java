@@ -1,6 +1,8 @@
 package io.ashlar.node.http;
 
 import io.ashlar.block.BlockRequest;
+import io.ashlar.control.v1.IoTotals;
+import io.ashlar.control.v1.VolumeIo;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
@@ -121,6 +123,24 @@ public final class NodeMetrics {
       if (status != BlockRequest.Status.OK) {
         errors.increment();
       }
+    }
+
+    public VolumeIo totals() {
+      return VolumeIo.newBuilder()
+          .setRead(totals(BlockRequest.Kind.READ))
+          .setWrite(totals(BlockRequest.Kind.WRITE))
+          .setFlush(totals(BlockRequest.Kind.FLUSH))
+          .setErrors((long) errors.count())
+          .build();
+    }
+
+    private IoTotals totals(BlockRequest.Kind kind) {
+      Timer timer = latency.get(kind);
+      return IoTotals.newBuilder()
+          .setOps(timer.count())
+          .setBytes((long) bytes.get(kind).count())
+          .setNanos((long) timer.totalTime(TimeUnit.NANOSECONDS))
+          .build();
     }
 
     public void fenced() {

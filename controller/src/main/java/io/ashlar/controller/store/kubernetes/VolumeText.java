@@ -61,7 +61,8 @@ final class VolumeText implements StatusText {
     text.put("node", summary.node().map(NodeId::value).orElse(""));
     record.key().ifPresent(key -> text.put("key", key.wrappedBy()));
     State state = report.state();
-    text.put("state", state.text());
+    text.put("state", report.stateText());
+    record.spec().claim().ifPresent(claim -> text.put("claim", claim.qualifiedName()));
     text.put("message", report.message());
     text.put(
         "conditions",

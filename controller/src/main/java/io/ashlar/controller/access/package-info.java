@@ -1,0 +1,2 @@
+/** Authentication and roles for the JSON API. */
+package io.ashlar.controller.access;

@@ -1,0 +1,108 @@
+package io.ashlar.controller.api;
+
+import io.ashlar.controller.api.Resource.Route;
+import io.ashlar.controller.csi.Publishing;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSummary;
+import io.ashlar.csi.v1.ControllerPublishVolumeRequest;
+import io.ashlar.csi.v1.ControllerUnpublishVolumeRequest;
+import io.ashlar.model.NodeId;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** ControllerPublishVolume and its inverse, for clusters without an orchestrator. */
+final class AttachmentsResource implements Resource {
+  private final ApiContext context;
+  private final Publishing publishing;
+
+  AttachmentsResource(ApiContext context) {
+    this.context = context;
+    this.publishing = new Publishing(context.work());
+  }
+
+  private record Wanted(boolean readOnly) {}
+
+  @Override
+  public String name() {
+    return "attachments";
+  }
+
+  @Override
+  public List<Route> routes() {
+    String path = "/volumes/{volume}/attachments/{node}";
+    return List.of(
+        new Route(HandlerType.PUT, path, "the volume was not attached", this::attach),
+        new Route(HandlerType.DELETE, path, "the volume was not detached", this::detach));
+  }
+
+  private void attach(Context exchange) {
+    Wanted wanted = Json.read(exchange, Wanted.class);
+    VolumeRecord volume = unclaimed(exchange);
+    NodeId node = new NodeId(exchange.pathParam("node"));
+    // CSI would fence an unreachable holder unasked. Here that takes an explicit detach.
+    Optional<NodeId> holder = VolumeSummary.of(volume).node().filter(it -> !it.equals(node));
+    if (holder.isPresent()) {
+      throw new RefusedException(
+          RefusedException.Kind.WRONG_STATE,
+          "it is attached to node %s; unmount or detach it there, or use 'ashlar volume detach"
+              + " --force' if that node is lost",
+          holder.get());
+    }
+    VolumeRecord attached =
+        publishing.publish(
+            ControllerPublishVolumeRequest.newBuilder()
+                .setVolumeId(volume.id().value())
+                .setNodeId(node.value())
+                .setReadonly(wanted.readOnly())
+                .setVolumeCapability(VolumeRequests.capability(VolumeJson.fileSystem(volume)))
+                .build());
+    Json.answer(exchange, 200, Json.TYPE, Map.of("generation", attached.membership().generation()));
+  }
+
+  private void detach(Context exchange) {
+    Requests.requireOnly(exchange, Set.of("force"));
+    VolumeRecord volume = unclaimed(exchange);
+    NodeId node = new NodeId(exchange.pathParam("node"));
+    boolean inUse =
+        volume.attachedTo(node)
+            && volume.membership().coordinator().filter(it -> it.node().equals(node)).isPresent();
+    if (inUse && !Requests.query(exchange, "force").equals(Optional.of("true"))) {
+      throw new RefusedException(
+          RefusedException.Kind.WRONG_STATE,
+          "node %s may still be using it; unmount it there, or fence the node with 'ashlar volume"
+              + " detach --force'",
+          node);
+    }
+    try {
+      publishing.unpublish(
+          ControllerUnpublishVolumeRequest.newBuilder()
+              .setVolumeId(volume.id().value())
+              .setNodeId(node.value())
+              .build());
+    } catch (RefusedException refused) {
+      // A fence waits for a lease to expire, which takes longer than a request may.
+      throw refused.kind() == RefusedException.Kind.UNREACHABLE
+          ? new RefusedException(RefusedException.Kind.IN_PROGRESS, "%s", refused.getMessage())
+          : refused;
+    }
+    exchange.status(204);
+  }
+
+  private VolumeRecord unclaimed(Context exchange) {
+    VolumeLookup lookup = context.volumes();
+    VolumeRecord volume = lookup.require(exchange.pathParam("volume")).value();
+    AuditLog.noteVolume(exchange, volume.id().value());
+    if (context.claims().isPresent() && lookup.claim(volume).isPresent()) {
+      throw new RefusedException(
+          RefusedException.Kind.WRONG_STATE,
+          "Kubernetes manages the attachment of claim %s; start or stop its pod instead",
+          lookup.displayName(volume));
+    }
+    return volume;
+  }
+}

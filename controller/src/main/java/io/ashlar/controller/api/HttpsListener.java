@@ -1,0 +1,75 @@
+package io.ashlar.controller.api;
+
+import io.ashlar.controller.access.Authenticator;
+import io.ashlar.controller.access.TokenFile;
+import io.ashlar.controller.nodes.Trust;
+import io.ashlar.http.GuardedHttp;
+import java.io.IOException;
+import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+
+/** The API's network port, with its certificate and its sources of users. */
+final class HttpsListener implements AutoCloseable {
+  private final ApiServer.Remote options;
+  private final Optional<Trust> trust;
+  private final SslContextFactory.Server tls = new SslContextFactory.Server();
+  private final GuardedHttp server;
+
+  HttpsListener(
+      ApiServer.Remote options,
+      Optional<Trust> trust,
+      Optional<Authenticator> orchestrator,
+      Router router)
+      throws IOException {
+    this.options = options;
+    this.trust = trust;
+    List<Authenticator> authenticators = new ArrayList<>();
+    if (options.tokenFile() != null) {
+      authenticators.add(TokenFile.ofAdmin(options.tokenFile()));
+    }
+    if (options.usersFile() != null) {
+      authenticators.add(TokenFile.ofUsers(options.usersFile()));
+    }
+    orchestrator.ifPresent(authenticators::add);
+    tls.setKeyStore(keyStore());
+    tls.setKeyStorePassword(ServerIdentity.PASSWORD);
+    server =
+        GuardedHttp.on(
+            options.listen(),
+            tls,
+            config -> {
+              // The Kubernetes service proxy sends a Host that no certificate of ours names.
+              config.jetty.modifyHttpConfiguration(
+                  http -> http.addCustomizer(new SecureRequestCustomizer(false)));
+              router.configure(config, exchange -> Session.authenticate(exchange, authenticators));
+            });
+  }
+
+  private KeyStore keyStore() throws IOException {
+    return options.tlsFolder() == null
+        ? ServerIdentity.issue(trust.orElseThrow().authority(), options.dnsName())
+        : ServerIdentity.read(options.tlsFolder());
+  }
+
+  void reloadCertificate() {
+    try {
+      KeyStore next = keyStore();
+      tls.reload(factory -> factory.setKeyStore(next));
+    } catch (Exception failed) {
+      throw new IllegalStateException("cannot reload the API's certificate: " + failed, failed);
+    }
+  }
+
+  int port() {
+    return server.port();
+  }
+
+  @Override
+  public void close() {
+    server.close();
+  }
+}

@@ -1,0 +1,90 @@
+package io.ashlar.controller.api;
+
+import com.google.common.base.Suppliers;
+import io.ashlar.control.v1.NodeStatsReply;
+import io.ashlar.control.v1.ReplicaUsage;
+import io.ashlar.controller.nodes.NodeAgents;
+import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** What records do not say about some volumes, gathered once for one response. */
+final class VolumeDetails {
+  private final ApiContext context;
+  private final VolumeLookup lookup;
+  private final Map<NodeId, NodeStatsReply> stats;
+  private final Supplier<Optional<Map<String, List<String>>>> pods;
+  private final Supplier<Map<String, String>> peerProblems;
+
+  VolumeDetails(ApiContext context, List<Versioned<VolumeRecord>> volumes) {
+    this.context = context;
+    lookup = context.volumes();
+    stats =
+        context
+            .stats()
+            .of(
+                volumes.stream()
+                    .flatMap(it -> it.value().indexTerms().stream())
+                    .distinct()
+                    .map(NodeId::new)
+                    .toList());
+    pods = Suppliers.memoize(context.pods()::byClaim);
+    peerProblems = Suppliers.memoize(context.reports()::peerProblems);
+  }
+
+  HealthReport health(VolumeRecord volume) {
+    return context.cluster().health().of(volume);
+  }
+
+  Optional<ClaimJson> claim(VolumeRecord volume) {
+    return lookup.claim(volume);
+  }
+
+  Optional<List<String>> pods(VolumeRecord volume) {
+    return claim(volume)
+        .flatMap(claim -> pods.get().map(all -> all.getOrDefault(claim.toString(), List.of())));
+  }
+
+  /** What the leader's reconcilers wait for. */
+  Optional<String> problem(String key) {
+    return context
+        .work()
+        .attention()
+        .problem(key)
+        .or(() -> Optional.ofNullable(peerProblems.get().get(key)));
+  }
+
+  /** Of the first in-sync replica whose node responded. */
+  Optional<ReplicaUsage> usage(VolumeRecord volume) {
+    return volume.membership().members().stream()
+        .filter(Member::inSync)
+        .flatMap(member -> Stream.ofNullable(stats.get(member.node())))
+        .flatMap(node -> Stream.ofNullable(node.getReplicasMap().get(volume.id().value())))
+        .findFirst();
+  }
+
+  List<NodeAgents.Resync> resyncs(VolumeRecord volume) {
+    return volume
+        .membership()
+        .coordinator()
+        .map(it -> stats.get(it.node()))
+        .map(node -> node.getResyncsMap().get(volume.id().value()))
+        .map(
+            at ->
+                new NodeAgents.Resync(
+                    at.getReplica(),
+                    at.getDoneBytes(),
+                    at.getLeftBytes(),
+                    at.getBytesPerSecond(),
+                    at.getSecondsLeft()))
+        .stream()
+        .toList();
+  }
+}

@@ -1,0 +1,156 @@
+package io.ashlar.controller.api;
+
+import io.ashlar.controller.api.Finding.Severity;
+import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.VolumeFault;
+import io.ashlar.controller.state.VolumeSummary.State;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Groups volumes by their most serious problem. Pure. */
+final class VolumeFindings {
+  private static final int LISTED_MAX = 20;
+  private static final String INSPECT = "ashlar volume get VOLUME";
+
+  /**
+   * @param verified false while the record may predate a restore of the metadata store
+   */
+  record Volume(Finding.Subject subject, HealthReport health, boolean verified) {}
+
+  /** In {@code command}, VOLUME stands for the first volume that matches. */
+  private record Rule(
+      Severity severity,
+      String code,
+      Predicate<Volume> matches,
+      String problem,
+      String remedy,
+      String command) {}
+
+  /** The first match applies. */
+  private static final List<Rule> RULES =
+      List.of(
+          new Rule(
+              Severity.CRITICAL,
+              "DataLost",
+              it -> it.health().has(VolumeFault.Kind.DATA_LOST),
+              "lost data",
+              "Bring back any absent replica. Otherwise restore from a backup.",
+              INSPECT),
+          new Rule(
+              Severity.CRITICAL,
+              "VolumeUnavailable",
+              it -> it.health().available() == 0,
+              "no reachable in-sync replica",
+              "Bring back a node with an in-sync replica. If none can return, 'ashlar volume"
+                  + " promote' uses a stale one and loses newer writes.",
+              INSPECT),
+          new Rule(
+              Severity.CRITICAL,
+              "RecordUnverified",
+              it -> !it.verified(),
+              "unverified metadata after a restore of the metadata store",
+              "Bring back the nodes of all replicas.",
+              INSPECT),
+          new Rule(
+              Severity.CRITICAL,
+              "VolumeBlocked",
+              it -> it.health().state() == State.BLOCKED,
+              "too few in-sync replicas to accept writes",
+              "Bring back or add a node. To write with less redundancy until then:",
+              "ashlar volume set VOLUME failure-mode=alwayson"),
+          new Rule(
+              Severity.CRITICAL,
+              "OutOfSpace",
+              it -> it.health().has(VolumeFault.Kind.OUT_OF_SPACE),
+              "writes failing for lack of pool space",
+              "Add a disk to the full node, delete snapshots or volumes, or run fstrim.",
+              "ashlar disk list --all-nodes"),
+          new Rule(
+              Severity.CRITICAL,
+              "DeadMount",
+              it -> it.health().has(VolumeFault.Kind.DEAD_MOUNT),
+              "a dead mount",
+              "Restart the pod, or unmount the volume and mount it again.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
+              "VolumeFencing",
+              it -> it.health().state() == State.FENCING,
+              "a fence in progress",
+              "This ends when the previous node's lease expires.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
+              "VolumeResyncing",
+              it -> it.health().impaired() && !it.health().resyncing().isEmpty(),
+              "a replica that is resyncing",
+              "No action is needed. To follow the progress:",
+              INSPECT + " --wait"),
+          new Rule(
+              Severity.WARNING,
+              "VolumeDegraded",
+              it -> it.health().impaired() && !it.health().unreachable().isEmpty(),
+              "a replica or attachment on an unreachable node",
+              "Bring the node back. Otherwise replicas are rebuilt on spare nodes after the grace"
+                  + " period.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
+              "ReplicasMissing",
+              it -> it.health().impaired(),
+              "fewer replicas than requested",
+              "Each replica needs its own eligible node with free space. Add or uncordon a node, or"
+                  + " lower 'replicas'.",
+              INSPECT),
+          new Rule(
+              Severity.INFO,
+              "Unreplicated",
+              it -> it.health().copies() == 1 && it.health().state() == State.HEALTHY,
+              "a single copy, which is lost if its disk fails",
+              "Unless the application replicates its own data, add a replica.",
+              "ashlar volume set VOLUME replicas=1"));
+
+  private VolumeFindings() {}
+
+  static List<Finding> of(List<Volume> volumes) {
+    Map<Optional<Rule>, List<Volume>> groups =
+        volumes.stream()
+            .collect(
+                Collectors.groupingBy(
+                    volume ->
+                        RULES.stream().filter(rule -> rule.matches().test(volume)).findFirst()));
+    return RULES.stream()
+        .flatMap(
+            rule ->
+                Stream.ofNullable(groups.get(Optional.of(rule))).map(group -> finding(rule, group)))
+        .toList();
+  }
+
+  private static Finding finding(Rule rule, List<Volume> volumes) {
+    List<Finding.Subject> listed =
+        volumes.stream()
+            .map(Volume::subject)
+            .sorted(Comparator.comparing(Finding.Subject::name))
+            .limit(LISTED_MAX)
+            .toList();
+    String subject = volumes.size() == 1 ? "1 volume has " : volumes.size() + " volumes have ";
+    return new Finding(
+        rule.severity(),
+        rule.code(),
+        subject + rule.problem() + ".",
+        rule.remedy(),
+        rule.command().replace("VOLUME", shellWord(listed.getFirst())),
+        listed,
+        volumes.size());
+  }
+
+  /** Operators paste the command, and a CSI name can contain anything. */
+  private static String shellWord(Finding.Subject volume) {
+    return volume.name().matches("\\w[-\\w./]*") ? volume.name() : volume.id();
+  }
+}

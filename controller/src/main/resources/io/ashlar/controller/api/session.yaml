@@ -1,0 +1,26 @@
+paths:
+  /whoami:
+    get:
+      operationId: whoami
+      summary: The caller and their role.
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Identity"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /session:
+    delete:
+      operationId: signOut
+      summary: Revokes a session token of kubectl ashlar. Other tokens stay valid.
+      responses:
+        "204": {description: Success.}
+        default: {$ref: "#/components/responses/Problem"}
+components:
+  schemas:
+    Identity:
+      type: object
+      additionalProperties: false
+      required: [user, role]
+      properties:
+        user: {type: string}
+        role: {enum: [none, viewer, admin]}

@@ -1,0 +1,64 @@
+paths:
+  /status:
+    get:
+      operationId: getStatus
+      summary: Overall health, and each problem with its remedy, most severe first.
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}
+        default: {$ref: "#/components/responses/Problem"}
+components:
+  schemas:
+    Status:
+      type: object
+      additionalProperties: false
+      required: [health, summary, volumes, nodes, capacity, findings]
+      properties:
+        health: {enum: [ok, warning, critical]}
+        summary: {type: string, description: "Whether the data is safe."}
+        volumes: {$ref: "#/components/schemas/VolumeCounts"}
+        nodes: {$ref: "#/components/schemas/NodeCounts"}
+        capacity: {$ref: "#/components/schemas/Capacity"}
+        findings: {type: array, items: {$ref: "#/components/schemas/Finding"}}
+    VolumeCounts:
+      type: object
+      additionalProperties: false
+      required: [total, byState]
+      properties:
+        total: {type: integer, description: "Excludes volumes being created or deleted."}
+        byState: {type: object, additionalProperties: {type: integer}}
+    NodeCounts:
+      type: object
+      additionalProperties: false
+      required: [total, reachable]
+      properties:
+        total: {type: integer}
+        reachable: {type: integer}
+    Capacity:
+      type: object
+      additionalProperties: false
+      required: [totalBytes, freeBytes, provisionedBytes]
+      properties:
+        totalBytes: {type: integer, description: "Of working pools on reachable nodes."}
+        freeBytes: {type: integer}
+        provisionedBytes: {type: integer, description: "Sum of the sizes of all replicas."}
+    Finding:
+      type: object
+      additionalProperties: false
+      required: [severity, code, message, remedy, command, volumes, volumeCount]
+      properties:
+        severity: {enum: [info, warning, critical]}
+        code: {type: string}
+        message: {type: string}
+        remedy: {type: string}
+        command: {type: string, description: "Fixes or inspects the problem, for the first volume."}
+        volumes: {type: array, items: {$ref: "#/components/schemas/FindingVolume"}}
+        volumeCount: {type: integer, description: "Only the first 20 are listed."}
+    FindingVolume:
+      type: object
+      additionalProperties: false
+      required: [id, name]
+      properties:
+        id: {type: string}
+        name: {type: string, description: "namespace/claim, if it has a claim."}
