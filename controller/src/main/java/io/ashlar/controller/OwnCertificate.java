@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  */
 final class OwnCertificate implements AutoCloseable {
   private static final Duration LEFT_MIN = CertificateAuthority.VALID.dividedBy(3);
-  private static final Duration LOOK = Duration.ofMinutes(1);
+  private static final Duration LOOK = Duration.ofSeconds(5);
 
   private final CertificateAuthority authority;
   private final Supplier<Instant> clock;

@@ -3,6 +3,7 @@ package io.ashlar.node.agent;
 import com.google.protobuf.ByteString;
 import io.ashlar.control.v1.CertificatesGrpc;
 import io.ashlar.control.v1.IssueRequest;
+import io.ashlar.guard.RareLog;
 import io.ashlar.model.NodeId;
 import io.ashlar.tls.Pem;
 import io.ashlar.tls.Tls;
@@ -38,8 +39,15 @@ import org.slf4j.LoggerFactory;
  */
 public final class Enrolment implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Enrolment.class);
+  private static final RareLog RARE = new RareLog(LOG);
   private static final Duration AGAIN = Duration.ofSeconds(2);
-  private static final Duration LOOK = Duration.ofHours(1);
+
+  /** Short, because a clock jump can invalidate the certificate at any time. */
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
+
+  /** For a renewal while the current certificate is still valid. */
+  private static final Duration RENEWAL_INTERVAL = Duration.ofMinutes(10);
+
   private static final long CALL_SECONDS = 10;
   private static final String KEPT = "tls.pem";
 
@@ -54,6 +62,7 @@ public final class Enrolment implements AutoCloseable {
   private final Path kept;
   private final BiFunction<String, Tls, ManagedChannel> channels;
   private final Tls tls;
+  private long nextRenewalNanos = System.nanoTime();
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("enrolment").factory());
 
@@ -70,7 +79,9 @@ public final class Enrolment implements AutoCloseable {
     this.channels = channels;
     Optional<TlsIdentity> known = keptIdentity();
     this.tls = new Tls(known.isPresent() ? known.get() : firstIdentity());
-    var _ = timer.scheduleWithFixedDelay(this::renewIfDue, 0, LOOK.toSeconds(), TimeUnit.SECONDS);
+    var _ =
+        timer.scheduleWithFixedDelay(
+            this::renewIfDue, 0, CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS);
   }
 
   public Tls tls() {
@@ -187,10 +198,18 @@ public final class Enrolment implements AutoCloseable {
     if (!now.isBefore(begin) && now.isBefore(end.minus(third))) {
       return;
     }
+    if (!now.isBefore(begin) && now.isBefore(end) && System.nanoTime() - nextRenewalNanos < 0) {
+      return;
+    }
+    nextRenewalNanos = System.nanoTime() + RENEWAL_INTERVAL.toNanos();
     try {
       tls.replace(enrol());
     } catch (IOException | GeneralSecurityException | StatusRuntimeException failed) {
-      LOG.warn("event=certificate_not_renewed until={} reason=\"{}\"", end, failed.getMessage());
+      RARE.warn(
+          "not_renewed",
+          "event=certificate_not_renewed until={} reason=\"{}\"",
+          end,
+          failed.getMessage());
     }
   }
 

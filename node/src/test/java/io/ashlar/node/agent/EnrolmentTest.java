@@ -38,7 +38,7 @@ final class EnrolmentTest {
   private final AtomicInteger refusals = new AtomicInteger();
   private X509Bundle authority;
   private Duration valid = Duration.ofDays(90);
-  private Duration age = Duration.ofDays(89);
+  private volatile Duration age = Duration.ofDays(89);
   private Server controller;
 
   @BeforeEach
@@ -174,6 +174,26 @@ final class EnrolmentTest {
     age = Duration.ofDays(-300);
     try (Enrolment _ = enrol("n1")) {
       awaitIssued(2);
+    }
+  }
+
+  @Test
+  void aCertificateIsReplacedSoonAfterTheClockIsCorrected() throws Exception {
+    age = Duration.ofDays(-300);
+    try (Enrolment enrolment = enrol("n1")) {
+      awaitIssued(2);
+      age = Duration.ofDays(1);
+      await(
+          () ->
+              enrolment
+                  .tls()
+                  .identity()
+                  .chain()
+                  .getFirst()
+                  .getNotBefore()
+                  .toInstant()
+                  .isBefore(Instant.now()));
+      assertThat(issued).hasValueGreaterThan(2);
     }
   }
 
