@@ -866,6 +866,7 @@ spec:
             - --cluster-key-secret=ashlar-cluster-key
             - --webhook-listen=$(POD_IP):10250
             - --drain-guard-template=ashlar-drain-guard
+            - --over-provisioning=10
           env:
             - {name: ASHLAR_HEAP, value: 160m}
             - name: POD_NAMESPACE

@@ -90,6 +90,8 @@ pool:
   # node that matches and is blank or already ours. Nothing else on one is ever overwritten. A node without any is
   # compute-only.
   deviceFilter: ""
+  # Volumes are thinly provisioned: their sizes may add up to this multiple of a pool, from 1 to 1000.
+  overProvisioning: 10
 
 deviceHolder:
   resources:

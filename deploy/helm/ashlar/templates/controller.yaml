@@ -99,6 +99,9 @@ spec:
             {{- if not (include "ashlar.enabled" .Values.rebalance) }}
             - --rebalance=false
             {{- end }}
+            {{- with .Values.pool.overProvisioning }}
+            - --over-provisioning={{ . }}
+            {{- end }}
             {{- with .Values.maxFeatureLevel }}
             - --max-feature-level={{ . }}
             {{- end }}

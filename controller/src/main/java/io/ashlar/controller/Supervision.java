@@ -5,6 +5,7 @@ import io.ashlar.controller.failover.DeadMountRestarts;
 import io.ashlar.controller.failover.NodeLossDetector;
 import io.ashlar.controller.failover.PodFailover;
 import io.ashlar.controller.health.HealthMonitor;
+import io.ashlar.controller.health.PoolWarnings;
 import io.ashlar.controller.health.RolloutGate;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Orchestrator;
@@ -74,6 +75,7 @@ final class Supervision {
         TICK.multipliedBy(5), "rebalance", new Rebalancer(cluster, events, clock, rebalance)::step);
     term.every(
         TICK.multipliedBy(5), "parameter-warnings", new ParameterWarnings(cluster, events)::step);
+    term.every(TICK, "pool-warnings", new PoolWarnings(cluster.nodes(), events, clock)::step);
     orchestrator.ifPresent(it -> lead(term, it));
   }
 

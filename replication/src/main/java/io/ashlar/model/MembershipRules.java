@@ -280,11 +280,21 @@ public final class MembershipRules {
    * copy are gone too: it would take them anew, with what it has now.
    */
   public static Membership promoted(Membership before, long replica) {
+    return promoted(before, replica, List.of());
+  }
+
+  /**
+   * @param complete snapshots that the replica is known to hold completely, whatever the record
+   *     says
+   */
+  public static Membership promoted(Membership before, long replica, List<Snapshot> complete) {
     Member chosen = before.member(replica).orElseThrow();
     Invariants.check(chosen.state() == ReplicaState.OUTDATED, "%s is %s", replica, chosen.state());
     List<Snapshot> left =
         before.snapshots().stream()
-            .filter(snapshot -> snapshot.version() <= chosen.lastInSync())
+            .filter(
+                snapshot ->
+                    snapshot.version() <= chosen.lastInSync() || complete.contains(snapshot))
             .toList();
     boolean rollsBack = left.stream().anyMatch(each -> each.number() == before.rollback());
     return following(fenced(before), replica, chosen.lastInSync())

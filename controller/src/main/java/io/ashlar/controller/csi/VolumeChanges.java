@@ -183,7 +183,8 @@ public final class VolumeChanges {
           node,
           obstacle);
     }
-    return record.promoted(chosen.replica());
+    return record.promoted(
+        chosen.replica(), new RecordRecovery(work.cluster()).completeSnapshots(record, chosen));
   }
 
   private String obstacle(VolumeRecord record, Member chosen, boolean userIsGone) {

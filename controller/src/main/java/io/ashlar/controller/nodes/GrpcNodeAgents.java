@@ -2,6 +2,9 @@ package io.ashlar.controller.nodes;
 
 import io.ashlar.control.HostPort;
 import io.ashlar.control.MembershipMapping;
+import io.ashlar.control.v1.CatalogEntries;
+import io.ashlar.control.v1.CatalogEntry;
+import io.ashlar.control.v1.CatalogGrpc;
 import io.ashlar.control.v1.CloseCoordinatorRequest;
 import io.ashlar.control.v1.CreateReplicaRequest;
 import io.ashlar.control.v1.DeleteReplicaRequest;
@@ -10,6 +13,7 @@ import io.ashlar.control.v1.FenceRequest;
 import io.ashlar.control.v1.HoldAnswersRequest;
 import io.ashlar.control.v1.ListBlocksReply;
 import io.ashlar.control.v1.ListBlocksRequest;
+import io.ashlar.control.v1.ListCatalogRequest;
 import io.ashlar.control.v1.ListReplicasReply;
 import io.ashlar.control.v1.ListReplicasRequest;
 import io.ashlar.control.v1.NodeAgentGrpc;
@@ -47,6 +51,8 @@ import java.util.function.Function;
 
 /** {@link NodeAgents} over gRPC; one channel per node and address, a deadline on every call. */
 public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
+  private static final int CATALOG_BYTES_MAX = 32 << 20;
+
   /** Whom to reach, and where. */
   private record Target(NodeId node, String address) {}
 
@@ -139,6 +145,31 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
                     new VolumeId(each.getVolumeId()),
                     MembershipMapping.membership(each.getMembership())));
     return new Testimony(copies, coordinators);
+  }
+
+  @Override
+  public List<ReplicaInfo> replicaDetails(NodeId node) throws AgentException {
+    ListReplicasRequest request = ListReplicasRequest.newBuilder().setDetailed(true).build();
+    return call(node, "listing replicas", stub -> stub.listReplicas(request)).getReplicasList();
+  }
+
+  @Override
+  public void putCatalog(NodeId node, List<CatalogEntry> entries) throws AgentException {
+    CatalogEntries request = CatalogEntries.newBuilder().addAllEntries(entries).build();
+    call(node, "writing the recovery catalog", stub -> catalogStub(stub).put(request));
+  }
+
+  @Override
+  public List<CatalogEntry> catalog(NodeId node) throws AgentException {
+    ListCatalogRequest request = ListCatalogRequest.getDefaultInstance();
+    return call(node, "reading the recovery catalog", stub -> catalogStub(stub).list(request))
+        .getEntriesList();
+  }
+
+  private static CatalogGrpc.CatalogBlockingStub catalogStub(NodeAgentBlockingStub agent) {
+    return CatalogGrpc.newBlockingStub(agent.getChannel())
+        .withDeadline(agent.getCallOptions().getDeadline())
+        .withMaxInboundMessageSize(CATALOG_BYTES_MAX);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.control.v1.CatalogEntry;
 import io.ashlar.control.v1.ListBlocksReply;
+import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
@@ -62,6 +64,21 @@ public interface NodeAgents {
   }
 
   Testimony testimony(NodeId node) throws AgentException;
+
+  /** The node's replicas with their sizes, versions and snapshots. */
+  default List<ReplicaInfo> replicaDetails(NodeId node) throws AgentException {
+    return List.of();
+  }
+
+  /** Adds or replaces entries of the node's recovery catalog. */
+  default void putCatalog(NodeId node, List<CatalogEntry> entries) throws AgentException {
+    throw new AgentException(
+        AgentException.Kind.REFUSED, node, "writing the catalog", "not supported", null);
+  }
+
+  default List<CatalogEntry> catalog(NodeId node) throws AgentException {
+    return List.of();
+  }
 
   Promise fence(Member member, VolumeId volume, View view) throws AgentException;
 

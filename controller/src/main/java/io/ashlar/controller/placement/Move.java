@@ -8,6 +8,7 @@ public record Move(Reason reason, NodeId from, Placement.Chosen to) {
   /** Most urgent first. */
   public enum Reason {
     RULES("to satisfy the placement rules", Duration.ofSeconds(15)),
+    SPACE("because its pool is filling", Duration.ofSeconds(15)),
     LOCALITY("to follow the pod", Duration.ofSeconds(15)),
     SPREAD("to spread over failure domains", Duration.ofMinutes(1)),
     LOAD("to balance the nodes", Duration.ofMinutes(10));

@@ -21,9 +21,9 @@ import java.util.stream.Stream;
 /**
  * Finds a move that improves the placement of a volume. Pure.
  *
- * <p>Every move lowers one of (rule violations, volumes without their local replica, replica pairs
- * that share a domain, sum of squared replica counts of the nodes) and raises none before it, so
- * moves converge.
+ * <p>Every move lowers one of (rule violations, data in nearly full pools, volumes without their
+ * local replica, replica pairs that share a domain, sum of squared replica counts of the nodes) and
+ * raises none before it, so moves converge.
  */
 public final class MovePlanner {
   /** Nodes are balanced while their replica counts differ by less than either threshold. */
@@ -90,7 +90,34 @@ public final class MovePlanner {
     return nodes.containsKey(node) && stableFor.apply(node).compareTo(reason.delay()) >= 0;
   }
 
+  /** Assumes that the replica is as large as the volume, or as all data in its pool. */
   public Optional<Move> plan(VolumeRecord volume, Reason reason) {
+    return plan(
+        volume,
+        reason,
+        from ->
+            Optional.of(
+                from.pool()
+                    .map(
+                        pool ->
+                            Math.min(
+                                volume.spec().sizeBytes(), pool.totalBytes() - pool.freeBytes()))
+                    .orElse(volume.spec().sizeBytes())));
+  }
+
+  /** Plans to move a replica of known size out of a filling pool. */
+  public Optional<Move> planForSpace(VolumeRecord volume, NodeId source, long replicaBytes) {
+    return plan(
+        volume,
+        Reason.SPACE,
+        from -> Optional.of(replicaBytes).filter(_ -> from.id().equals(source)));
+  }
+
+  /**
+   * @param bytesOn the size of the replica on a node; empty if that replica must stay
+   */
+  private Optional<Move> plan(
+      VolumeRecord volume, Reason reason, Function<Candidate, Optional<Long>> bytesOn) {
     if (!isDue(volume, reason)) {
       return Optional.empty();
     }
@@ -101,7 +128,10 @@ public final class MovePlanner {
         .filter(from -> mayLeave(volume, request.rules(), from, reason))
         .flatMap(from -> options(request, from))
         .filter(it -> improves(volume, it, reason) && isStable(it.to().id(), reason))
-        .filter(it -> placement.rejection(request, it.to()).isEmpty() && fits(volume, it))
+        .filter(it -> placement.rejection(request, it.to()).isEmpty())
+        .filter(
+            it ->
+                bytesOn.apply(it.from()).filter(bytes -> fits(bytes, it.to(), reason)).isPresent())
         .min(
             Comparator.comparingLong(Option::crowding)
                 .thenComparingInt(it -> -it.loadGap())
@@ -134,6 +164,7 @@ public final class MovePlanner {
       VolumeRecord volume, PlacementRules rules, Candidate from, Reason reason) {
     return switch (reason) {
       case RULES -> rules.violation(from.node()).isPresent();
+      case SPACE -> PoolUsage.CRITICAL.isReached(from.node());
       case LOCALITY -> lacksLocalReplica(volume);
       case SPREAD -> !volume.attachedTo(from.id());
       case LOAD ->
@@ -148,6 +179,7 @@ public final class MovePlanner {
   private static boolean improves(VolumeRecord volume, Option option, Reason reason) {
     return switch (reason) {
       case RULES -> true;
+      case SPACE -> option.crowding() <= 0;
       case LOCALITY -> volume.attachedTo(option.to().id()) && option.crowding() <= 0;
       case SPREAD -> option.crowding() < 0;
       case LOAD ->
@@ -162,16 +194,10 @@ public final class MovePlanner {
     return node.pool().map(pool -> (double) pool.freeBytes() / pool.totalBytes()).orElse(0.0);
   }
 
-  /** A move must not fill its target. The replica is no larger than all data in its pool. */
-  private boolean fits(VolumeRecord volume, Option option) {
-    long sourceBytes =
-        option
-            .from()
-            .pool()
-            .map(pool -> pool.totalBytes() - pool.freeBytes())
-            .orElse(Long.MAX_VALUE);
-    PoolState target = option.to().pool().orElseThrow();
-    return Math.min(volume.spec().sizeBytes(), sourceBytes)
-        < target.freeBytes() - placement.space().reservedBytes(target);
+  /** A move must not fill its target. */
+  private boolean fits(long bytes, Candidate to, Reason reason) {
+    PoolState target = to.pool().orElseThrow();
+    return bytes < target.freeBytes() - placement.space().reservedBytes(target)
+        && (reason == Reason.RULES || !PoolUsage.HIGH.isReached(target, bytes));
   }
 }

@@ -142,14 +142,20 @@ public final class Placement {
     return List.copyOf(chosen);
   }
 
-  /** Best first: local to the consumer, another domain, fewer copies, more free space, name. */
+  /**
+   * Best first: local to the consumer, another domain, not filling, fewer replicas, more free
+   * space, name.
+   */
   private static Comparator<Candidate> order(
       PlacementRequest request, Map<String, Integer> copiesInZone, boolean first) {
     Comparator<Candidate> local =
         Comparator.comparingInt(candidate -> first ? preference(request, candidate) : 0);
+    Comparator<Candidate> filling =
+        Comparator.comparing(candidate -> PoolUsage.FILLING.isReached(candidate.node()));
     return local
         .thenComparingInt(
             candidate -> copiesInZone.getOrDefault(request.rules().domain(candidate.node()), 0))
+        .thenComparing(filling)
         .thenComparingInt(Candidate::copies)
         .thenComparing(
             Comparator.comparingLong(

@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile;
 
+import io.ashlar.control.MembershipMapping;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.Fanout;
 import io.ashlar.controller.nodes.NodeAgents.Testimony;
@@ -9,12 +10,15 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.Member;
 import io.ashlar.model.MembershipRecovery;
 import io.ashlar.model.MembershipRecovery.Copy;
 import io.ashlar.model.MembershipRecovery.Heard;
 import io.ashlar.model.MembershipRecovery.Outcome.Known;
 import io.ashlar.model.MembershipRecovery.Outcome.Missing;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.Snapshot;
+import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
 import java.util.List;
 import java.util.Map;
@@ -143,6 +147,34 @@ public final class RecordRecovery {
           Kind.STALE, "volume %s has changed meanwhile: look at it again", record.id());
     }
     log.warn("replica promoted by an operator volume={} node={}", record.id(), node);
+  }
+
+  /**
+   * The snapshots that an outdated replica holds completely, if the record cannot tell: a restore
+   * erases the version at which it left the in-sync set.
+   *
+   * @throws RefusedException if its node does not respond
+   */
+  public List<Snapshot> completeSnapshots(VolumeRecord record, Member member) {
+    if (member.lastInSync() != Version.NONE || record.membership().snapshots().isEmpty()) {
+      return List.of();
+    }
+    try {
+      return cluster.agents().replicaDetails(member.node()).stream()
+          .filter(it -> it.getIncarnation() == member.incarnation() && !it.getIncomplete())
+          .flatMap(
+              it ->
+                  MembershipMapping.snapshots(it.getSnapshotsList()).stream()
+                      .filter(snapshot -> snapshot.version() <= it.getDurableVersion()))
+          .toList();
+    } catch (AgentException failed) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "cannot tell which snapshots of volume %s would survive: %s. Retry when node %s is up",
+          record.id(),
+          failed.getMessage(),
+          member.node());
+    }
   }
 
   private static Heard about(VolumeId volume, Map<NodeId, Testimony> heard) {

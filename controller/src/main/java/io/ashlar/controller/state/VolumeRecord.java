@@ -13,6 +13,7 @@ import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.Snapshot;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
@@ -330,7 +331,12 @@ public record VolumeRecord(
    * that it lacks is gone, and not one that has yet to be taken.
    */
   public VolumeRecord promoted(long replica) {
-    Membership next = MembershipRules.promoted(membership, replica);
+    return promoted(replica, List.of());
+  }
+
+  /** See {@link MembershipRules#promoted(Membership, long, List)}. */
+  public VolumeRecord promoted(long replica, List<Snapshot> complete) {
+    Membership next = MembershipRules.promoted(membership, replica, complete);
     return withMembership(next)
         .withSnapshots(
             snapshots.only(

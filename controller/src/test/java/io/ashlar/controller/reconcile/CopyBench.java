@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile;
 
+import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents;
 import io.ashlar.controller.nodes.NodeDirectory;
@@ -34,6 +35,7 @@ import io.ashlar.model.VolumeId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,6 +77,8 @@ final class CopyBench implements AutoCloseable {
   int featureLevel = FeatureLevel.SUPPORTED;
   boolean leasesExpired;
   long resyncedBytes;
+  final Map<Integer, Integer> usedPercent = new HashMap<>();
+  List<ReplicaInfo> details = List.of();
   final FakeOrchestrator kube = new FakeOrchestrator();
   final NodeDirectory nodes;
   final Cluster cluster;
@@ -129,7 +133,12 @@ final class CopyBench implements AutoCloseable {
                 zone.isEmpty()
                     ? Map.of(PlacementRequest.NODE, node(number).value())
                     : Map.of(PlacementRequest.ZONE, zone)),
-            List.of(new PoolState("default", POOL_BYTES, POOL_BYTES, broken)),
+            List.of(
+                new PoolState(
+                    "default",
+                    POOL_BYTES,
+                    POOL_BYTES / 100 * (100 - usedPercent.getOrDefault(number, 0)),
+                    broken)),
             "a:1",
             "a:2",
             0,
@@ -288,6 +297,12 @@ final class CopyBench implements AutoCloseable {
     public List<Replica> listReplicas(NodeId node) throws AgentException {
       answer(node);
       return disks.getOrDefault(node, List.of());
+    }
+
+    @Override
+    public List<ReplicaInfo> replicaDetails(NodeId node) throws AgentException {
+      answer(node);
+      return details;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.ashlar.controller.reconcile;
 import static io.ashlar.controller.reconcile.CopyBench.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.reconcile.node.Rebalancer;
 import io.ashlar.controller.state.Scheduling;
@@ -201,5 +202,38 @@ final class RebalancerTest {
                         .distinct()
                         .count()
                     == (layout.contains("b") ? 2 : 1));
+  }
+
+  private void fillFirstPool(long replicaGib) {
+    bench.usedPercent.put(1, 90);
+    bench.details =
+        List.of(
+            ReplicaInfo.newBuilder()
+                .setVolumeId(CopyBench.VOLUME.value())
+                .setStoredBytes(1 << 20)
+                .setSnapshotBytes(replicaGib << 30)
+                .build());
+  }
+
+  @Test
+  void aReplicaLeavesAFillingPoolAndDoesNotFollowItsPodBack() {
+    lead(false);
+    set(VolumeParameter.AUTOMATIC_DATA_LOCALITY, "true");
+    bench.attach(1);
+    fillFirstPool(10);
+    pass(20);
+    resync();
+    bench.usedPercent.put(1, 80);
+    pass(20);
+    pass(3600);
+    assertThat(bench.members()).containsOnly(node(2), node(3));
+  }
+
+  @Test
+  void aMoveForSpaceDoesNotFillItsTarget() {
+    fillFirstPool(40);
+    bench.usedPercent.put(3, 40);
+    pass(20);
+    assertThat(bench.members()).containsOnly(node(1), node(2));
   }
 }

@@ -193,6 +193,8 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
         .setLeaseExpired(machine.leaseExpired(nanos.getAsLong()))
         .setMappedBytes(store.mappedBlocks() * Blocks.BLOCK_BYTES)
         .setStoredBytes(store.storedBytes())
+        .setSnapshotBytes(store.snapshotBlocks() * Blocks.BLOCK_BYTES)
+        .setDurableVersion(meta.durableVersion())
         .setSizeBytes(meta.sizeBytes())
         .setNeedsSource(meta.source().isPresent());
   }

@@ -1,11 +1,13 @@
 package io.ashlar.controller.reconcile.node;
 
+import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.placement.Candidates;
 import io.ashlar.controller.placement.Move;
 import io.ashlar.controller.placement.Move.Reason;
 import io.ashlar.controller.placement.MovePlanner;
+import io.ashlar.controller.placement.PoolUsage;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.Operations.Moving;
 import io.ashlar.controller.state.VolumeKeys;
@@ -18,6 +20,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -56,7 +59,7 @@ public final class Rebalancer {
   private record Running(Moving move, long sinceNanos) {}
 
   /**
-   * @param rebalance if false, replicas move only for placement rules and data locality
+   * @param rebalance if false, replicas move only for placement rules, space and data locality
    */
   public Rebalancer(Cluster cluster, Events events, Clock clock, boolean rebalance) {
     this.cluster = cluster;
@@ -79,19 +82,58 @@ public final class Rebalancer {
         new MovePlanner(cluster.placement(), Candidates.of(statuses, volumes), nodes::age);
     List<VolumeRecord> movable = movable(volumes);
     for (Reason reason : Reason.values()) {
-      List<VolumeRecord> candidates =
+      boolean started =
           switch (reason) {
-            case RULES -> misplaced(planner, movable);
-            case LOCALITY ->
-                movable.stream()
-                    .filter(it -> remoteAttachments.age(it.id()).compareTo(reason.delay()) >= 0)
-                    .toList();
+            case RULES -> startOne(planner, misplaced(planner, movable), reason);
+            case SPACE -> statuses.stream().anyMatch(node -> relieve(planner, movable, node));
+            case LOCALITY -> startOne(planner, attachedRemotely(movable), reason);
             case SPREAD, LOAD ->
-                rebalance && volumes.stream().noneMatch(this::isResyncing) ? movable : List.of();
+                rebalance
+                    && volumes.stream().noneMatch(this::isResyncing)
+                    && startOne(planner, movable, reason);
           };
-      if (startOne(planner, candidates, reason)) {
+      if (started) {
         return;
       }
+    }
+  }
+
+  private List<VolumeRecord> attachedRemotely(List<VolumeRecord> volumes) {
+    return volumes.stream()
+        .filter(it -> remoteAttachments.age(it.id()).compareTo(Reason.LOCALITY.delay()) >= 0)
+        .toList();
+  }
+
+  /** Moves the largest replica that fits elsewhere out of a nearly full pool. */
+  private boolean relieve(MovePlanner planner, List<VolumeRecord> movable, NodeStatus node) {
+    if (!node.inService() || !PoolUsage.CRITICAL.isReached(node)) {
+      return false;
+    }
+    Map<VolumeId, Long> bytes = replicaBytes(node.id());
+    List<VolumeRecord> largestFirst =
+        movable.stream()
+            .filter(it -> bytes.getOrDefault(it.id(), 0L) > 0)
+            .sorted(Comparator.comparingLong(it -> -bytes.get(it.id())))
+            .toList();
+    for (VolumeRecord volume : largestFirst) {
+      Optional<Move> move = planner.planForSpace(volume, node.id(), bytes.get(volume.id()));
+      if (move.isPresent()) {
+        start(volume, move.get());
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Map<VolumeId, Long> replicaBytes(NodeId node) {
+    try {
+      return cluster.agents().replicaDetails(node).stream()
+          .collect(
+              Collectors.toMap(
+                  it -> new VolumeId(it.getVolumeId()),
+                  it -> it.getStoredBytes() + it.getSnapshotBytes()));
+    } catch (AgentException retriedAtNextStep) {
+      return Map.of();
     }
   }
 

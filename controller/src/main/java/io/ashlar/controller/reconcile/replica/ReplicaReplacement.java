@@ -2,6 +2,7 @@ package io.ashlar.controller.reconcile.replica;
 
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.placement.PlacementRequest;
+import io.ashlar.controller.placement.PoolUsage;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.VolumeRecord;
@@ -71,8 +72,13 @@ public final class ReplicaReplacement {
       return record.membership().attachment().isEmpty() && (broken || silent.compareTo(grace) > 0);
     }
     return broken
-        || resyncTimedOut(member)
+        || cannotResync(member)
         || silent.compareTo(blocksWrites(record) ? Duration.ZERO : grace) > 0;
+  }
+
+  private boolean cannotResync(Member member) {
+    return resyncTimedOut(member)
+        || cluster.nodes().find(member.node()).filter(PoolUsage.FULL::isReached).isPresent();
   }
 
   /** The node is reachable but the resync does not complete, for example on a failing disk. */
@@ -87,7 +93,7 @@ public final class ReplicaReplacement {
         && !cluster.nodes().isDraining(member.node())
         && !DrainPolicy.isEvacuating(cluster.nodes(), member.node())
         && !cluster.nodes().hasOnlyFailedPools(member.node())
-        && (member.inSync() || !resyncTimedOut(member));
+        && (member.inSync() || !cannotResync(member));
   }
 
   /** Whether another replica can be the resync source. */
