@@ -1,13 +1,13 @@
 package io.ashlar.protocol;
 
 /**
- * What a coordinator has done since it was opened, for metrics and for the simulation's summary.
+ * Counters of one coordinator instance, for metrics and the simulation's summary. Loop thread only.
  */
 public final class CoordinatorCounters {
   public long opened;
   public long removals;
 
-  /** Of these, members that were slow, not dead. */
+  /** Evictions of members that were slow but alive; included in {@link #removals}. */
   public long slowRemovals;
 
   public long joins;

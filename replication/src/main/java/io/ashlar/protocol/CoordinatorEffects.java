@@ -11,8 +11,8 @@ import io.ashlar.model.VolumeView;
 import io.ashlar.wire.Message;
 
 /**
- * What a {@link CoordinatorMachine} wants done. Loop thread only; nothing here calls the machine
- * back.
+ * The side effects of a {@link CoordinatorMachine}. Implementations never call back synchronously.
+ * Loop thread only.
  */
 public interface CoordinatorEffects {
   /** The time, for inputs that come from links and record operations. */
@@ -28,15 +28,15 @@ public interface CoordinatorEffects {
   /** {@link io.ashlar.env.Offload#beside}. */
   void beside(Runnable work, Runnable done);
 
-  /** Answers a front-end request. Takes the payload over. */
+  /** Completes a front-end request. Takes ownership of the payload. */
   void complete(BlockRequest request, BlockRequest.Status status, Payload data);
 
-  /** The coordinator has ended, by close or by fence; nothing more comes. */
+  /** The coordinator has closed or was fenced. This is the last call. */
   void closed(String reason);
 
   /** The coordinator serves for the first time: the front-end may start. */
   void serving(VolumeView view);
 
-  /** One line of the log. */
+  /** Logs one line. */
   void log(VolumeId volume, String event);
 }

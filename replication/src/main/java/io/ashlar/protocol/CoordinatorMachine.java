@@ -10,30 +10,52 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.protocol.io.BlockStatusPath;
+import io.ashlar.protocol.io.FlushPath;
+import io.ashlar.protocol.io.IoFailureLog;
+import io.ashlar.protocol.io.ReadPath;
+import io.ashlar.protocol.io.RequestDispatcher;
+import io.ashlar.protocol.io.VolumeCodec;
+import io.ashlar.protocol.io.WritePipeline;
+import io.ashlar.protocol.membership.EvictionPolicy;
+import io.ashlar.protocol.membership.GracefulShutdown;
+import io.ashlar.protocol.membership.PowerLossRecovery;
+import io.ashlar.protocol.membership.Reconfiguration;
+import io.ashlar.protocol.membership.SealRounds;
+import io.ashlar.protocol.membership.Takeover;
+import io.ashlar.protocol.peer.MemberLink;
+import io.ashlar.protocol.peer.Members;
+import io.ashlar.protocol.resync.ResyncScheduler;
+import io.ashlar.protocol.resync.ResyncThrottle;
+import io.ashlar.protocol.snapshot.Rollback;
+import io.ashlar.protocol.snapshot.SnapshotPath;
+import io.ashlar.protocol.state.CoordinatorContext;
+import io.ashlar.protocol.state.CoordinatorStatus;
+import io.ashlar.protocol.state.RecordClient;
+import io.ashlar.seal.BlockCipher;
 import io.ashlar.seal.VolumeKey;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The coordinator of one volume: orders writes, decides who is in sync, and changes the record by
- * compare-and-set. {@link CoordinatorState} is the machine; this class moves it and asks its parts
- * to do the work: {@link Takeover} (until it serves), {@link Requests} (front-end), {@link
- * WritePipeline}, {@link ReadPath}, {@link FlushPath}, {@link Joins}, {@link Reconfiguration},
- * {@link RecordKeeper}, {@link Members}. {@link Standing} is what all of them see of each other.
+ * The coordinator of one volume: the primary in primary-backup replication. It orders writes, sends
+ * them to all in-sync replicas, and changes the in-sync set by compare-and-set on the volume
+ * record. At most one coordinator exists per epoch (I1).
  *
- * <p>It is level-triggered: every input ends in {@link #advance}, which looks at what is the case
- * and does the next step that is due, until nothing changes. Loop thread only.
+ * <p>This class wires the components and drives {@link CoordinatorState}. It is level-triggered:
+ * every input ends in {@link #advance}, which runs the steps that are due until nothing changes.
+ * Loop thread only.
  */
 public final class CoordinatorMachine {
   /**
-   * Who opens, and for what.
+   * Identity and purpose of a coordinator.
    *
-   * @param generation of the attachment if a front-end shall be served, else empty
-   * @param key if the volume is encrypted and a front-end shall be served: all else that a
-   *     coordinator does, it does to stored bytes
-   * @param inUse the attachment's device is there already, and somebody may have the volume's
-   *     content in memory
+   * @param generation the attachment's generation; empty for a maintenance coordinator, which
+   *     serves no front-end
+   * @param key present if a front-end uses an encrypted volume; maintenance works on stored bytes
+   * @param inUse the device already exists, so its consumer may have cached the volume's content
    */
   public record Opening(
       long cluster,
@@ -46,25 +68,28 @@ public final class CoordinatorMachine {
   private final Opening opening;
   private final CoordinatorRef self;
   private final CoordinatorEffects effects;
-  private final Standing standing;
+  private final CoordinatorContext context;
+  private final CoordinatorStatus status;
+  private final EvictionPolicy eviction;
 
-  private final RecordKeeper record;
+  private final RecordClient record;
   private final Members members;
   private final SealRounds rounds;
-  private final Joins joins;
+  private final ResyncScheduler resyncs;
+  private final BooleanSupplier prepareResync;
   private final Reconfiguration reconfiguration;
   private final Takeover takeover;
   private final WritePipeline writes;
   private final ReadPath reads;
   private final FlushPath flushes;
-  private final Requests requests;
-  private final MappedPath mapped;
+  private final RequestDispatcher requests;
+  private final BlockStatusPath mapped;
   private final SnapshotPath snapshots;
   private final CoordinatorCounters counters = new CoordinatorCounters();
 
   private boolean advancing;
-  private boolean closeWanted;
-  private Optional<Departure> departure = Optional.empty();
+  private boolean closeRequested;
+  private Optional<GracefulShutdown> shutdown = Optional.empty();
   private Optional<Rollback> rollback = Optional.empty();
 
   public CoordinatorMachine(
@@ -73,103 +98,118 @@ public final class CoordinatorMachine {
     this.opening = opening;
     this.self = opening.self();
     this.effects = effects;
-    this.record = new RecordKeeper(effects, timing, this::recordChanged);
+    this.record = new RecordClient(effects, timing, this::recordChanged);
     this.members = new Members(opening.cluster(), volume, self, effects, timing, new Links());
-    ResyncPace pace = new ResyncPace(timing.resyncExtentsPerSecond());
-    this.standing = new Standing(opening, effects, pool, record, members, pace);
-    this.requests = new Requests(standing, () -> tick(effects.now()));
-    this.writes = new WritePipeline(standing, requests::writeDone, this::beginsStream);
-    this.reads = new ReadPath(standing, writes);
-    this.flushes = new FlushPath(standing, writes);
-    this.mapped = new MappedPath(reads, standing);
-    this.snapshots = new SnapshotPath(standing, record, writes, flushes);
+    this.status = new CoordinatorStatus(volume, effects, record);
+    this.context = CoordinatorContext.create(record, members, status);
+
+    BlockCipher cipher =
+        opening.key().map(key -> new BlockCipher(key, self.instance())).orElse(null);
+    VolumeCodec codec = new VolumeCodec(record, pool, cipher, opening.generation().isPresent());
+    IoFailureLog failures = new IoFailureLog(volume, effects);
+    ResyncThrottle throttle = new ResyncThrottle(timing.resyncExtentsPerSecond());
+    this.requests =
+        new RequestDispatcher(
+            context, effects, pool, codec, () -> tick(effects.now()), throttle::recordLatency);
+    this.writes =
+        new WritePipeline(context, codec, failures, requests::writeDone, this::streamStarting);
+    this.reads = new ReadPath(context, codec, failures, writes);
+    this.flushes = new FlushPath(context, writes);
+    this.mapped = new BlockStatusPath(reads, context);
     requests.connect(writes, reads, flushes);
+
+    this.snapshots = new SnapshotPath(context, writes, flushes);
+    this.resyncs = new ResyncScheduler(context, writes, snapshots, throttle, timing, counters);
+    this.prepareResync = resyncs::prepareForSnapshot;
+    context.sets().connect(resyncs);
+
     this.rounds = new SealRounds(record, members, self);
-    this.joins = new Joins(volume, standing, record, writes, snapshots, timing, counters);
-    standing.connect(joins);
+    this.eviction = new EvictionPolicy(context, timing);
     this.reconfiguration =
-        new Reconfiguration(volume, standing, record, rounds, joins, writes, timing, counters);
+        new Reconfiguration(context, rounds, resyncs, eviction, writes, timing, counters);
+    PowerLossRecovery powerLoss = new PowerLossRecovery(context, rounds, opening.inUse());
     this.takeover =
         new Takeover(
             self,
             opening.generation(),
-            standing,
-            record,
+            context,
             rounds,
             reconfiguration,
-            new PowerLoss(volume, standing, record, rounds, opening.inUse()),
+            eviction,
+            powerLoss,
             timing,
             counters);
   }
 
   // ---- inputs
 
-  /** First call. */
+  /** Starts the takeover. Must be called first. */
   public void open(long time) {
-    standing.at(time);
+    status.setNow(time);
     advance();
   }
 
-  /** Looks at the clock. */
+  /** Checks timeouts. */
   public void tick(long time) {
-    standing.at(time);
+    status.setNow(time);
     advance();
   }
 
-  /** Takes a front-end's request over. */
+  /** Takes ownership of a front-end request. */
   public void submit(long session, BlockRequest request, long time) {
-    standing.at(time);
+    status.setNow(time);
     requests.submit(session, request);
     advance();
   }
 
-  /** Reports runs of mapped blocks; {@link MappedPath}. */
+  /** Reports the allocated ranges; see {@link BlockStatusPath}. */
   public void mapped(
       long offsetBytes, long lengthBytes, BlockDevice.MappedCallback done, long time) {
-    standing.at(time);
-    mapped.ask(offsetBytes, lengthBytes, done);
+    status.setNow(time);
+    mapped.send(offsetBytes, lengthBytes, done);
     advance();
   }
 
   /**
-   * Takes a snapshot of everything that was acknowledged before this call, and perhaps of what is
-   * under way.
+   * Takes a snapshot that contains every write acknowledged before this call, and possibly writes
+   * in flight.
    *
-   * @param number higher than that of every snapshot the volume ever had
-   * @param done told once; empty: it has ended or has begun a newer one, and only the record tells
-   *     whether the snapshot is there
+   * @param number higher than that of any earlier snapshot of the volume
+   * @param done called once; empty if the coordinator has ended or started a newer snapshot, in
+   *     which case only the record shows whether this one exists
    */
   public void takeSnapshot(int number, Consumer<Optional<Snapshot>> done, long time) {
-    standing.at(time);
+    status.setNow(time);
     snapshots.take(number, done::accept);
     advance();
   }
 
   /**
-   * Answers no write for a while, so that snapshots of several volumes can be taken of one moment:
-   * whoever writes something after an answer writes it after all of them.
+   * Withholds write acknowledgements for a limited time. This is the barrier that makes a group
+   * snapshot crash-consistent: no dependent write can start during it.
    *
-   * @param token of who wants that; false if somebody else does
+   * @param token identifies the caller
+   * @return false if not serving, or if another caller holds the barrier
    */
   public boolean holdAnswers(long token, long nanos, long time) {
-    standing.at(time);
-    return state() == CoordinatorState.SERVING && standing.hold(token, nanos);
+    status.setNow(time);
+    return state() == CoordinatorState.SERVING && context.policy().hold(token, nanos);
   }
 
   /**
-   * Ends that.
+   * Lifts the barrier of {@link #holdAnswers}.
    *
-   * @return whether no write was answered meanwhile
+   * @return whether it held until now
    */
   public boolean releaseAnswers(long token, long time) {
-    standing.at(time);
-    boolean held = standing.release(token);
+    status.setNow(time);
+    boolean held = context.policy().release(token);
     advance();
     return held;
   }
 
-  private void beginsStream(MemberLink member) {
-    snapshots.tell(member);
+  private void streamStarting(MemberLink member) {
+    snapshots.announce(member);
   }
 
   public long openSession() {
@@ -177,21 +217,23 @@ public final class CoordinatorMachine {
   }
 
   public void endSession(long session, long time) {
-    standing.at(time);
+    status.setNow(time);
     requests.endSession(session);
     advance();
   }
 
-  /** Drains, flushes, and leaves the record; {@link CoordinatorEffects#closed} tells when. */
+  /**
+   * Drains, flushes and deregisters from the record, then calls {@link CoordinatorEffects#closed}.
+   */
   public void close(long time) {
-    standing.at(time);
-    closeWanted = true;
+    status.setNow(time);
+    closeRequested = true;
     advance();
   }
 
-  /** Stops at once, answering nothing more: the process is going away, or an operator insists. */
+  /** Stops immediately and fails all requests: the process is exiting, or an operator forces it. */
   public void abandon(String reason, long time) {
-    standing.at(time);
+    status.setNow(time);
     if (state() != CoordinatorState.CLOSED) {
       end(reason);
     }
@@ -199,18 +241,18 @@ public final class CoordinatorMachine {
 
   /** The record may have changed (new members, new size, new mode): read it again. */
   public void recordMayHaveChanged(long time) {
-    standing.at(time);
-    record.doubt();
+    status.setNow(time);
+    record.invalidate();
     advance();
   }
 
   public CoordinatorState state() {
-    return standing.state();
+    return status.state();
   }
 
-  /** What an operator should know: what it waits for, or "". */
+  /** What blocks progress, for operators; "" if nothing does. */
   public String waitingFor() {
-    return standing.waitingFor();
+    return status.waitingFor();
   }
 
   public Optional<VolumeView> view() {
@@ -218,11 +260,11 @@ public final class CoordinatorMachine {
   }
 
   /**
-   * True only if it is certain that no in-sync member holds data: each said so with its promise,
-   * and nothing has been issued since.
+   * True only if the volume is certainly empty: every in-sync member reported so when sealed, and
+   * no write was issued since.
    */
   public boolean knownUnmapped() {
-    return standing.hasServed() && takeover.mappedBlocksSealed() == 0 && writes.nothingIssued();
+    return status.hasServed() && takeover.mappedBlocksSealed() == 0 && writes.nothingIssued();
   }
 
   public CoordinatorCounters counters() {
@@ -234,49 +276,50 @@ public final class CoordinatorMachine {
 
   /** The resync under way, if any. */
   public Optional<Progress> progress() {
-    return joins
+    return resyncs
         .current()
         .map(
             it ->
                 new Progress(
-                    it.target.member().replica(),
+                    it.target().member().replica(),
                     it.state().name(),
                     it.extentsDone(),
                     it.extentsLeft(),
                     it.startedAt()));
   }
 
-  /** A resync in numbers; extents are of 256 KiB. */
+  /** Progress of a resync, in extents of 256 KiB. */
   public record Progress(
       long replica, String state, long extentsDone, long extentsLeft, long startedAt) {}
 
-  // ---- the machine
+  // ---- state machine
 
   private void recordChanged() {
-    if (record.current() != null && !standing.isEnded()) {
-      long freed = members.update(record.membership(), standing.requiredMask(), standing.now());
-      writes.forget(freed);
-      flushes.forget(freed);
+    if (record.current() != null && !status.isEnded()) {
+      long freed =
+          members.update(record.membership(), context.sets().requiredMask(), context.now());
+      writes.clearSlots(freed);
+      flushes.clearSlots(freed);
     }
     advance();
   }
 
-  /** Does what is due until nothing is; inputs that come from inside only ask for another round. */
+  /** Runs to a fixed point. A reentrant call only requests another pass. */
   private void advance() {
     if (advancing) {
-      standing.lookAgain();
+      status.requestPass();
       return;
     }
     advancing = true;
     do {
-      standing.beginLook();
+      status.beginPass();
       step();
-    } while (standing.looksAgain());
+    } while (status.isPassRequested());
     advancing = false;
   }
 
   private void step() {
-    if (standing.isEnded()) {
+    if (status.isEnded()) {
       return;
     }
     if (record.isGone() && isDispensable()) {
@@ -284,19 +327,19 @@ public final class CoordinatorMachine {
       return;
     }
     if (state() == CoordinatorState.OPENING) {
-      takeover.open(closeWanted).ifPresent(this::end);
+      takeover.open(closeRequested).ifPresent(this::end);
       return;
     }
-    record.readIfUncertain(standing.now());
+    record.readIfUncertain(context.now());
     if (!record.uncertain() && fencedByRecord()) {
-      end(departure.isPresent() ? "closed" : "the record names another coordinator or attachment");
+      end(shutdown.isPresent() ? "closed" : "the record names another coordinator or attachment");
       return;
     }
     if (!record.uncertain() && !record.busy()) {
-      standing.trust();
+      context.fence().clearSuspicion();
     }
-    members.connect(standing.now());
-    if (standing.hasServed() && reconfiguration.isOver()) {
+    members.connect(context.now());
+    if (status.hasServed() && eviction.noTrustedMember()) {
       end("all copies have lost their power, or a part: another coordinator has to begin anew");
       return;
     }
@@ -312,23 +355,23 @@ public final class CoordinatorMachine {
       case CLOSING -> closing();
       case OPENING, FENCED, CLOSED -> {}
     }
-    if (!standing.isEnded()) {
+    if (!status.isEnded()) {
       pump();
     }
   }
 
-  /** No front-end needs it, or none does any more. */
+  /** Whether no front-end depends on this coordinator. */
   private boolean isDispensable() {
-    return closeWanted || opening.generation().isEmpty();
+    return closeRequested || opening.generation().isEmpty();
   }
 
   private void pump() {
     if (record.current() != null && state() != CoordinatorState.OPENING) {
-      boolean attemptOpen = joins.current().isPresent() || membersMissing();
-      members.renew(standing.epoch(), writes.watermark(), attemptOpen, standing.now());
+      boolean attemptOpen = resyncs.current().isPresent() || membersMissing();
+      members.renew(context.epoch(), writes.watermark(), attemptOpen, context.now());
     }
-    if (standing.hasServed()) {
-      snapshots.pump(joins, state() == CoordinatorState.SERVING && !closeWanted);
+    if (status.hasServed()) {
+      snapshots.pump(prepareResync, state() == CoordinatorState.SERVING && !closeRequested);
     }
     if (rollback.isPresent()) {
       rollBack(rollback.get());
@@ -341,7 +384,7 @@ public final class CoordinatorMachine {
   }
 
   private boolean membersMissing() {
-    return standing.inSyncCount() < record.membership().members().size();
+    return context.sets().inSyncCount() < record.membership().members().size();
   }
 
   private boolean fencedByRecord() {
@@ -356,38 +399,38 @@ public final class CoordinatorMachine {
   // ---- SERVING
 
   private void startServing() {
-    standing.waitFor("");
+    status.waitFor("");
     writes.startServing();
-    boolean first = !standing.hasServed();
-    standing.served();
-    standing.become(CoordinatorState.SERVING, "all equal");
+    boolean first = !status.hasServed();
+    status.markServed();
+    status.transitionTo(CoordinatorState.SERVING, "all equal");
     if (first) {
       counters.opened++;
-      rollback = wantedRollback();
+      rollback = pendingRollback();
       if (rollback.isEmpty()) {
         effects.serving(record.current());
       }
     }
   }
 
-  /** Only who serves the volume to somebody has its key. */
-  private Optional<Rollback> wantedRollback() {
+  /** A maintenance coordinator cannot roll back: it has no encryption key. */
+  private Optional<Rollback> pendingRollback() {
     Membership membership = record.membership();
     return opening.generation().isEmpty() || membership.rollback() == 0
         ? Optional.empty()
         : Optional.of(
             new Rollback(
-                standing,
+                context,
                 reads,
                 requests,
                 membership.snapshot(membership.rollback()).orElseThrow()));
   }
 
-  /** Front-ends come when the record says that it is over. */
+  /** The front-end starts only once the record shows the rollback as finished. */
   private void rollBack(Rollback wanted) {
     wanted.pump();
     if (!wanted.waitsFor().isEmpty()) {
-      standing.waitFor(wanted.waitsFor());
+      status.waitFor(wanted.waitsFor());
     }
     boolean mayRecord =
         state() == CoordinatorState.SERVING && !record.busy() && !record.uncertain();
@@ -399,33 +442,33 @@ public final class CoordinatorMachine {
       effects.log(opening.volume(), "event=rolled_back blocks=" + wanted.blocksWritten());
       effects.serving(record.current());
     } else {
-      record.swap(record.membership().withRollback(0), standing.now());
+      record.compareAndSet(record.membership().withRollback(0), context.now());
     }
   }
 
   private void serving() {
-    if (record.uncertain() && standing.suspect()) {
+    if (record.uncertain() && context.fence().isSuspected()) {
       return;
     }
     boolean mustChange =
-        !standing.epochIsSealed() || writes.sequenceUsedUp() || reconfiguration.isDue();
+        !context.sets().epochIsSealed() || writes.sequenceExhausted() || reconfiguration.isDue();
     if (mustChange) {
-      standing.become(
+      status.transitionTo(
           CoordinatorState.RECONFIGURING, "members in trouble or the epoch has to move");
-    } else if (closeWanted && requests.idle()) {
-      joins.end("closing");
-      departure = Optional.of(new Departure(standing, writes));
-      standing.become(CoordinatorState.CLOSING, "asked to close");
+    } else if (closeRequested && requests.idle()) {
+      resyncs.end("closing");
+      shutdown = Optional.of(new GracefulShutdown(context, writes));
+      status.transitionTo(CoordinatorState.CLOSING, "asked to close");
     } else {
-      joins.forgetIncomplete();
-      if (joins.advance(!closeWanted, () -> rounds.forEpoch(false))) {
-        standing.become(CoordinatorState.RECONFIGURING, "a member joins");
+      resyncs.finishJoins();
+      if (resyncs.advance(!closeRequested, () -> rounds.forEpoch(false))) {
+        status.transitionTo(CoordinatorState.RECONFIGURING, "a member joins");
       }
     }
-    standing.waitFor(standing.mayIssue() ? "" : whyWritesWait());
+    status.waitFor(context.policy().mayIssue() ? "" : writesBlockedReason());
   }
 
-  private String whyWritesWait() {
+  private String writesBlockedReason() {
     int inSync = record.membership().inSync().size();
     int needed = record.current().copiesToWrite();
     return inSync >= needed
@@ -442,12 +485,12 @@ public final class CoordinatorMachine {
       return;
     }
     switch (reconfiguration.advance()) {
-      case UNDER_WAY -> {}
+      case IN_PROGRESS -> {}
       case RECORDED -> {
         rounds.startOver();
-        standing.become(CoordinatorState.SEALING, "the new view is recorded");
+        status.transitionTo(CoordinatorState.SEALING, "the new view is recorded");
       }
-      case SEALED -> standing.become(CoordinatorState.SERVING, "the view is sealed");
+      case SEALED -> status.transitionTo(CoordinatorState.SERVING, "the view is sealed");
     }
   }
 
@@ -458,35 +501,35 @@ public final class CoordinatorMachine {
       return;
     }
     if (reconfiguration.isDue()) {
-      departure = Optional.empty();
-      standing.become(CoordinatorState.RECONFIGURING, "members in trouble while closing");
-    } else if (departure.orElseThrow().pump(flushes)) {
-      record.swap(
+      shutdown = Optional.empty();
+      status.transitionTo(CoordinatorState.RECONFIGURING, "members in trouble while closing");
+    } else if (shutdown.orElseThrow().pump(flushes)) {
+      record.compareAndSet(
           record
               .membership()
               .withCoordinator(Optional.empty())
               .withEpoch(record.membership().epoch() + 1)
               .withSettled(reconfiguration.settled()),
-          standing.now());
+          context.now());
     }
   }
 
-  // ---- ends
+  // ---- termination
 
   private void end(String reason) {
     if (state() != CoordinatorState.FENCED) {
-      standing.become(CoordinatorState.FENCED, reason);
+      status.transitionTo(CoordinatorState.FENCED, reason);
     }
-    standing.distrust();
+    context.fence().markFenced();
     takeover.cancel();
-    joins.abort(reason);
+    resyncs.abort(reason);
     reads.failAll();
     writes.failAll();
     flushes.failAll();
     requests.failAll();
     snapshots.failAll();
     members.closeAll();
-    standing.become(CoordinatorState.CLOSED, reason);
+    status.transitionTo(CoordinatorState.CLOSED, reason);
     effects.closed(reason);
   }
 
@@ -501,38 +544,38 @@ public final class CoordinatorMachine {
       fencedBy(member.promise(), time);
     }
 
-    /** Its replica may be deleted, and the volume with it. */
+    /** The volume may have been deleted. */
     @Override
     public void memberRefused(long time) {
-      standing.at(time);
+      status.setNow(time);
       if (isDispensable()) {
-        record.doubt();
+        record.invalidate();
       }
     }
 
     @Override
     public void memberLost(MemberLink member, long time) {
-      standing.at(time);
+      status.setNow(time);
     }
 
     @Override
     public void fencedBy(int promise, long time) {
-      standing.at(time);
-      standing.fencedBy(promise);
+      status.setNow(time);
+      context.fence().fencedBy(promise);
     }
 
     @Override
-    public void damaged(MemberLink member, long extent) {
+    public void corruptionReported(MemberLink member, long extent) {
       long first = extent * Blocks.EXTENT_BLOCKS;
-      long left = Blocks.blocksIn(standing.sizeBytes()) - Address.block(first);
+      long left = Blocks.blocksIn(context.sizeBytes()) - Address.block(first);
       if (state() == CoordinatorState.SERVING && left > 0) {
-        reads.heal(member, first, (int) Math.min(Blocks.EXTENT_BLOCKS, left));
+        reads.repairRange(member, first, (int) Math.min(Blocks.EXTENT_BLOCKS, left));
       }
     }
 
     @Override
-    public void answered(long time) {
-      standing.at(time);
+    public void onActivity(long time) {
+      status.setNow(time);
       advance();
     }
   }

@@ -5,20 +5,20 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Life of a coordinator instance; docs/ARCHITECTURE.md tells what each state does. */
+/** Lifecycle of a coordinator instance; see docs/internals/replication.md. */
 public enum CoordinatorState {
-  /** Writing itself into the record. */
+  /** Registering in the record under a new epoch. */
   OPENING,
-  /** Asking every in-sync member for its promise and its tail. */
+  /** Collecting every in-sync member's promise and tail. */
   SEALING,
   /** Making the members equal on the union of their tails. */
   CONVERGING,
   SERVING,
   /** Changing the in-sync set or the epoch, then sealing the new view. */
   RECONFIGURING,
-  /** Draining, flushing, releasing leases, leaving the record. */
+  /** Draining, flushing, releasing leases and deregistering. */
   CLOSING,
-  /** Another one is recorded: nothing more is answered. */
+  /** Superseded or stopping: no request succeeds any more. */
   FENCED,
   CLOSED;
 

@@ -6,12 +6,13 @@ import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Source;
 
 /**
- * What a {@link ReplicaMachine} wants done. Loop thread only; nothing here calls the machine back.
+ * The side effects of a {@link ReplicaMachine}. Implementations never call back synchronously. Loop
+ * thread only.
  */
 public interface ReplicaEffects {
   /** Opens a link to the node of a resync source. */
   void connect(Source source, Link.Handler<Message> handler);
 
-  /** One line of the log, for state changes and what an operator should see. */
+  /** Logs one line. */
   void log(VolumeId volume, String event);
 }

@@ -9,14 +9,12 @@ import io.ashlar.wire.Message.Done;
 import io.ashlar.wire.Message.Outcome;
 
 /**
- * A replica's end of one connection: who speaks, and how much space was promised to them on it.
- * Loop thread only. An answer to an ended session goes nowhere.
+ * A replica's end of one connection, with credit-based flow control: space is reserved before it is
+ * granted, so a write within its credit never runs out of space (I18). Outside the protocol
+ * packages this is an opaque handle. Loop thread only.
  */
 public final class ReplicaSession {
-  /**
-   * Space promised ahead of use, in blocks: two of the largest requests in flight per credit
-   * answer.
-   */
+  /** Credit granted ahead of use, in blocks: enough for two of the largest requests. */
   static final int CREDIT_WINDOW_BLOCKS = 2048;
 
   private static final int CREDIT_STEP_BLOCKS = 256;
@@ -25,47 +23,47 @@ public final class ReplicaSession {
   private static final int CREDIT_STEP_BLOCKS_MIN = 16;
 
   /**
-   * Left for what asks for space at the moment it needs it, which is a resync: two extents. A
-   * session that says nothing would keep it out of a small disk for ever.
+   * Headroom for resyncs, which reserve space on demand. Without it, an idle session could block
+   * them forever on a small disk.
    */
-  private static final int NOT_PROMISED_BLOCKS = 2 * Blocks.EXTENT_BLOCKS;
+  private static final int HEADROOM_BLOCKS = 2 * Blocks.EXTENT_BLOCKS;
 
   private final Link<Message> link;
   private final ReplicaStore store;
 
-  /** The coordinator that said hello here; null on the connection of a resync target. */
+  /** The connected coordinator; null if the peer is a resync target. */
   private final CoordinatorRef from;
 
   private long granted;
   private long used;
   private boolean ended;
 
-  ReplicaSession(Link<Message> link, ReplicaStore store, CoordinatorRef from) {
+  public ReplicaSession(Link<Message> link, ReplicaStore store, CoordinatorRef from) {
     this.link = link;
     this.store = store;
     this.from = from;
   }
 
-  CoordinatorRef from() {
+  public CoordinatorRef from() {
     return from;
   }
 
-  /** Whether this instance of a coordinator said hello here. */
-  boolean isOf(long instance) {
+  /** Whether the peer is this coordinator instance. */
+  public boolean isOf(long instance) {
     return from != null && from.instance() == instance;
   }
 
-  /** Whether space is kept for it. */
-  boolean hasSpace() {
+  /** Whether it holds unused credit. */
+  public boolean hasCredit() {
     return granted > used;
   }
 
-  boolean ended() {
+  public boolean ended() {
     return ended;
   }
 
-  /** Takes the message over. */
-  void send(Message message) {
+  /** Takes ownership of the message, and drops it if the session has ended. */
+  public void send(Message message) {
     if (ended) {
       message.discard();
     } else {
@@ -73,16 +71,16 @@ public final class ReplicaSession {
     }
   }
 
-  void done(long request, Outcome outcome, long detail) {
+  public void done(long request, Outcome outcome, long detail) {
     send(new Done(request, outcome, granted, detail));
   }
 
-  /** Tops the promised space up to the window, as far as the disk can. */
-  void grant() {
+  /** Tops the credit up to the window, as far as free space allows. */
+  public void grant() {
     int step = CREDIT_STEP_BLOCKS;
     while (!ended && granted - used < CREDIT_WINDOW_BLOCKS && step >= CREDIT_STEP_BLOCKS_MIN) {
-      if (store.reserve(step + NOT_PROMISED_BLOCKS)) {
-        store.unreserve(NOT_PROMISED_BLOCKS);
+      if (store.reserve(step + HEADROOM_BLOCKS)) {
+        store.unreserve(HEADROOM_BLOCKS);
         granted += step;
       } else {
         step /= 2;
@@ -91,10 +89,9 @@ public final class ReplicaSession {
   }
 
   /**
-   * Uses up space for a write: first what was promised, else what can still be had. False if
-   * neither.
+   * Takes space for a write from the credit, or else from free space. False if neither suffices.
    */
-  boolean spend(int blocks) {
+  public boolean spend(int blocks) {
     if (granted - used >= blocks) {
       used += blocks;
       return true;
@@ -102,15 +99,15 @@ public final class ReplicaSession {
     return store.reserve(blocks);
   }
 
-  /** Gives back the space that was not used; the link is closed by the caller or gone already. */
-  void end() {
+  /** Releases unused credit. Does not close the link. */
+  public void end() {
     if (!ended) {
       ended = true;
       store.unreserve((int) (granted - used));
     }
   }
 
-  void endAndClose() {
+  public void endAndClose() {
     end();
     link.close();
   }

@@ -16,6 +16,9 @@ import java.util.Optional;
  * another node, so nodes cannot deadlock. Loop thread only.
  */
 public final class ResyncBudget {
+  /** The coordinator's timeout for one part. */
+  public static final long PULL_NANOS_MAX = 30_000_000_000L;
+
   private static final long SECOND = 1_000_000_000L;
 
   /** A part that has waited this long is deferred, well before the coordinator's timeout. */
@@ -40,10 +43,10 @@ public final class ResyncBudget {
    * @param retriesForever false for a coordinator of the first release, which restarts the resync
    *     from the beginning after 20 deferrals
    */
-  record Demand(ResyncHint hint, int inSync, int extents, boolean retriesForever) {}
+  public record Demand(ResyncHint hint, int inSync, int extents, boolean retriesForever) {}
 
   /** A waiting part. It is started or deferred at most once. */
-  interface Part {
+  public interface Part {
     /** Whether it may no longer start as it was requested. */
     boolean isStale();
 
@@ -146,7 +149,7 @@ public final class ResyncBudget {
   }
 
   /** One replica's claim on the budget, over all its resync attempts. */
-  final class Ticket {
+  public final class Ticket {
     private State state = State.IDLE;
     private long since;
     private long arrival;
@@ -161,7 +164,7 @@ public final class ResyncBudget {
     private long backoffNanos;
 
     /** A resync that fails repeatedly ranks last for a while, or it would starve the others. */
-    void attemptBegins() {
+    public void attemptBegins() {
       long now = clock.nanos();
       if (begun && !backsOff(now)) {
         backoffNanos =
@@ -174,28 +177,28 @@ public final class ResyncBudget {
     }
 
     /** Replaces the previous request. Starts the part within this call if the budget allows. */
-    void request(Demand nextDemand, Part nextPart) {
+    public void request(Demand nextDemand, Part nextPart) {
       release();
       demand = nextDemand;
       part = nextPart;
-      become(State.WAITING, clock.nanos());
+      transitionTo(State.WAITING, clock.nanos());
       queue.add(this);
       schedule();
     }
 
-    void partEnded() {
-      become(State.IDLE, clock.nanos());
+    public void partEnded() {
+      transitionTo(State.IDLE, clock.nanos());
       schedule();
     }
 
     /** Keeps the slot during work other than a transfer. */
-    void keepAlive() {
+    public void keepAlive() {
       if (state == State.IDLE) {
         since = clock.nanos();
       }
     }
 
-    void completed() {
+    public void completed() {
       begun = false;
       failedBefore = false;
       backoffNanos = 0;
@@ -204,7 +207,7 @@ public final class ResyncBudget {
     }
 
     /** Leaves the queue; a waiting part is dropped without a response. */
-    void release() {
+    public void release() {
       queue.remove(this);
       state = State.IDLE;
       part = null;
@@ -219,7 +222,7 @@ public final class ResyncBudget {
           && now - failedAt < (writesBlocked() ? BACKOFF_NANOS_MIN : backoffNanos);
     }
 
-    private void become(State next, long now) {
+    private void transitionTo(State next, long now) {
       state = next;
       since = now;
     }
@@ -227,7 +230,7 @@ public final class ResyncBudget {
     private void start(long now) {
       charge(demand.extents, now);
       begun = true;
-      become(State.TRANSFERRING, now);
+      transitionTo(State.TRANSFERRING, now);
       part.start();
     }
 
@@ -235,7 +238,7 @@ public final class ResyncBudget {
       long timeout =
           switch (state) {
             case WAITING -> part.isStale() ? 0 : WAIT_NANOS_MAX;
-            case TRANSFERRING -> DeltaCopy.PULL_NANOS_MAX;
+            case TRANSFERRING -> PULL_NANOS_MAX;
             case IDLE -> IDLE_NANOS_MAX;
           };
       if (now - since < timeout) {
@@ -246,7 +249,7 @@ public final class ResyncBudget {
       } else if (begun && !demand.retriesForever && !part.isStale()) {
         start(now); // out of turn: restarted again and again, it might never complete
       } else {
-        become(State.IDLE, now);
+        transitionTo(State.IDLE, now);
         part.defer();
       }
     }

@@ -12,15 +12,15 @@ import java.util.Optional;
  * @param writesBlocked the volume has fewer in-sync replicas than its failure mode requires
  * @param sizeClass bit length of the number of extents left to pull; 1 to 63
  */
-record ResyncHint(boolean writesBlocked, int sizeClass) {
+public record ResyncHint(boolean writesBlocked, int sizeClass) {
   /** The largest delta that counts as a catch-up and not as a rebuild: just under 1 GiB. */
-  static final long CATCH_UP_EXTENTS_MAX = 4095;
+  public static final long CATCH_UP_EXTENTS_MAX = 4095;
 
   private static final long BLOCKED_BIT = 1L << 62;
   private static final int SIZE_SHIFT = 56;
   private static final int SIZE_MASK = 0x3f;
 
-  static ResyncHint of(boolean writesBlocked, long extentsLeft) {
+  public static ResyncHint of(boolean writesBlocked, long extentsLeft) {
     return new ResyncHint(writesBlocked, sizeClassOf(extentsLeft));
   }
 
@@ -29,14 +29,14 @@ record ResyncHint(boolean writesBlocked, int sizeClass) {
   }
 
   /** Empty if the coordinator sent none. */
-  static Optional<ResyncHint> ofRequestId(long request) {
+  public static Optional<ResyncHint> ofRequestId(long request) {
     int sizeClass = (int) (request >>> SIZE_SHIFT) & SIZE_MASK;
     return sizeClass == 0
         ? Optional.empty()
         : Optional.of(new ResyncHint((request & BLOCKED_BIT) != 0, sizeClass));
   }
 
-  long requestId(long sequence) {
+  public long requestId(long sequence) {
     return sequence | ((long) sizeClass << SIZE_SHIFT) | (writesBlocked ? BLOCKED_BIT : 0);
   }
 

@@ -5,23 +5,20 @@ import static io.ashlar.model.Invariants.require;
 import java.time.Duration;
 
 /**
- * The times of the protocol, in nanoseconds, and the resync limits. Clocks protect reads only; no
- * write depends on time. Nodes with different ones work together: a coordinator tells members how
- * long its lease is.
+ * Protocol timeouts, in nanoseconds, and resync limits. Only reads depend on clocks for safety.
+ * Nodes may use different values, since each renewal carries the lease duration.
  *
- * @param lease how long a member lets a coordinator read after it sent a renewal
- * @param renew how often the lease is renewed; also the heartbeat
- * @param memberTimeout silence after which a member is removed from the in-sync set
- * @param tick how often machines look at the clock
- * @param selfSync a replica with unsynced writes syncs at least this often
- * @param storeRetry pause before a record operation without an answer is tried again
- * @param lostAfterPowerLoss silence after which a member is not waited for any more when all others
- *     have lost their power
- * @param clonePause shortest pause between two extents that a new volume's copy takes from its
- *     source
- * @param resyncExtentsPerSecond most that all resyncs into a node move together, and each one that
- *     it coordinates, in extents of 256 KiB; 0: no limit
- * @param resyncConcurrency resyncs into a node that transfer data at once; 0: no limit
+ * @param lease how long a coordinator may serve reads after sending a renewal
+ * @param renew interval of lease renewals, which are also the heartbeat
+ * @param memberTimeout how long a member may be unresponsive before it is evicted
+ * @param tick interval of timeout checks
+ * @param selfSync longest interval between syncs of a replica with unsynced writes
+ * @param storeRetry delay before a failed record operation is retried
+ * @param lostAfterPowerLoss how long to wait for a missing member when all others have lost power
+ * @param clonePause minimum pause between two extents that a clone copies from its source
+ * @param resyncExtentsPerSecond rate limit, in extents of 256 KiB, for all resyncs into a node
+ *     together and for each one that it coordinates; 0 for none
+ * @param resyncConcurrency limit on resyncs that transfer into a node at once; 0 for none
  */
 public record Timing(
     long lease,
@@ -48,7 +45,7 @@ public record Timing(
           0,
           0);
 
-  /** For quiet networks and processors: a failure is noticed sooner, and so is what is none. */
+  /** Faster failure detection, at the risk of false positives on busy networks or CPUs. */
   public static final Timing FAST =
       new Timing(
           Duration.ofSeconds(1).toNanos(),
@@ -61,7 +58,7 @@ public record Timing(
           0,
           0);
 
-  /** The longest lease that anybody is given: what a process does not know about an older one. */
+  /** The longest lease a replica grants. After a restart it assumes that one is outstanding. */
   public static final long LEASE_MAX = DEFAULT.lease;
 
   public Timing {
@@ -135,10 +132,8 @@ public record Timing(
         next);
   }
 
-  /**
-   * What a member waits before it promises a higher epoch: the lease and a tenth for clock drift.
-   */
-  static long atMember(long lease) {
+  /** How long a replica honours a lease: its duration plus 10% for clock drift. */
+  public static long atMember(long lease) {
     return lease + lease / 10;
   }
 }

@@ -1,8 +1,12 @@
 /**
- * The replication protocol as pure machines: {@link io.ashlar.protocol.CoordinatorMachine}, {@link
- * io.ashlar.protocol.ReplicaMachine} and {@link io.ashlar.protocol.ResyncMachine}. They have no
- * clock, no socket, no disk and no thread; they are called on their loop with the time and an
- * input, and write what must happen into an effects interface, which production executes and the
- * simulator executes too.
+ * The replication protocol, as two deterministic state machines: {@link
+ * io.ashlar.protocol.CoordinatorMachine} and {@link io.ashlar.protocol.ReplicaMachine}. They own no
+ * clock, socket or thread. They run on the data loop and act through effects interfaces, which
+ * production and the simulator both implement.
+ *
+ * <p>The subpackages are internal. Each may use only those after it: {@code membership}, {@code
+ * resync}, {@code snapshot}, {@code io}, {@code state}, {@code peer}. {@code replica} is
+ * independent of them. Comments cite invariants by number (I3); docs/internals/invariants.md
+ * defines them.
  */
 package io.ashlar.protocol;

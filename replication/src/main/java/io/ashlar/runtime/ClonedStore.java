@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * A copy that begins with a snapshot of another volume, while {@link ReplicaFilling} has not given
+ * A copy that begins with a snapshot of another volume, while {@link CloneHydrator} has not given
  * it everything: where it has nothing of a block, the snapshot in that volume's copy on the same
  * node has the answer. So the volume can be used at once, whatever its size. From the moment when
  * its state names no source any more, all of this is only passed on.

@@ -35,9 +35,9 @@ public final class ReplicaHost {
   private final ResyncBudget resyncBudget;
   private final Map<VolumeId, ReplicaMachine> machines = new TreeMap<>();
   private final Map<VolumeId, ReplicaStore> stores = new TreeMap<>();
-  private final Map<VolumeId, ReplicaFilling> fillings = new TreeMap<>();
+  private final Map<VolumeId, CloneHydrator> fillings = new TreeMap<>();
   private final ClonedStore.Sources sources = new Sources();
-  private final VolumeTurns changes = new VolumeTurns();
+  private final VolumeSequencer changes = new VolumeSequencer();
   private boolean stopped;
 
   public ReplicaHost(NodePorts ports, StoreEngine engine) {
@@ -62,7 +62,7 @@ public final class ReplicaHost {
       return;
     }
     ClonedStore clone = new ClonedStore(own, sources, ports.pool());
-    ReplicaFilling filling = new ReplicaFilling(ports, machine(clone), own, clone, sources);
+    CloneHydrator filling = new CloneHydrator(ports, machine(clone), own, clone, sources);
     fillings.put(own.meta().volume(), filling);
     filling.start();
   }
@@ -168,7 +168,7 @@ public final class ReplicaHost {
       return;
     }
     stores.remove(volume);
-    Optional.ofNullable(fillings.remove(volume)).ifPresent(ReplicaFilling::stop);
+    Optional.ofNullable(fillings.remove(volume)).ifPresent(CloneHydrator::stop);
     ReplicaMachine machine = machines.remove(volume);
     if (machine != null) {
       machine.shutDown("deleted");
@@ -321,7 +321,7 @@ public final class ReplicaHost {
   /** The process stops: links end, and no new one is served. */
   public void stop() {
     stopped = true;
-    fillings.values().forEach(ReplicaFilling::stop);
+    fillings.values().forEach(CloneHydrator::stop);
     machines.values().forEach(machine -> machine.shutDown("the node stops"));
   }
 

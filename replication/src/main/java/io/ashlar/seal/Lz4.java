@@ -10,7 +10,7 @@ import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4SafeDecompressor;
 
 /** LZ4 blocks without a frame. Keeps nothing between two blocks. */
-final class Lz4 implements Shrinker {
+final class Lz4 implements Compressor {
   private final LZ4Compressor compressor;
 
   /** The one that is told both lengths, and so stays within them. */
@@ -35,18 +35,18 @@ final class Lz4 implements Shrinker {
   }
 
   @Override
-  public int shrunkBytesMax() {
+  public int compressedBytesMax() {
     return compressor.maxCompressedLength(BLOCK_BYTES);
   }
 
   /** With room for whatever comes out: to run out of it would be an exception for each block. */
   @Override
-  public int shrink(ByteBuffer plain, int from, ByteBuffer out) {
-    return compressor.compress(plain, from, BLOCK_BYTES, out, 0, shrunkBytesMax());
+  public int compress(ByteBuffer plain, int from, ByteBuffer out) {
+    return compressor.compress(plain, from, BLOCK_BYTES, out, 0, compressedBytesMax());
   }
 
   @Override
-  public boolean restore(ByteBuffer stored, int from, int lengthBytes, ByteBuffer out, int to) {
+  public boolean decompress(ByteBuffer stored, int from, int lengthBytes, ByteBuffer out, int to) {
     try {
       return decompressor.decompress(stored, from, lengthBytes, out, to, BLOCK_BYTES)
           == BLOCK_BYTES;

@@ -23,9 +23,9 @@ public final class Opener {
   private final boolean asStored;
 
   /** Loaded when the first block asks for it: most nodes never see both. */
-  private Shrinker lz4;
+  private Compressor lz4;
 
-  private Shrinker zstandard;
+  private Compressor zstandard;
 
   /**
    * @param cipherOrNull of the volume, if it is encrypted. Then all of its blocks are: one that is
@@ -116,32 +116,32 @@ public final class Opener {
       return false;
     }
     if (!encrypted) {
-      return restore(seal, stored, from, out, to);
+      return decompress(seal, stored, from, out, to);
     }
     long block = Address.block(run.firstBlock() + index); // of a snapshot: as the volume had it
     ByteBuffer decrypted = cipher.decrypt(block, run.versions()[index], seal, stored, from);
-    return decrypted != null && restore(seal, decrypted, 0, out, to);
+    return decrypted != null && decompress(seal, decrypted, 0, out, to);
   }
 
-  private boolean restore(
+  private boolean decompress(
       BlockSeal sealOrNull, ByteBuffer stored, int from, ByteBuffer out, int to) {
     if (sealOrNull == null || sealOrNull.codec() == Codec.RAW) {
       out.put(to, stored, from, BLOCK_BYTES);
       return true;
     }
     int length = sealOrNull.storedBytes();
-    Shrinker shrinker = sealOrNull.codec() == Codec.LZ4 ? lz4() : zstandard();
-    return shrinker.restore(stored, from, length, out, to);
+    Compressor algorithm = sealOrNull.codec() == Codec.LZ4 ? lz4() : zstandard();
+    return algorithm.decompress(stored, from, length, out, to);
   }
 
-  private Shrinker lz4() {
+  private Compressor lz4() {
     if (lz4 == null) {
       lz4 = Lz4.fastest();
     }
     return lz4;
   }
 
-  private Shrinker zstandard() {
+  private Compressor zstandard() {
     if (zstandard == null) {
       zstandard = new Zstandard();
     }

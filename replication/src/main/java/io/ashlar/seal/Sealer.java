@@ -21,10 +21,10 @@ public final class Sealer {
   static final int BLOCKS_BESIDE_MIN = 8;
 
   /** Null if blocks are not made smaller. */
-  private final Shrinking shrinking;
+  private final AdaptiveCompressor compressor;
 
   /** The same for the thread beside the loop. */
-  private final Shrinking shrinkingBeside;
+  private final AdaptiveCompressor shrinkingBeside;
 
   private final PayloadPool pool;
   private final BlockCipher cipher;
@@ -57,9 +57,9 @@ public final class Sealer {
         cipherOrNull);
   }
 
-  Sealer(Shrinker shrinkerOrNull, PayloadPool pool, BlockCipher cipherOrNull) {
-    this.shrinking = shrinkerOrNull == null ? null : new Shrinking(shrinkerOrNull);
-    this.shrinkingBeside = shrinkerOrNull == null ? null : new Shrinking(shrinkerOrNull);
+  Sealer(Compressor shrinkerOrNull, PayloadPool pool, BlockCipher cipherOrNull) {
+    this.compressor = shrinkerOrNull == null ? null : new AdaptiveCompressor(shrinkerOrNull);
+    this.shrinkingBeside = shrinkerOrNull == null ? null : new AdaptiveCompressor(shrinkerOrNull);
     this.pool = pool;
     this.cipher = cipherOrNull;
   }
@@ -72,7 +72,7 @@ public final class Sealer {
    * @param plain whole blocks; borrowed
    */
   public ShrunkBlocks shrinkBeside(Payload plain) {
-    boolean worth = shrinking != null && plain.lengthBytes() >= BLOCKS_BESIDE_MIN * BLOCK_BYTES;
+    boolean worth = compressor != null && plain.lengthBytes() >= BLOCKS_BESIDE_MIN * BLOCK_BYTES;
     return worth ? new ShrunkBlocks(shrinkingBeside, plain, pool.lease(plain.lengthBytes())) : null;
   }
 
@@ -85,7 +85,7 @@ public final class Sealer {
    * Takes {@code plain} over, which is whole blocks of 4096 bytes. If all of them are to be stored
    * as they are it is passed on; otherwise the payload of the result is a new one.
    *
-   * <p>Which blocks are tried at all depends on those before: see {@link Hope}.
+   * <p>Which blocks are tried at all depends on those before: see {@link CompressibilityHeuristic}.
    *
    * @param shrunkOrNull of the same blocks, if they were made smaller before; taken over too
    * @param firstBlock address of the first one, in blocks
@@ -143,9 +143,9 @@ public final class Sealer {
       storedBytes = shrunkOrNull.storedBytes(index);
       stored = shrunkOrNull.bytes();
       storedFrom = at;
-    } else if (shrinking != null) {
-      storedBytes = shrinking.shrink(plain, at);
-      stored = shrinking.shrunk();
+    } else if (compressor != null) {
+      storedBytes = compressor.compress(plain, at);
+      stored = compressor.compressed();
       storedFrom = 0;
     } else {
       storedBytes = BLOCK_BYTES;
@@ -155,7 +155,7 @@ public final class Sealer {
       storedFrom = at;
       return Codec.RAW;
     }
-    return shrunkOrNull != null ? shrunkOrNull.codec() : shrinking.codec();
+    return shrunkOrNull != null ? shrunkOrNull.codec() : compressor.codec();
   }
 
   /** Null if it is to be stored as it is. */

@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
  * again, if its coordinator ends, still holds them.
  */
 public final class ShrunkBlocks implements Runnable {
-  private final Shrinking shrinking;
+  private final AdaptiveCompressor compressor;
   private final Payload plain;
   private final ByteBuffer from;
 
@@ -26,8 +26,8 @@ public final class ShrunkBlocks implements Runnable {
    * @param plain whole blocks; one more count of it is held until the release
    * @param room as large; taken over
    */
-  ShrunkBlocks(Shrinking shrinking, Payload plain, Payload room) {
-    this.shrinking = shrinking;
+  ShrunkBlocks(AdaptiveCompressor compressor, Payload plain, Payload room) {
+    this.compressor = compressor;
     this.plain = plain.retain();
     this.from = plain.view();
     this.room = room;
@@ -39,15 +39,15 @@ public final class ShrunkBlocks implements Runnable {
   public void run() {
     for (int i = 0; i < storedBytes.length; i++) {
       int at = i * BLOCK_BYTES;
-      storedBytes[i] = shrinking.shrink(from, at);
+      storedBytes[i] = compressor.compress(from, at);
       if (storedBytes[i] < BLOCK_BYTES) {
-        to.put(at, shrinking.shrunk(), 0, storedBytes[i]);
+        to.put(at, compressor.compressed(), 0, storedBytes[i]);
       }
     }
   }
 
   Codec codec() {
-    return shrinking.codec();
+    return compressor.codec();
   }
 
   /** 4096 if the block did not become smaller. */

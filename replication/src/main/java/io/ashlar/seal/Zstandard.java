@@ -17,18 +17,18 @@ import java.nio.ByteBuffer;
  * anywhere. So each thread has its own, for all volumes, and nobody frees them: the data loop and
  * the thread beside it live as long as the process.
  */
-final class Zstandard implements Shrinker {
+final class Zstandard implements Compressor {
   private static final int LEVEL = 1;
   private static final ThreadLocal<Contexts> CONTEXTS = ThreadLocal.withInitial(Contexts::new);
 
-  private final int shrunkBytesMax;
+  private final int compressedBytesMax;
 
   /**
    * @throws IllegalStateException if the native code cannot be loaded
    */
   Zstandard() {
     try {
-      shrunkBytesMax = Math.toIntExact(Zstd.compressBound(BLOCK_BYTES));
+      compressedBytesMax = Math.toIntExact(Zstd.compressBound(BLOCK_BYTES));
     } catch (LinkageError e) {
       throw new IllegalStateException(
           "zstd: no native library, which is unpacked into "
@@ -56,12 +56,12 @@ final class Zstandard implements Shrinker {
   }
 
   @Override
-  public int shrunkBytesMax() {
-    return shrunkBytesMax;
+  public int compressedBytesMax() {
+    return compressedBytesMax;
   }
 
   @Override
-  public int shrink(ByteBuffer plain, int from, ByteBuffer out) {
+  public int compress(ByteBuffer plain, int from, ByteBuffer out) {
     Contexts contexts = CONTEXTS.get();
     ByteBuffer source = plain;
     int sourceFrom = from;
@@ -70,11 +70,11 @@ final class Zstandard implements Shrinker {
       sourceFrom = 0;
     }
     return contexts.compressor.compressDirectByteBuffer(
-        out, 0, shrunkBytesMax, source, sourceFrom, BLOCK_BYTES);
+        out, 0, compressedBytesMax, source, sourceFrom, BLOCK_BYTES);
   }
 
   @Override
-  public boolean restore(ByteBuffer stored, int from, int lengthBytes, ByteBuffer out, int to) {
+  public boolean decompress(ByteBuffer stored, int from, int lengthBytes, ByteBuffer out, int to) {
     Contexts contexts = CONTEXTS.get();
     ByteBuffer source = stored;
     int sourceFrom = from;

@@ -42,7 +42,7 @@ final class CoordinatorMachineTest {
   /** Else two members that lose their power one after the other could take all with them. */
   @Test
   void aMemberIsRemovedWhenAllOthersHaveAnsweredSince() {
-    PlayedCluster cluster = PlayedCluster.serving(3);
+    ScriptedCluster cluster = ScriptedCluster.serving(3);
     cluster.passUntil(it -> it.member(3).heard(Renew.class).size() == 2);
     cluster.pass(100);
     cluster.member(2).disappear();
@@ -59,7 +59,7 @@ final class CoordinatorMachineTest {
   /** As for a disk that is about to fail: it answers, but later than all others, each time. */
   @Test
   void whoKeepsOthersWaitingIsLeftOutForAWhile() {
-    PlayedCluster cluster = PlayedCluster.serving(3);
+    ScriptedCluster cluster = ScriptedCluster.serving(3);
     writeWithALateMember(cluster);
     assertThat(cluster.membership().inSync()).containsExactly(1L, 2L);
 
@@ -79,8 +79,8 @@ final class CoordinatorMachineTest {
 
   @Test
   void aSlowMemberStaysIfWritesNeedIt() {
-    PlayedCluster cluster =
-        new PlayedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.IN_SYNC);
+    ScriptedCluster cluster =
+        new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.IN_SYNC);
     cluster.setMode(FailureMode.HARD);
     cluster.open();
     writeWithALateMember(cluster);
@@ -90,14 +90,14 @@ final class CoordinatorMachineTest {
   /** Whatever the failure mode: a loss of the other one would be a loss of data. */
   @Test
   void aSlowMemberStaysIfItIsTheOnlyOtherCopy() {
-    PlayedCluster cluster = PlayedCluster.serving(2);
+    ScriptedCluster cluster = ScriptedCluster.serving(2);
     writeWithALateMember(cluster);
     assertThat(cluster.recorded()).allMatch(each -> each.inSync().size() == 2);
   }
 
   /** The last one answers after 150 ms, for as long as it takes to judge it. */
-  private static void writeWithALateMember(PlayedCluster cluster) {
-    PlayedMember late = cluster.member(cluster.membership().members().size());
+  private static void writeWithALateMember(ScriptedCluster cluster) {
+    ScriptedMember late = cluster.member(cluster.membership().members().size());
     late.keepBack(Write.class);
     for (int i = 0; i < 75; i++) {
       CompletableFuture<Status> write = cluster.write(i);
@@ -112,7 +112,7 @@ final class CoordinatorMachineTest {
   /** One question without an answer tells a slow one from a dead one if there are other answers. */
   @Test
   void whoIsStuckComesBackLaterThanWhoWasDead() {
-    PlayedCluster cluster = PlayedCluster.serving(4);
+    ScriptedCluster cluster = ScriptedCluster.serving(4);
     cluster.member(2).keepBack(Write.class);
     CompletableFuture<Status> first = cluster.write(0);
     cluster.pass(2_500);
@@ -136,7 +136,7 @@ final class CoordinatorMachineTest {
   /** Else it is brought back at once, and gets stuck again, for as long as its disk is slow. */
   @Test
   void whoWasStuckRestsThoughItAnswersBeforeTheRecordIsChanged() {
-    PlayedCluster cluster = PlayedCluster.serving(4);
+    ScriptedCluster cluster = ScriptedCluster.serving(4);
     cluster.member(2).keepBack(Write.class);
     cluster.recordGoesOutAt(next -> next.inSyncCount() == 3);
     CompletableFuture<Status> write = cluster.write(0);
@@ -152,7 +152,7 @@ final class CoordinatorMachineTest {
   /** It is still known while the old view needs it; to wait for it would keep all others out. */
   @Test
   void whoIsNoMemberAnyMoreIsNotBroughtBack() {
-    PlayedCluster cluster = PlayedCluster.serving(4);
+    ScriptedCluster cluster = ScriptedCluster.serving(4);
     cluster.member(3).keepBack(message -> true);
     cluster.member(4).keepBack(Seal.class);
     cluster.passUntil(it -> it.membership().inSyncCount() == 3);
@@ -170,7 +170,7 @@ final class CoordinatorMachineTest {
   /** It will not answer any more: its copy is deleted as soon as the record does not name it. */
   @Test
   void whatWasAskedOfAMemberThatLeftIsAskedOfAnother() {
-    PlayedCluster cluster = PlayedCluster.serving(3);
+    ScriptedCluster cluster = ScriptedCluster.serving(3);
     cluster.member(1).keepBack(Read.class);
     CompletableFuture<Status> read = cluster.read(0);
     cluster.passUntil(it -> it.membership().inSyncCount() == 2);
@@ -188,8 +188,8 @@ final class CoordinatorMachineTest {
   /** Nobody writes there any more: it stays damaged until another copy makes it good. */
   @Test
   void whatHasRottedInASnapshotIsMadeGood() {
-    PlayedCluster cluster = PlayedCluster.serving(3);
-    PlayedMember rotten = findsDamage(cluster, Address.of(7, 0));
+    ScriptedCluster cluster = ScriptedCluster.serving(3);
+    ScriptedMember rotten = findsDamage(cluster, Address.of(7, 0));
     assertThat(rotten.heard(Write.class))
         .as("repairs")
         .anyMatch(write -> write.run().firstBlock() == Address.of(7, 0));
@@ -197,8 +197,8 @@ final class CoordinatorMachineTest {
 
   @Test
   void aSnapshotThatIsGoneIsNotAskedForAgainAndAgain() {
-    PlayedCluster cluster = PlayedCluster.serving(3);
-    PlayedMember other = cluster.member(1);
+    ScriptedCluster cluster = ScriptedCluster.serving(3);
+    ScriptedMember other = cluster.member(1);
     other.keepBack(Read.class);
     findsDamage(cluster, Address.of(7, 0));
     other.answerKeptBack(read -> new Done(((Read) read).request(), Outcome.REFUSED, 1_000, 0));
@@ -207,8 +207,8 @@ final class CoordinatorMachineTest {
   }
 
   /** Scrubbing finds one damaged block at the second member, which is returned. */
-  private static PlayedMember findsDamage(PlayedCluster cluster, long address) {
-    PlayedMember rotten = cluster.member(2);
+  private static ScriptedMember findsDamage(ScriptedCluster cluster, long address) {
+    ScriptedMember rotten = cluster.member(2);
     rotten.keepBack(Renew.class);
     cluster.passUntil(it -> rotten.hasKeptBack());
     rotten.keepBack(Read.class);
@@ -228,7 +228,7 @@ final class CoordinatorMachineTest {
   /** No copy has a block of the volume intact any more, and the snapshot has another one there. */
   @Test
   void aRollbackReplacesABlockThatIsLost() {
-    PlayedCluster cluster = new PlayedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC);
+    ScriptedCluster cluster = new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC);
     Snapshot snapshot = new Snapshot(7, 1);
     cluster.change(
         before -> before.withSnapshots(List.of(snapshot)).withRollback(snapshot.number()));
@@ -243,7 +243,7 @@ final class CoordinatorMachineTest {
   /** The snapshot's block is lost, and the volume's is not: an operator has to know. */
   @Test
   void aRollbackTellsWhatItWaitsFor() {
-    PlayedCluster cluster = new PlayedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC);
+    ScriptedCluster cluster = new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC);
     cluster.change(before -> before.withSnapshots(List.of(new Snapshot(7, 1))).withRollback(7));
     cluster.member(1).loses(Address.of(7, 3));
     cluster.member(2).loses(Address.of(7, 3));
@@ -255,7 +255,7 @@ final class CoordinatorMachineTest {
   /** What a member that goes may lack is not settled, whatever was given out. */
   @Test
   void settledIsWhatEveryMemberHas() {
-    PlayedCluster cluster = PlayedCluster.serving(3);
+    ScriptedCluster cluster = ScriptedCluster.serving(3);
     cluster.member(3).keepBack(message -> true);
     CompletableFuture<Status> write = cluster.write(0);
     long version = cluster.member(1).heard(Write.class).getLast().run().versions()[0];
@@ -271,7 +271,7 @@ final class CoordinatorMachineTest {
   /** Others are served while a large write is compressed, on other blocks at least. */
   @Test
   void aLargeWriteIsNotInTheWay() {
-    PlayedCluster cluster = PlayedCluster.serving(2);
+    ScriptedCluster cluster = ScriptedCluster.serving(2);
     CompletableFuture<Status> large = cluster.write(0, 16);
     CompletableFuture<Status> beneath = cluster.write(3);
     assertThat(cluster.write(20)).isCompletedWithValue(Status.OK);
@@ -286,7 +286,7 @@ final class CoordinatorMachineTest {
   /** And its bytes stay until the other thread has done with them. */
   @Test
   void aLargeWriteIsAnsweredWhenTheCoordinatorEnds() {
-    PlayedCluster cluster = PlayedCluster.serving(2);
+    ScriptedCluster cluster = ScriptedCluster.serving(2);
     CompletableFuture<Status> large = cluster.write(0, 16);
     cluster.abandon();
     assertThat(large).isCompletedWithValue(Status.SHUT_DOWN);
@@ -299,7 +299,7 @@ final class CoordinatorMachineTest {
   /** The member lets others in when that time is over, however long its answer took. */
   @Test
   void aLeaseCountsFromWhenItWasAskedFor() {
-    PlayedCluster cluster = PlayedCluster.serving(2);
+    ScriptedCluster cluster = ScriptedCluster.serving(2);
     cluster.member(2).keepBack(Renew.class);
     cluster.passUntil(it -> it.member(2).hasKeptBack());
     cluster.recordIsOut(true);
@@ -315,7 +315,7 @@ final class CoordinatorMachineTest {
   /** Somebody else may be the coordinator by now, whatever members have still answered. */
   @Test
   void nothingIsAcknowledgedBetweenAFenceAndTheRecord() {
-    PlayedCluster cluster = PlayedCluster.serving(3);
+    ScriptedCluster cluster = ScriptedCluster.serving(3);
     cluster.member(2).keepBack(Renew.class);
     cluster.member(3).keepBack(Write.class);
     cluster.passUntil(it -> it.member(2).hasKeptBack());
@@ -338,8 +338,8 @@ final class CoordinatorMachineTest {
   /** A target that joined may be in the record though nobody said so. */
   @Test
   void aChangeWithoutAnAnswerMayHaveHappened() {
-    PlayedCluster cluster =
-        new PlayedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.EMPTY);
+    ScriptedCluster cluster =
+        new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.EMPTY);
     cluster.recordGoesOutAt(next -> next.inSyncCount() == 3);
     cluster.open();
     cluster.passUntil(it -> it.membership().inSyncCount() == 3);
@@ -357,9 +357,9 @@ final class CoordinatorMachineTest {
   /** Another one may have to get that from it, even if it had all of it at once. */
   @Test
   void whoGetsASnapshotIsToldWhatWasWritten() {
-    PlayedCluster cluster =
-        new PlayedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.OUTDATED);
-    PlayedMember target = cluster.member(3);
+    ScriptedCluster cluster =
+        new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.OUTDATED);
+    ScriptedMember target = cluster.member(3);
     target.keepBack(message -> true);
     cluster.open();
     CompletableFuture<Optional<Snapshot>> taken = cluster.takeSnapshot(1);
@@ -375,7 +375,7 @@ final class CoordinatorMachineTest {
   /** Or a power loss could take what the snapshot is said to hold. */
   @Test
   void aSnapshotIsFlushedBeforeItIsRecorded() {
-    PlayedCluster cluster = PlayedCluster.serving(2);
+    ScriptedCluster cluster = ScriptedCluster.serving(2);
     cluster.member(2).keepBack(Sync.class);
     CompletableFuture<Optional<Snapshot>> taken = cluster.takeSnapshot(1);
     cluster.pass(1_000);
@@ -390,8 +390,8 @@ final class CoordinatorMachineTest {
   /** One that only some members have yet would count as a difference, or hide one. */
   @Test
   void whereAWriteIsInFlightCopiesAreComparedAgainAfterIt() {
-    PlayedCluster cluster =
-        new PlayedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.EMPTY);
+    ScriptedCluster cluster =
+        new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.EMPTY);
     cluster.member(3).keepBack(Pull.class);
     cluster.open();
     cluster.passUntil(it -> it.member(3).hasKeptBack());
@@ -411,8 +411,8 @@ final class CoordinatorMachineTest {
   /** What still comes of the volume as it is now would go over what is the snapshot's. */
   @Test
   void aTargetPullsNoMoreWhenASnapshotIsTaken() {
-    PlayedCluster cluster =
-        new PlayedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.EMPTY);
+    ScriptedCluster cluster =
+        new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.EMPTY);
     cluster.member(3).keepBack(Pull.class);
     cluster.open();
     cluster.passUntil(it -> it.member(3).hasKeptBack());
@@ -430,8 +430,8 @@ final class CoordinatorMachineTest {
   /** It gets the snapshot once it has what that holds. */
   @Test
   void aCopyThatHasLeftOnTheSameConnectionHearsOfNoSnapshot() {
-    PlayedCluster cluster =
-        new PlayedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.IN_SYNC);
+    ScriptedCluster cluster =
+        new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.IN_SYNC);
     cluster.member(3).clean = false;
     cluster.member(3).keepBack(BeginAttempt.class);
     cluster.open();
@@ -446,7 +446,7 @@ final class CoordinatorMachineTest {
   /** A discard may have all copies read gigabytes of leaves, if a snapshot needs some of it. */
   @Test
   void aTrimThatTakesLongCostsNobodyHisPlace() {
-    PlayedCluster cluster = PlayedCluster.serving(3);
+    ScriptedCluster cluster = ScriptedCluster.serving(3);
     for (int replica = 1; replica <= 3; replica++) {
       cluster.member(replica).keepBack(WriteRange.class);
     }
@@ -464,8 +464,8 @@ final class CoordinatorMachineTest {
   /** Each part may take reads of a disk that others keep busy: nobody is at fault. */
   @Test
   void whoComparesSlowlyStaysInSync() {
-    PlayedCluster cluster =
-        new PlayedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.EMPTY);
+    ScriptedCluster cluster =
+        new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.EMPTY);
     cluster.member(1).keepBack(Digest.class);
     cluster.open();
     cluster.passUntil(it -> it.member(1).hasKeptBack());
@@ -479,8 +479,8 @@ final class CoordinatorMachineTest {
   /** It would be compared with what another one says of the next part. */
   @Test
   void anAnswerToAQuestionThatWasAskedAgainDoesNotCount() {
-    PlayedCluster cluster =
-        new PlayedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.EMPTY);
+    ScriptedCluster cluster =
+        new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.EMPTY);
     cluster.member(1).keepBack(Digest.class);
     cluster.member(3).keepBack(Digest.class);
     cluster.open();
@@ -502,7 +502,7 @@ final class CoordinatorMachineTest {
   /** What was sent again took more than was promised, and a trim is what makes room. */
   @Test
   void aTrimNeedsNoSpace() {
-    PlayedCluster cluster = PlayedCluster.serving(2);
+    ScriptedCluster cluster = ScriptedCluster.serving(2);
     cluster.member(2).keepBack(Write.class);
     CompletableFuture<Status> sentAgain = cluster.write(0);
     cluster.member(2).grantedBlocks = 0;
@@ -523,8 +523,8 @@ final class CoordinatorMachineTest {
    */
   @Test
   void afterAPowerLossNobodyIsBelievedToHaveMoreThanTheChosenOne() {
-    PlayedCluster cluster =
-        new PlayedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.OUTDATED);
+    ScriptedCluster cluster =
+        new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.OUTDATED);
     long durable = Version.of(1, 10);
     cluster.change(old -> old.withMember(3, member -> member.withLastInSync(Version.of(1, 14))));
     for (int replica = 1; replica <= 2; replica++) {

@@ -207,19 +207,19 @@ final class OpenerTest {
   @ValueSource(booleans = {true, false})
   void lz4InJavaDoesTheSameUnderDamage(boolean direct) {
     GuardedPool its = new GuardedPool(direct);
-    Shrinker java = new Lz4(LZ4Factory.safeInstance());
-    Shrinker fastest = Lz4.fastest();
+    Compressor java = new Lz4(LZ4Factory.safeInstance());
+    Compressor fastest = Lz4.fastest();
     for (int round = 0; round < DAMAGE_ROUNDS; round++) {
       byte[] plain = Samples.text(random);
       SealedBlocks sealed = new Sealer(java, its, null).seal(its.of(plain), 7, 1000);
       int length = sealed.payload().lengthBytes();
       Payload out = its.lease(BLOCK_BYTES);
       ByteBuffer stored = sealed.payload().view();
-      assertThat(fastest.restore(stored, 0, length, out.view(), 0)).isTrue();
+      assertThat(fastest.decompress(stored, 0, length, out.view(), 0)).isTrue();
       assertThat(Samples.bytes(out)).isEqualTo(plain);
 
       damage(sealed.payload());
-      java.restore(stored, 0, length, out.view(), 0);
+      java.decompress(stored, 0, length, out.view(), 0);
 
       out.release();
       sealed.payload().release();

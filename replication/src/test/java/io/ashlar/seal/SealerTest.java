@@ -35,7 +35,7 @@ final class SealerTest {
     assertThat(sealed.seals()[0]).isNull();
     assertThat(sealed.seals()[1].codec().name()).isEqualTo(compression.name());
     assertThat(sealed.seals()[1].storedBytes()).isLessThan(64);
-    assertThat(sealed.seals()[2].storedBytes()).isBetween(64, Shrinking.STORED_BYTES_MAX);
+    assertThat(sealed.seals()[2].storedBytes()).isBetween(64, AdaptiveCompressor.STORED_BYTES_MAX);
     assertThat(sealed.seals()[3]).isNull();
     int at = 0;
     for (int i = 0; i < 5; i++) {
@@ -85,9 +85,9 @@ final class SealerTest {
     Sealer sealer = new Sealer(compression, its, null);
     Payload data = its.of(plain);
     Payload heldByTheFrontEnd = data.retain();
-    ShrunkBlocks shrunk = sealer.shrinkBeside(data);
-    shrunk.run();
-    SealedBlocks sealed = sealer.seal(data, shrunk, 7, 1000);
+    ShrunkBlocks compressed = sealer.shrinkBeside(data);
+    compressed.run();
+    SealedBlocks sealed = sealer.seal(data, compressed, 7, 1000);
 
     assertThat(sealed.seals()).isEqualTo(alone.seals()).isNotNull();
     assertThat(sealed.crcs()).isEqualTo(alone.crcs());
@@ -125,10 +125,10 @@ final class SealerTest {
 
   @Test
   void aBlockHasToSaveAnEighth() {
-    Scripted shrinker = new Scripted(3585, 3584, 3583, 4096, 4128);
+    Scripted algorithm = new Scripted(3585, 3584, 3583, 4096, 4128);
 
     SealedBlocks sealed =
-        new Sealer(shrinker, pool, null).seal(pool.lease(5 * BLOCK_BYTES), 7, 1000);
+        new Sealer(algorithm, pool, null).seal(pool.lease(5 * BLOCK_BYTES), 7, 1000);
 
     assertThat(sealed.seals())
         .containsExactly(
@@ -143,38 +143,38 @@ final class SealerTest {
 
   @Test
   void afterSixteenInVainOnlyEveryEighthBlockIsTried() {
-    Scripted shrinker = new Scripted();
-    Sealer sealer = new Sealer(shrinker, pool, null);
+    Scripted algorithm = new Scripted();
+    Sealer sealer = new Sealer(algorithm, pool, null);
 
-    seal(shrinker, sealer, 10, 4096); // the count goes on from write to write
-    seal(shrinker, sealer, 30, 4096);
+    seal(algorithm, sealer, 10, 4096); // the count goes on from write to write
+    seal(algorithm, sealer, 30, 4096);
 
-    assertThat(shrinker.tried).isEqualTo(numbers(0, 16, 23, 31, 39));
+    assertThat(algorithm.tried).isEqualTo(numbers(0, 16, 23, 31, 39));
   }
 
   @Test
   void oneThatShrinksBringsTheOthersBack() {
-    Scripted shrinker = new Scripted();
-    Sealer sealer = new Sealer(shrinker, pool, null);
+    Scripted algorithm = new Scripted();
+    Sealer sealer = new Sealer(algorithm, pool, null);
 
-    seal(shrinker, sealer, 23, 4096);
-    seal(shrinker, sealer, 1, 100);
-    seal(shrinker, sealer, 26, 4096);
+    seal(algorithm, sealer, 23, 4096);
+    seal(algorithm, sealer, 1, 100);
+    seal(algorithm, sealer, 26, 4096);
 
-    assertThat(shrinker.tried.subList(0, 16)).isEqualTo(numbers(0, 16));
-    assertThat(shrinker.tried.subList(16, shrinker.tried.size())).isEqualTo(numbers(23, 40, 47));
+    assertThat(algorithm.tried.subList(0, 16)).isEqualTo(numbers(0, 16));
+    assertThat(algorithm.tried.subList(16, algorithm.tried.size())).isEqualTo(numbers(23, 40, 47));
   }
 
   @Test
   void oneThatShrinksInTimeStartsTheCountAgain() {
-    Scripted shrinker = new Scripted();
-    Sealer sealer = new Sealer(shrinker, pool, null);
+    Scripted algorithm = new Scripted();
+    Sealer sealer = new Sealer(algorithm, pool, null);
 
-    seal(shrinker, sealer, 15, 4096);
-    seal(shrinker, sealer, 1, 100);
-    seal(shrinker, sealer, 25, 4096);
+    seal(algorithm, sealer, 15, 4096);
+    seal(algorithm, sealer, 1, 100);
+    seal(algorithm, sealer, 25, 4096);
 
-    assertThat(shrinker.tried).isEqualTo(numbers(0, 32, 39));
+    assertThat(algorithm.tried).isEqualTo(numbers(0, 32, 39));
   }
 
   /** From, up to but without, and then those. */
@@ -201,14 +201,14 @@ final class SealerTest {
   }
 
   /** A write, all of whose blocks become that long if they are tried. */
-  private void seal(Scripted shrinker, Sealer sealer, int blocks, int length) {
-    shrinker.lengths = new int[] {length};
+  private void seal(Scripted algorithm, Sealer sealer, int blocks, int length) {
+    algorithm.lengths = new int[] {length};
     sealer.seal(pool.lease(blocks * BLOCK_BYTES), 7, 1000).payload().release();
-    shrinker.before += blocks;
+    algorithm.before += blocks;
   }
 
   /** Says what lengths blocks shrink to, in turn, and notes which it was asked for. */
-  private static final class Scripted implements Shrinker {
+  private static final class Scripted implements Compressor {
     private int[] lengths;
     private int asked;
     private int before;
@@ -224,18 +224,19 @@ final class SealerTest {
     }
 
     @Override
-    public int shrunkBytesMax() {
+    public int compressedBytesMax() {
       return 5000;
     }
 
     @Override
-    public int shrink(ByteBuffer plain, int from, ByteBuffer out) {
+    public int compress(ByteBuffer plain, int from, ByteBuffer out) {
       tried.add(before + from / BLOCK_BYTES);
       return lengths[asked++ % lengths.length];
     }
 
     @Override
-    public boolean restore(ByteBuffer stored, int from, int lengthBytes, ByteBuffer out, int to) {
+    public boolean decompress(
+        ByteBuffer stored, int from, int lengthBytes, ByteBuffer out, int to) {
       throw new UnsupportedOperationException();
     }
   }

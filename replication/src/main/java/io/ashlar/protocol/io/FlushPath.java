@@ -1,0 +1,145 @@
+package io.ashlar.protocol.io;
+
+import io.ashlar.block.BlockRequest.Status;
+import io.ashlar.protocol.peer.MemberLink;
+import io.ashlar.protocol.peer.ResponseHandler;
+import io.ashlar.protocol.peer.SlowReplicaDetector;
+import io.ashlar.protocol.state.CoordinatorContext;
+import io.ashlar.wire.Message;
+import io.ashlar.wire.Message.Done;
+import io.ashlar.wire.Message.Outcome;
+import io.ashlar.wire.Message.Sync;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Flushes with group commit: requests that arrive during one round of syncs share the next. A flush
+ * succeeds only when every required member has synced (I11). Loop thread only.
+ */
+public final class FlushPath {
+  /** Receives the outcome. */
+  public interface Callback {
+    void done(Status status);
+  }
+
+  /**
+   * @param clientVisible whether it needs as many replicas as the failure mode requires
+   */
+  private record Waiter(Callback done, boolean clientVisible) {}
+
+  private final CoordinatorContext context;
+  private final WritePipeline writes;
+  private final List<Waiter> next = new ArrayList<>();
+
+  private List<Waiter> current = List.of();
+  private long syncedMask;
+  private SlowReplicaDetector.FanOut fanOut;
+
+  /** By slot, the connection on which this round's sync was sent. */
+  private final Map<Integer, Long> sentOn = new HashMap<>();
+
+  private long round;
+
+  public FlushPath(CoordinatorContext context, WritePipeline writes) {
+    this.context = context;
+    this.writes = writes;
+  }
+
+  /** Makes everything acknowledged so far durable. */
+  public void flush(Callback done) {
+    next.add(new Waiter(done, true));
+  }
+
+  /** Like {@link #flush}, but succeeds with fewer replicas than the failure mode requires. */
+  public void flushForShutdown(Callback done) {
+    next.add(new Waiter(done, false));
+  }
+
+  public void pump() {
+    if (current.isEmpty() && !next.isEmpty()) {
+      current = List.copyOf(next);
+      next.clear();
+      syncedMask = 0;
+      fanOut = new SlowReplicaDetector.FanOut(context.now());
+      sentOn.clear();
+      round++;
+    }
+    if (!current.isEmpty()) {
+      send();
+      completeIfDone();
+    }
+  }
+
+  private void send() {
+    for (MemberLink member : context.members().all()) {
+      boolean wanted =
+          (context.sets().requiredMask() & ~syncedMask & member.bit()) != 0
+              && member.usable(context.epoch())
+              && sentOn.getOrDefault(member.slot(), -1L) != member.connection();
+      if (wanted) {
+        sentOn.put(member.slot(), member.connection());
+        sendTo(member, round);
+      }
+    }
+  }
+
+  private void sendTo(MemberLink member, long forRound) {
+    member.send(
+        new Sync(context.members().nextRequest(), context.epoch(), writes.watermark()),
+        new ResponseHandler() {
+          @Override
+          public void onResponse(Message response, long now) {
+            if (response instanceof Done done && done.outcome() == Outcome.OK) {
+              if (forRound == round) {
+                syncedMask |= member.bit();
+                context
+                    .monitor()
+                    .recordResponse(member, member.latency().flushes(), fanOut, syncedByAll());
+              }
+            } else if (response instanceof Done) {
+              context.monitor().memberFailed(member);
+            } else {
+              sentOn.remove(member.slot());
+              context.members().handleRefusal(member, response, now);
+            }
+          }
+
+          @Override
+          public void onDisconnect() {}
+        },
+        context.now());
+  }
+
+  private void completeIfDone() {
+    boolean allowed =
+        context.policy().mayAcknowledge() || current.stream().noneMatch(Waiter::clientVisible);
+    if (syncedByAll() && allowed) {
+      finish(Status.OK);
+    }
+  }
+
+  private boolean syncedByAll() {
+    long required = context.sets().requiredMask();
+    return (syncedMask & required) == required;
+  }
+
+  private void finish(Status status) {
+    List<Waiter> done = current;
+    current = List.of();
+    done.forEach(each -> each.done.done(status));
+  }
+
+  /** Clears freed slots before they are reused. */
+  public void clearSlots(long freedMask) {
+    syncedMask &= ~freedMask;
+  }
+
+  public void failAll() {
+    finish(Status.SHUT_DOWN);
+    current = List.copyOf(next);
+    next.clear();
+    finish(Status.SHUT_DOWN);
+  }
+}

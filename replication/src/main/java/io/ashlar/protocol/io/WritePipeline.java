@@ -1,0 +1,470 @@
+package io.ashlar.protocol.io;
+
+import io.ashlar.block.BlockRequest.Status;
+import io.ashlar.model.Version;
+import io.ashlar.protocol.peer.MemberLink;
+import io.ashlar.protocol.peer.ResponseHandler;
+import io.ashlar.protocol.state.CoordinatorContext;
+import io.ashlar.wire.Message;
+import io.ashlar.wire.Message.Done;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * Synchronous replication of writes: locks the blocks, assigns versions in order, and sends to all
+ * members in parallel. {@link #acknowledgeIfDone} acknowledges a write once all required members
+ * have applied it (I3). Space credits and the bounded tail provide backpressure. Loop thread only.
+ *
+ * <pre>
+ * queued -> locked -> ready -> issued -> acknowledged -> below the watermark
+ * </pre>
+ */
+public final class WritePipeline {
+  /** Limit on versions above the watermark (the tail), which bounds the work of convergence. */
+  static final long TAIL_VERSIONS_MAX = 16_384;
+
+  /** Receives each write's outcome. */
+  public interface Finished {
+    void done(WriteOp op, Status status);
+  }
+
+  /** Called before a member's stream starts on a connection. */
+  public interface StreamListener {
+    void begins(MemberLink member);
+  }
+
+  /** Called for each write before it is sent. */
+  public interface IssueListener {
+    void issued(long firstBlock, long blocks);
+  }
+
+  private static final IssueListener NO_LISTENER = (firstBlock, blocks) -> {};
+
+  private final CoordinatorContext context;
+  private final VolumeCodec codec;
+  private final IoFailureLog failures;
+  private final Finished finished;
+  private final StreamListener streamListener;
+
+  private final Deque<WriteOp> queued = new ArrayDeque<>();
+  private final BlockLocks locks = new BlockLocks();
+  private final Deque<WriteOp> ready = new ArrayDeque<>();
+  private final Deque<WriteOp> inFlight = new ArrayDeque<>();
+
+  /** By slot, the connection that carries the stream; -1 if the member must catch up first. */
+  private final long[] streamConnection = new long[64];
+
+  private IssueListener listener = NO_LISTENER;
+  private long sequence;
+  private long lastVersion;
+  private long watermark;
+  private long inFlightVersions;
+
+  /** The required members at the last {@link #recheck}. */
+  private long checkedMask;
+
+  /** Whether a write may have become acknowledgeable without a new response. */
+  private boolean recheckDue;
+
+  public WritePipeline(
+      CoordinatorContext context,
+      VolumeCodec codec,
+      IoFailureLog failures,
+      Finished finished,
+      StreamListener streamListener) {
+    this.context = context;
+    this.codec = codec;
+    this.failures = failures;
+    this.finished = finished;
+    this.streamListener = streamListener;
+    Arrays.fill(streamConnection, -1);
+  }
+
+  /** Everything at or below is applied at all required members. */
+  public long watermark() {
+    return watermark;
+  }
+
+  /** The highest version issued. */
+  public long lastVersion() {
+    return lastVersion;
+  }
+
+  /** The version at which a new resync target enters the stream. */
+  public long nextVersion() {
+    return Version.of(context.epoch(), sequence + 1);
+  }
+
+  public boolean nothingIssued() {
+    return sequence == 0;
+  }
+
+  public boolean sequenceExhausted() {
+    return sequence >= Version.SEQUENCE_MAX;
+  }
+
+  public boolean idle() {
+    return inFlight.isEmpty() && queued.isEmpty() && ready.isEmpty();
+  }
+
+  /** After convergence all older versions are settled, so the watermark moves to this epoch. */
+  public void startServing() {
+    watermark = Math.max(watermark, Version.of(context.epoch(), sequence));
+    lastVersion = Math.max(lastVersion, watermark);
+  }
+
+  /** The unacknowledged write that gave the block this version, or null. */
+  WriteOp unacknowledged(long block, long version) {
+    WriteOp holder = locks.holder(block);
+    boolean its = holder != null && holder.issued() && holder.versionOf(block) == version;
+    return its ? holder : null;
+  }
+
+  public void submit(WriteOp op) {
+    queued.add(op);
+  }
+
+  /** Locks and dequeues every write whose blocks are free. The caller makes them {@link #ready}. */
+  List<WriteOp> lockAvailable() {
+    if (queued.isEmpty()) {
+      return List.of();
+    }
+    List<WriteOp> locked = new ArrayList<>();
+    List<WriteOp> waiting = new ArrayList<>();
+    Iterator<WriteOp> ops = queued.iterator();
+    while (ops.hasNext()) {
+      WriteOp op = ops.next();
+      if (locks.free(op) && !overlapsAny(op, waiting)) {
+        ops.remove();
+        locks.hold(op);
+        locked.add(op);
+      } else {
+        waiting.add(op);
+      }
+    }
+    return locked;
+  }
+
+  private static boolean overlapsAny(WriteOp op, List<WriteOp> others) {
+    for (int i = 0; i < others.size(); i++) {
+      if (op.overlaps(others.get(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The write holds its locks and has its full payload. */
+  void ready(WriteOp op) {
+    ready.add(op);
+  }
+
+  /** Fails a write that was not issued. */
+  void abandon(WriteOp op, Status status) {
+    locks.release(op);
+    op.release();
+    finished.done(op, status);
+  }
+
+  /** Issues ready writes in order, until backpressure stops it. */
+  public void pump() {
+    retransmit();
+    while (!ready.isEmpty() && context.policy().mayIssue()) {
+      WriteOp op = ready.peek();
+      if (inFlightVersions + op.versions() > TAIL_VERSIONS_MAX && inFlightVersions > 0) {
+        return;
+      }
+      switch (space(op)) {
+        case WAIT -> {
+          return;
+        }
+        case NONE -> {
+          ready.poll();
+          abandon(op, Status.NO_SPACE);
+        }
+        case ENOUGH -> {
+          ready.poll();
+          issue(op);
+        }
+      }
+    }
+  }
+
+  private enum Space {
+    ENOUGH,
+    WAIT,
+    NONE
+  }
+
+  /**
+   * Checks that every member has granted enough credit (I18). Members grant eagerly, so one that is
+   * still short after another renewal is full. Trims always pass: they free space, and
+   * retransmissions can make the credit negative.
+   */
+  private Space space(WriteOp op) {
+    if (op.creditBlocks() == 0) {
+      return Space.ENOUGH;
+    }
+    Space space = Space.ENOUGH;
+    for (MemberLink member : context.members().all()) {
+      boolean counts =
+          (context.sets().streamMask() & member.bit()) != 0 && member.usable(context.epoch());
+      if (!counts || member.credit().availableBlocks() >= op.creditBlocks()) {
+        continue;
+      }
+      if (!member.credit().isFinalFor(op)) {
+        member.credit().requestFor(op);
+        space = Space.WAIT;
+      } else if ((context.sets().requiredMask() & member.bit()) != 0) {
+        failures.outOfSpace(member, context.now());
+        return Space.NONE;
+      } else {
+        context.sets().targetFailed(member, "no space");
+      }
+    }
+    return space;
+  }
+
+  private void issue(WriteOp op) {
+    long first = Version.of(context.epoch(), sequence + 1);
+    sequence += op.versions();
+    op.issue(first, codec.encoder(), context.now());
+    lastVersion = op.lastVersion();
+    listener.issued(op.firstBlock, op.blocks);
+    inFlight.add(op);
+    inFlightVersions += op.versions();
+    for (MemberLink member : context.members().all()) {
+      if (isStreaming(member)) {
+        send(op, member);
+      }
+    }
+  }
+
+  /**
+   * Whether the member receives every issued write. An evicted one does not, even if still
+   * connected.
+   */
+  public boolean isStreaming(MemberLink member) {
+    return (context.sets().streamMask() & member.bit()) != 0
+        && member.usable(context.epoch())
+        && streamConnection[member.slot()] == member.connection();
+  }
+
+  /** Puts a target into the stream from the next version on. */
+  public void startStream(MemberLink target) {
+    streamConnection[target.slot()] = target.connection();
+    streamListener.begins(target);
+  }
+
+  /** Removes a target from the stream. */
+  public void stopStream(MemberLink target) {
+    streamConnection[target.slot()] = -1;
+  }
+
+  /** Retransmits unapplied writes to reconnected members, then resumes their streams. */
+  private void retransmit() {
+    for (MemberLink member : context.members().all()) {
+      boolean wants =
+          (context.sets().requiredMask() & member.bit()) != 0 && member.usable(context.epoch());
+      if (wants && streamConnection[member.slot()] != member.connection()) {
+        streamConnection[member.slot()] = member.connection();
+        streamListener.begins(member);
+        for (WriteOp op : inFlight) {
+          if ((op.appliedMask & member.bit()) == 0) {
+            send(op, member);
+          }
+        }
+      }
+    }
+  }
+
+  private void send(WriteOp op, MemberLink member) {
+    member.credit().spend(op.creditBlocks());
+    Message frame = op.frame(context.members().nextRequest(), context.epoch(), watermark);
+    ResponseHandler handler =
+        new ResponseHandler() {
+          @Override
+          public void onResponse(Message response, long now) {
+            onWriteResponse(op, member, response, now);
+          }
+
+          @Override
+          public void onDisconnect() {}
+        };
+    if (op.isRange()) {
+      // Preserving a large range for a snapshot can take every replica seconds.
+      member.sendUntimed(frame, handler, context.now());
+    } else {
+      member.send(frame, handler, context.now());
+    }
+  }
+
+  private void onWriteResponse(WriteOp op, MemberLink member, Message response, long now) {
+    if (!(response instanceof Done done)) {
+      streamConnection[member.slot()] = -1;
+      context.members().handleRefusal(member, response, now);
+      return;
+    }
+    switch (done.outcome()) {
+      case OK -> {
+        op.appliedMask |= member.bit();
+        member.health().applied(op.lastVersion());
+        if (!op.acknowledged()) {
+          context
+              .monitor()
+              .recordResponse(member, member.latency().writes(), op.fanOut(), applied(op));
+        }
+        advance(op);
+      }
+      case FAILED -> context.monitor().memberFailed(member);
+      case NO_SPACE, REFUSED -> {
+        if ((context.sets().requiredMask() & member.bit()) != 0) {
+          context.monitor().memberFailed(member);
+        } else {
+          context.sets().targetFailed(member, "live frame answered " + done.outcome());
+        }
+      }
+    }
+  }
+
+  private void advance(WriteOp op) {
+    acknowledgeIfDone(op);
+    WriteOp head = inFlight.peek();
+    while (head != null && head.acknowledged() && applied(head)) {
+      inFlight.poll();
+      inFlightVersions -= head.versions();
+      watermark = head.lastVersion();
+      head.release();
+      head = inFlight.peek();
+    }
+  }
+
+  private boolean applied(WriteOp op) {
+    long required = context.sets().requiredMask();
+    recheckDue |= required != checkedMask;
+    return (op.appliedMask & required) == required;
+  }
+
+  private void acknowledgeIfDone(WriteOp op) {
+    if (op.acknowledged() || !applied(op)) {
+      return;
+    }
+    if (context.policy().mayAcknowledge() && !context.policy().holdsAcks()) {
+      op.acknowledge();
+      locks.release(op);
+      List<Runnable> parked = List.copyOf(op.parkedReads);
+      op.parkedReads.clear();
+      finished.done(op, Status.OK);
+      parked.forEach(Runnable::run);
+    } else {
+      recheckDue = true;
+    }
+  }
+
+  /**
+   * Re-evaluates the writes in flight after the required set or the acknowledgement policy may have
+   * changed. Responses are evaluated on arrival, so this is usually a no-op.
+   */
+  public void recheck() {
+    long required = context.sets().requiredMask();
+    if (required == checkedMask && !recheckDue) {
+      return;
+    }
+    checkedMask = required;
+    recheckDue = false;
+    for (WriteOp op : List.copyOf(inFlight)) {
+      acknowledgeIfDone(op);
+    }
+    if (!inFlight.isEmpty()) {
+      advance(inFlight.peek());
+    }
+  }
+
+  /** Replaces the listener, and replays the writes in flight to it. */
+  public void setIssueListener(IssueListener next) {
+    listener = next;
+    inFlight.forEach(op -> next.issued(op.firstBlock, op.blocks));
+  }
+
+  public void clearIssueListener() {
+    listener = NO_LISTENER;
+  }
+
+  /** Whether all members in the mask have applied every write below this version. */
+  public boolean appliedBy(long mask, long belowVersion) {
+    for (WriteOp op : inFlight) {
+      if (op.version() < belowVersion && (op.appliedMask & mask) != mask) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Marks writes older than {@code liveFrom} as applied at a target, which got them in the delta.
+   */
+  public void joined(MemberLink target, long liveFrom) {
+    recheckDue = true;
+    for (WriteOp op : inFlight) {
+      if (op.version() < liveFrom) {
+        op.appliedMask |= target.bit();
+      }
+    }
+  }
+
+  /** Clears freed slots, so that their next owners inherit no acknowledgements. */
+  public void clearSlots(long freedMask) {
+    recheckDue = true;
+    for (WriteOp op : inFlight) {
+      op.appliedMask &= ~freedMask;
+    }
+    for (int slot = 0; slot < streamConnection.length; slot++) {
+      if ((freedMask & 1L << slot) != 0) {
+        streamConnection[slot] = -1;
+      }
+    }
+  }
+
+  /** Fails a session's writes that were not issued yet. */
+  void dropSession(long session) {
+    dropFrom(queued, session, false);
+    dropFrom(ready, session, true);
+  }
+
+  private void dropFrom(Deque<WriteOp> ops, long session, boolean locked) {
+    for (WriteOp op : List.copyOf(ops)) {
+      if (op.client.session == session) {
+        ops.remove(op);
+        if (locked) {
+          locks.release(op);
+        }
+        op.release();
+        finished.done(op, Status.SHUT_DOWN);
+      }
+    }
+  }
+
+  /** Fails all writes. The outcome of those in flight is unknown. */
+  public void failAll() {
+    List<WriteOp> all = new ArrayList<>(queued);
+    all.addAll(ready);
+    all.addAll(inFlight);
+    queued.clear();
+    ready.clear();
+    inFlight.clear();
+    locks.clear();
+    for (WriteOp op : all) {
+      List<Runnable> parked = List.copyOf(op.parkedReads);
+      op.parkedReads.clear();
+      op.release();
+      if (!op.acknowledged()) {
+        finished.done(op, Status.SHUT_DOWN);
+      }
+      parked.forEach(Runnable::run);
+    }
+  }
+}

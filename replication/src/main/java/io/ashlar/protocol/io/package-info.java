@@ -1,0 +1,5 @@
+/**
+ * The coordinator's data path: writes and their acknowledgement, reads with read repair, and
+ * flushes.
+ */
+package io.ashlar.protocol.io;

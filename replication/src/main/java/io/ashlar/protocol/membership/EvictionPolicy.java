@@ -1,0 +1,127 @@
+package io.ashlar.protocol.membership;
+
+import io.ashlar.protocol.Timing;
+import io.ashlar.protocol.peer.MemberLink;
+import io.ashlar.protocol.state.CoordinatorContext;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Chooses the replicas to evict from the in-sync set; {@link Reconfiguration} carries it out. At
+ * least one trusted replica always remains. Loop thread only.
+ */
+public final class EvictionPolicy {
+
+  private final CoordinatorContext context;
+  private final Timing timing;
+
+  public EvictionPolicy(CoordinatorContext context, Timing timing) {
+    this.context = context;
+    this.timing = timing;
+  }
+
+  /**
+   * The members to evict now: unresponsive or untrusted ones first, otherwise a slow one, otherwise
+   * those marked as leaving.
+   */
+  List<MemberLink> candidates() {
+    long inSync = context.sets().inSyncMask();
+    if (anyFaulty(inSync)) {
+      return faulty(inSync);
+    }
+    List<MemberLink> slow = slow(inSync);
+    return slow.isEmpty() ? leaving(inSync) : slow;
+  }
+
+  /** At most one, and only if the others are usable and sufficient. */
+  private List<MemberLink> slow(long inSync) {
+    MemberLink slow = null;
+    boolean othersUsable = context.status().hasServed() && context.sets().spareReplicas() > 0;
+    for (MemberLink member : context.members().all()) {
+      if ((inSync & member.bit()) != 0) {
+        if (slow == null && member.latency().isLagging()) {
+          slow = member;
+        } else {
+          othersUsable &= member.usable(context.epoch());
+        }
+      }
+    }
+    return slow != null && othersUsable ? List.of(slow) : List.of();
+  }
+
+  /** The leaving members, once the others are usable and meet the replica count. */
+  private List<MemberLink> leaving(long inSync) {
+    boolean any = false;
+    boolean othersUsable = context.status().hasServed();
+    for (MemberLink member : context.members().all()) {
+      if ((inSync & member.bit()) != 0) {
+        any |= member.member().leaving();
+        othersUsable &= member.member().leaving() || member.usable(context.epoch());
+      }
+    }
+    return any && othersUsable && context.sets().canDropLeaving()
+        ? context.members().of(inSync).stream().filter(member -> member.member().leaving()).toList()
+        : List.of();
+  }
+
+  private boolean anyFaulty(long inSync) {
+    for (MemberLink member : context.members().all()) {
+      if ((inSync & member.bit()) != 0 && (unresponsiveSince(member) >= 0 || isUntrusted(member))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private long unresponsiveSince(MemberLink member) {
+    return member.unresponsiveSince(context.now(), timing);
+  }
+
+  private static boolean isUntrusted(MemberLink member) {
+    return member.isWelcomed() && !member.health().isTrusted();
+  }
+
+  /**
+   * Evicts only if all others have responded since the failure began. Otherwise staggered power
+   * losses could shrink the set to a replica that is down too.
+   */
+  private List<MemberLink> faulty(long inSync) {
+    List<MemberLink> faulty = new ArrayList<>();
+    List<MemberLink> rest = new ArrayList<>();
+    long since = Long.MAX_VALUE;
+    for (MemberLink member : context.members().of(inSync)) {
+      long failedAt = unresponsiveSince(member);
+      if (failedAt >= 0 || isUntrusted(member)) {
+        faulty.add(member);
+        since = Math.min(since, failedAt >= 0 ? failedAt : Long.MAX_VALUE);
+      } else {
+        rest.add(member);
+      }
+    }
+    long respondedSince = since == Long.MAX_VALUE ? Long.MIN_VALUE : since;
+    boolean allResponded = rest.stream().allMatch(member -> member.respondedSince(respondedSince));
+    if (rest.isEmpty() || !allResponded) {
+      context
+          .status()
+          .waitFor(
+              rest.isEmpty()
+                  ? "no in-sync member is reachable, clean and whole"
+                  : "the other members");
+      return List.of();
+    }
+    return faulty;
+  }
+
+  /**
+   * Whether every in-sync member may have lost acknowledged writes. A new coordinator must then
+   * take over, since this one's state assumes those writes.
+   */
+  public boolean noTrustedMember() {
+    for (MemberLink member : context.members().all()) {
+      if ((context.sets().inSyncMask() & member.bit()) != 0 && !isUntrusted(member)) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,206 @@
+package io.ashlar.protocol.membership;
+
+import io.ashlar.model.Attachment;
+import io.ashlar.model.CoordinatorRef;
+import io.ashlar.model.Membership;
+import io.ashlar.protocol.CoordinatorCounters;
+import io.ashlar.protocol.CoordinatorState;
+import io.ashlar.protocol.Timing;
+import io.ashlar.protocol.peer.MemberLink;
+import io.ashlar.protocol.peer.SealRound;
+import io.ashlar.protocol.state.CoordinatorContext;
+import io.ashlar.protocol.state.CoordinatorStatus;
+import io.ashlar.protocol.state.RecordClient;
+import io.ashlar.wire.Message.Sealed;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * Failover, from OPENING to SERVING: registers the coordinator under a new epoch, collects the
+ * promise of every in-sync member (I5), and converges their content (I9). Loop thread only.
+ */
+public final class Takeover {
+  private final CoordinatorRef self;
+  private final OptionalLong generation;
+  private final CoordinatorContext context;
+  private final CoordinatorStatus status;
+  private final RecordClient record;
+  private final SealRounds rounds;
+  private final Reconfiguration reconfiguration;
+  private final PowerLossRecovery powerLoss;
+  private final EvictionPolicy eviction;
+  private final Timing timing;
+  private final CoordinatorCounters counters;
+
+  private Optional<Converger> converging = Optional.empty();
+
+  /** The largest count of mapped blocks that a member reported when sealed. */
+  private long mappedBlocksSealed;
+
+  public Takeover(
+      CoordinatorRef self,
+      OptionalLong generation,
+      CoordinatorContext context,
+      SealRounds rounds,
+      Reconfiguration reconfiguration,
+      EvictionPolicy eviction,
+      PowerLossRecovery powerLoss,
+      Timing timing,
+      CoordinatorCounters counters) {
+    this.self = self;
+    this.generation = generation;
+    this.context = context;
+    this.status = context.status();
+    this.record = context.record();
+    this.rounds = rounds;
+    this.reconfiguration = reconfiguration;
+    this.powerLoss = powerLoss;
+    this.eviction = eviction;
+    this.timing = timing;
+    this.counters = counters;
+  }
+
+  public long mappedBlocksSealed() {
+    return mappedBlocksSealed;
+  }
+
+  /**
+   * OPENING: registers in the record.
+   *
+   * @return the reason, if this coordinator can never open
+   */
+  public Optional<String> open(boolean closeRequested) {
+    record.readIfUncertain(context.now());
+    if (record.busy() || record.uncertain()) {
+      return Optional.empty();
+    }
+    Membership membership = record.membership();
+    if (membership.names(self.instance())) {
+      reconfiguration.noteWatermark(membership.settled());
+      status.transitionTo(CoordinatorState.SEALING, "recorded");
+    } else if (closeRequested) {
+      return Optional.of("closed while opening");
+    } else if (!mayOpen(membership)) {
+      return Optional.of("the volume is not attached here");
+    } else if (membership.inSync().isEmpty()) {
+      return Optional.of("the record names no in-sync member");
+    } else {
+      record.compareAndSet(
+          membership.withCoordinator(Optional.of(self)).withEpoch(membership.epoch() + 1),
+          context.now());
+    }
+    return Optional.empty();
+  }
+
+  /** Maintenance must not take a volume from the node where it is attached. */
+  private boolean mayOpen(Membership membership) {
+    boolean here = membership.attachment().map(Attachment::node).equals(Optional.of(self.node()));
+    return generation.isEmpty()
+        ? here || membership.attachment().isEmpty()
+        : here && membership.generation() == generation.getAsLong();
+  }
+
+  /** SEALING: collects every in-sync member's promise and tail. */
+  public void seal() {
+    if (record.uncertain() || record.busy()) {
+      return;
+    }
+    if (record.hasUnresolved() || context.fence().epochIsTaken()) {
+      status.transitionTo(CoordinatorState.RECONFIGURING, "the epoch has to move");
+      return;
+    }
+    long inSync = context.sets().inSyncMask();
+    SealRound round = rounds.forEpoch(true);
+    round.send(inSync, context.now());
+    status.waitFor("promises of " + round.waitingFor(inSync, context.now()));
+    if (round.promisedBy(inSync)) {
+      allPromised(inSync, round);
+    } else if (!eviction.candidates().isEmpty()) {
+      status.transitionTo(CoordinatorState.RECONFIGURING, "members in trouble");
+    } else {
+      recoverWithoutLost(inSync, round);
+    }
+  }
+
+  /**
+   * After a total power loss, stops waiting for members that stay down. They may have newer writes,
+   * but the others have all flushed ones.
+   */
+  private void recoverWithoutLost(long inSync, SealRound round) {
+    long reachable = 0;
+    for (MemberLink member : context.members().of(inSync)) {
+      long failedAt = member.unresponsiveSince(context.now(), timing);
+      boolean lost = failedAt >= 0 && context.now() - failedAt >= timing.lostAfterPowerLoss();
+      reachable |= lost ? 0 : member.bit();
+    }
+    if (reachable != 0 && reachable != inSync && round.promisedBy(reachable)) {
+      recover(reachable, round);
+    }
+  }
+
+  private void recover(long promised, SealRound round) {
+    List<MemberLink> members = context.members().of(promised);
+    boolean noneTrusted = members.stream().noneMatch(it -> it.health().isTrusted());
+    if (noneTrusted && powerLoss.recover(members, round)) {
+      status.waitFor("all copies have lost their power: one of them becomes the volume");
+    } else {
+      status.waitFor(
+          "no in-sync member is clean and whole: the volume stays closed until one of them is back"
+              + " with its data, since acknowledged writes may be missing from each");
+    }
+  }
+
+  private void allPromised(long inSync, SealRound round) {
+    Map<MemberLink, Sealed> responses =
+        new TreeMap<>((a, b) -> Integer.compare(a.slot(), b.slot()));
+    boolean allTrusted = true;
+    long watermark = 0;
+    for (MemberLink member : context.members().of(inSync)) {
+      watermark = Math.max(watermark, round.promiseOf(member).watermark());
+    }
+    for (MemberLink member : context.members().of(inSync)) {
+      Sealed sealed = round.promiseOf(member);
+      member.health().mustHold(watermark);
+      responses.put(member, sealed);
+      reconfiguration.noteWatermark(sealed.watermark());
+      mappedBlocksSealed = Math.max(mappedBlocksSealed, sealed.mappedBlocks());
+      allTrusted &= member.health().isTrusted();
+    }
+    if (allTrusted) {
+      context.sets().sealed(inSync, round.epoch());
+      converging = Optional.of(new Converger(context, responses));
+      status.transitionTo(CoordinatorState.CONVERGING, "all promised");
+    } else if (!eviction.candidates().isEmpty()) {
+      status.transitionTo(CoordinatorState.RECONFIGURING, "unclean or incomplete members");
+    } else {
+      recover(inSync, round);
+    }
+  }
+
+  /** CONVERGING: returns true once the members are identical. */
+  public boolean converge() {
+    Converger converger = converging.orElseThrow();
+    if (record.uncertain() || reconfiguration.isDue()) {
+      converger.cancel();
+      status.transitionTo(CoordinatorState.RECONFIGURING, "members in trouble");
+      return false;
+    }
+    converger.pump();
+    counters.blocksConverged = Math.max(counters.blocksConverged, converger.copied());
+    status.waitFor("the members are made equal");
+    if (converger.cancelled() || !rounds.forEpoch(true).promisedBy(context.sets().inSyncMask())) {
+      converger.cancel();
+      rounds.startOver();
+      status.transitionTo(CoordinatorState.SEALING, "a connection was lost");
+      return false;
+    }
+    return converger.done();
+  }
+
+  public void cancel() {
+    converging.ifPresent(Converger::cancel);
+  }
+}

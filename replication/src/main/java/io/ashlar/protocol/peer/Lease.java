@@ -1,0 +1,49 @@
+package io.ashlar.protocol.peer;
+
+import io.ashlar.protocol.Timing;
+
+/**
+ * A coordinator's read lease from one member. It counts from when the renewal was sent, so it
+ * expires here before it does at the member (I7). Loop thread only.
+ */
+public final class Lease {
+
+  private long expiresAt;
+  private long renewedAt;
+  private boolean renewing;
+
+  public boolean isValid(long now) {
+    return now < expiresAt;
+  }
+
+  public void drop() {
+    expiresAt = Long.MIN_VALUE;
+  }
+
+  boolean isRenewalDue(long now, Timing timing) {
+    return !renewing && (renewedAt == 0 || now - renewedAt >= timing.renew());
+  }
+
+  /** Makes the next renewal due immediately. */
+  void renewEarly() {
+    renewedAt = 0;
+  }
+
+  boolean renewing() {
+    return renewing;
+  }
+
+  void renewalSent(long now) {
+    renewing = true;
+    renewedAt = now;
+  }
+
+  void renewed(long sentAt, Timing timing) {
+    renewing = false;
+    expiresAt = Math.max(expiresAt, sentAt + timing.lease());
+  }
+
+  void cancelRenewal() {
+    renewing = false;
+  }
+}

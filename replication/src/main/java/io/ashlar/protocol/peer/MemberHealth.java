@@ -1,0 +1,125 @@
+package io.ashlar.protocol.peer;
+
+import io.ashlar.model.Member;
+import io.ashlar.model.Version;
+import io.ashlar.wire.Message.Welcome;
+
+/**
+ * What a coordinator knows about the integrity of one member's data. A member that has lost a write
+ * it acknowledged stays untrusted until it is resynced, whatever it reports. Loop thread only.
+ */
+public final class MemberHealth {
+
+  private long startId;
+  private boolean clean;
+  private boolean complete;
+  private boolean failed;
+  private long highest;
+
+  /** The resync attempt that the member reports. */
+  private long attempt;
+
+  /** The attempt by which the record says that it joined. */
+  private long recordedAttempt;
+
+  /** The highest version it has acknowledged, across restarts and reconnects. */
+  private long applied;
+
+  private boolean lostWrites;
+
+  void recorded(Member member) {
+    recordedAttempt = member.joinAttempt();
+  }
+
+  void welcomed(Welcome welcome) {
+    failed &= startId == welcome.startId(); // a new process has reopened its disks
+    startId = welcome.startId();
+    highest = welcome.highest();
+    lostWrites |= highest < applied;
+    reported(welcome.clean(), welcome.whole(), welcome.attempt());
+  }
+
+  void reported(boolean isClean, boolean isComplete, long pendingAttempt) {
+    clean = isClean && !lostWrites;
+    complete = isComplete;
+    attempt = pendingAttempt;
+  }
+
+  /** Identifies the member's process; 0 before the first handshake. */
+  public long startId() {
+    return startId;
+  }
+
+  /** The highest version it held at the handshake. */
+  public long highest() {
+    return highest;
+  }
+
+  /** Whether it still has every write that it applied. */
+  public boolean clean() {
+    return clean;
+  }
+
+  /** Whether it has no unfinished resync, or only the one whose join is recorded. */
+  public boolean complete() {
+    return complete || attempt == recordedAttempt;
+  }
+
+  public boolean isTrusted() {
+    return clean && complete();
+  }
+
+  /** Whether it has lost the tail of its log without knowing. */
+  boolean lostWrites() {
+    return lostWrites;
+  }
+
+  boolean hasStaleMarker() {
+    return !complete && attempt == recordedAttempt;
+  }
+
+  public void applied(long version) {
+    applied = Math.max(applied, version);
+  }
+
+  /**
+   * Every in-sync member must hold the version at the watermark, unless that only marks the start
+   * of an epoch.
+   */
+  public void mustHold(long watermark) {
+    boolean isWrite = Version.sequence(watermark) > 0;
+    lostWrites |= isWrite && Math.max(highest, applied) < watermark;
+    clean &= !lostWrites;
+  }
+
+  /** It was made authoritative after a total power loss. */
+  public void markedClean() {
+    lostWrites = false;
+    clean = true;
+  }
+
+  public void joinedBy(long joinAttempt) {
+    lostWrites = false;
+    clean = true;
+    complete = false;
+    attempt = joinAttempt;
+  }
+
+  public void markerCleared() {
+    complete = true;
+  }
+
+  /** It lacks data that the other members have, and needs a resync. */
+  public void markIncomplete() {
+    complete = false;
+    attempt = -1;
+  }
+
+  public void fail() {
+    failed = true;
+  }
+
+  public boolean failed() {
+    return failed;
+  }
+}

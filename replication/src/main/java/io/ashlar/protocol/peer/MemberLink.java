@@ -1,0 +1,253 @@
+package io.ashlar.protocol.peer;
+
+import io.ashlar.env.Link;
+import io.ashlar.model.Member;
+import io.ashlar.protocol.Timing;
+import io.ashlar.wire.Message;
+import io.ashlar.wire.Message.Refused;
+import io.ashlar.wire.Message.Sealed;
+import io.ashlar.wire.Message.Welcome;
+
+/**
+ * A coordinator's connection to one member, with timeout-based failure detection. Requests in
+ * flight and space credit end with a connection; the lease and the member's health outlive it. Loop
+ * thread only.
+ */
+public final class MemberLink {
+
+  private final int slot;
+  private final InflightRequests inflight = new InflightRequests();
+  private final MemberHealth health = new MemberHealth();
+  private final Lease lease = new Lease();
+  private final SpaceCredit credit = new SpaceCredit(lease);
+  private final SlowReplicaDetector latency = new SlowReplicaDetector();
+  private Member member;
+
+  private Link<Message> link;
+  private long connection;
+  private boolean connecting;
+  private boolean welcomed;
+  private long openedAt;
+  private long connectNotBefore;
+  private long unreachableSince;
+  private long lastResponseAt = Long.MIN_VALUE;
+
+  /** Why the last connection was refused; null if it was accepted. */
+  private String refusal;
+
+  private int promise;
+  private long finishSentOn;
+  private int finishSentIn;
+
+  MemberLink(int slot, Member member, long now) {
+    this.slot = slot;
+    this.member = member;
+    this.unreachableSince = now;
+    health.recorded(member);
+  }
+
+  public Member member() {
+    return member;
+  }
+
+  public void update(Member next, long now) {
+    if (member.inSync() && !next.inSync()) {
+      latency.removed(now);
+    } else if (!member.inSync() && next.inSync()) {
+      latency.joined(now);
+    }
+    member = next;
+    health.recorded(next);
+  }
+
+  public int slot() {
+    return slot;
+  }
+
+  public long bit() {
+    return 1L << slot;
+  }
+
+  public MemberHealth health() {
+    return health;
+  }
+
+  public Lease lease() {
+    return lease;
+  }
+
+  public SpaceCredit credit() {
+    return credit;
+  }
+
+  public SlowReplicaDetector latency() {
+    return latency;
+  }
+
+  // ---- connection
+
+  boolean wantsConnection(long now) {
+    return link == null && !connecting && now >= connectNotBefore;
+  }
+
+  /** The member timeout starts with the first connection attempt. */
+  long connectionStarted(long now) {
+    if (connection == 0) {
+      unreachableSince = now;
+    }
+    connecting = true;
+    connection++;
+    return connection;
+  }
+
+  /** Counts connection attempts, and so identifies the current connection. */
+  public long connection() {
+    return connection;
+  }
+
+  void opened(Link<Message> newLink, long now) {
+    connecting = false;
+    link = newLink;
+    openedAt = now;
+  }
+
+  void welcomed(Welcome welcome, long now) {
+    welcomed = true;
+    refusal = null;
+    promise = welcome.promise();
+    lastResponseAt = now;
+    health.welcomed(welcome);
+    credit.reset();
+    lease.cancelRenewal();
+    lease.renewEarly();
+  }
+
+  /** Deduplicates refusals for the log, since connections are retried ten times a second. */
+  boolean isNewRefusal(Refused refused) {
+    boolean changed = !refused.reason().equals(refusal);
+    refusal = refused.reason();
+    return changed;
+  }
+
+  void disconnected(long now, long retryNanos) {
+    if (welcomed) {
+      unreachableSince = inflight.oldestSentAt(now);
+    }
+    link = null;
+    welcomed = false;
+    connecting = false;
+    lease.cancelRenewal();
+    connectNotBefore = now + retryNanos;
+    inflight.failAll();
+  }
+
+  void close() {
+    if (link != null) {
+      link.close();
+    }
+  }
+
+  boolean isOn(Link<Message> candidate) {
+    return link == candidate;
+  }
+
+  /** Whether the handshake has completed. */
+  public boolean isWelcomed() {
+    return welcomed;
+  }
+
+  // ---- requests
+
+  /**
+   * Whether the member will execute requests of this epoch. An in-sync member that lost writes is
+   * excluded: told the watermark, it would skip them in its resync.
+   */
+  public boolean usable(int epoch) {
+    return welcomed
+        && promise == epoch
+        && !health.failed()
+        && !(health.lostWrites() && member.inSync());
+  }
+
+  public void send(Message request, ResponseHandler handler, long now) {
+    inflight.add(request.request(), true, handler, now);
+    link.send(request);
+  }
+
+  /** For long-running requests. Heartbeats still detect a dead member. */
+  public void sendUntimed(Message request, ResponseHandler handler, long now) {
+    inflight.add(request.request(), false, handler, now);
+    link.send(request);
+  }
+
+  void received(Message response, long now) {
+    lastResponseAt = now;
+    inflight.complete(response, now);
+  }
+
+  public int promise() {
+    return promise;
+  }
+
+  void fencedAt(int epoch) {
+    promise = Math.max(promise, epoch);
+  }
+
+  void promised(Sealed sealed) {
+    promise = sealed.epoch();
+    health.reported(sealed.clean(), sealed.whole(), sealed.attempt());
+  }
+
+  /** Whether to send FINISH_JOIN, which is tried once per connection and epoch. */
+  public boolean needsFinishJoin(int epoch) {
+    return usable(epoch)
+        && member.inSync()
+        && health.hasStaleMarker()
+        && (finishSentOn != connection || finishSentIn != epoch);
+  }
+
+  public void finishJoinSent(int epoch) {
+    finishSentOn = connection;
+    finishSentIn = epoch;
+  }
+
+  // ---- timeouts
+
+  public boolean respondedSince(long time) {
+    return welcomed && lastResponseAt >= time;
+  }
+
+  /** When a member that has failed or timed out stopped responding; -1 for a healthy one. */
+  public long unresponsiveSince(long now, Timing timing) {
+    if (health.failed()) {
+      return lastResponseAt;
+    }
+    if (!welcomed) {
+      return now - unreachableSince >= timing.memberTimeout() ? unreachableSince : -1;
+    }
+    long sentAt = inflight.oldestSentAt(now);
+    return now - sentAt >= timing.memberTimeout() ? sentAt : -1;
+  }
+
+  /**
+   * Whether it is slow but alive: it lags consistently, or one request timed out while others
+   * succeeded.
+   */
+  public boolean isSlow(long now, Timing timing) {
+    long failedAt = welcomed && !health.failed() ? unresponsiveSince(now, timing) : -1;
+    boolean stuck = failedAt >= 0 && lastResponseAt - failedAt >= timing.memberTimeout() / 2;
+    return stuck || latency.isLagging();
+  }
+
+  /** How long an open connection has been stalled; 0 if nothing is overdue. */
+  long stalledFor(long now, Timing timing) {
+    if (link == null) {
+      return 0;
+    }
+    if (!welcomed) {
+      return now - openedAt;
+    }
+    long since = unresponsiveSince(now, timing);
+    return since >= 0 && !health.failed() ? now - since : 0;
+  }
+}

@@ -1,0 +1,129 @@
+package io.ashlar.protocol.peer;
+
+import java.time.Duration;
+
+/**
+ * Detects a fail-slow replica: one that responds within the timeout but consistently delays
+ * acknowledgements, as a dying disk does. After an eviction, exponential backoff delays its resync
+ * so that it cannot flap. Loop thread only.
+ */
+public final class SlowReplicaDetector {
+  /** Minimum lag of a late response: over a hundred times the latency of healthy hardware. */
+  private static final long LATE = Duration.ofMillis(100).toNanos();
+
+  /** The lag must also be this multiple of the other members' latency, since all may be busy. */
+  private static final int LATE_FACTOR = 10;
+
+  /** Minimum length of an observation window. */
+  private static final long WINDOW = Duration.ofSeconds(10).toNanos();
+
+  private static final int RESPONSES_MIN = 10;
+  private static final int BACKOFF_MIN_SECONDS = 30;
+  private static final long BACKOFF_MIN = Duration.ofSeconds(BACKOFF_MIN_SECONDS).toNanos();
+  private static final long BACKOFF_MAX = Duration.ofHours(1).toNanos();
+
+  /** The backoff resets after this long in sync. */
+  private static final long STEADY = Duration.ofMinutes(10).toNanos();
+
+  /** Tracked separately, so that many fast writes cannot hide slow flushes. */
+  private final LatencyWindow writes = new LatencyWindow();
+
+  private final LatencyWindow flushes = new LatencyWindow();
+
+  private long backoff;
+  private long backoffUntil = Long.MIN_VALUE;
+  private long joinedAt;
+  private boolean evictedAsSlow;
+
+  public LatencyWindow writes() {
+    return writes;
+  }
+
+  public LatencyWindow flushes() {
+    return flushes;
+  }
+
+  /** Whether most responses in the last window were late. */
+  public boolean isLagging() {
+    return writes.mostAreLate || flushes.mostAreLate;
+  }
+
+  public void joined(long now) {
+    joinedAt = now;
+  }
+
+  /** Remembers the reason for an eviction, since the member may catch up before it is recorded. */
+  public void evicting(boolean slow) {
+    evictedAsSlow = slow;
+  }
+
+  /** The member has left the in-sync set. */
+  void removed(long now) {
+    if (evictedAsSlow) {
+      boolean again = backoff > 0 && now - joinedAt < STEADY;
+      backoff = again ? Math.min(2 * backoff, BACKOFF_MAX) : BACKOFF_MIN;
+      backoffUntil = now + backoff;
+    }
+    writes.reset();
+    flushes.reset();
+  }
+
+  /** Whether its resync should wait. */
+  public boolean isBackingOff(long now) {
+    return now < backoffUntil;
+  }
+
+  /** Timing of a request that was sent to several members at once. */
+  public static final class FanOut {
+    private final long at;
+    private boolean responded;
+    private long respondedAt;
+
+    public FanOut(long now) {
+      at = now;
+    }
+  }
+
+  /** Counts one member's late responses. */
+  public static final class LatencyWindow {
+    private long since = Long.MIN_VALUE;
+    private int responses;
+    private int late;
+    private boolean mostAreLate;
+
+    /**
+     * @param isLast whether all required members have now responded
+     */
+    public void add(FanOut fanOut, boolean isLast, long now) {
+      if (since == Long.MIN_VALUE) {
+        since = now;
+      }
+      responses++;
+      if (isLast && fanOut.responded && isLate(fanOut, now)) {
+        late++;
+      }
+      fanOut.responded = true;
+      fanOut.respondedAt = now;
+      if (now - since >= WINDOW && responses >= RESPONSES_MIN) {
+        closeWindow(now);
+      }
+    }
+
+    private static boolean isLate(FanOut fanOut, long now) {
+      long others = fanOut.respondedAt - fanOut.at;
+      return now - fanOut.respondedAt >= Math.max(LATE, LATE_FACTOR * others);
+    }
+
+    private void closeWindow(long now) {
+      mostAreLate = late >= responses - responses / 4;
+      since = now;
+      responses = 0;
+      late = 0;
+    }
+
+    private void reset() {
+      closeWindow(Long.MIN_VALUE);
+      mostAreLate = false;
+    }
+  }
+}

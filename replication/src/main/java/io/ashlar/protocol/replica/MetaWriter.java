@@ -1,0 +1,58 @@
+package io.ashlar.protocol.replica;
+
+import io.ashlar.model.ReplicaMeta;
+import io.ashlar.store.ReplicaStore;
+import java.util.function.UnaryOperator;
+
+/**
+ * Serialises updates of a replica's metadata: each builds on the previous one, even if that is not
+ * durable yet. Loop thread only.
+ */
+public final class MetaWriter {
+  private final ReplicaStore store;
+  private ReplicaMeta latest;
+
+  public MetaWriter(ReplicaStore store) {
+    this.store = store;
+    this.latest = store.meta();
+  }
+
+  /** The metadata including updates that are not durable yet. */
+  ReplicaMeta latest() {
+    return latest;
+  }
+
+  /**
+   * Runs {@code then} once the change is durable, and never if the disk fails: a replica must not
+   * acknowledge what it could forget.
+   */
+  public void change(UnaryOperator<ReplicaMeta> step, Runnable then) {
+    persist(
+        step,
+        result -> {
+          if (result == ReplicaStore.Result.OK) {
+            then.run();
+          }
+        });
+  }
+
+  /** Like {@link #change}, but also continues after a failure. */
+  void changeIfPossible(UnaryOperator<ReplicaMeta> step, Runnable then) {
+    persist(step, result -> then.run());
+  }
+
+  /** Like {@link #change}, but reports the result. */
+  void persist(UnaryOperator<ReplicaMeta> step, ReplicaStore.Callback done) {
+    latest = step.apply(latest);
+    store.persistMeta(latest, done);
+  }
+
+  /** Persists a larger volume size; a smaller one is ignored. */
+  public void resize(long sizeBytes, ReplicaStore.Callback done) {
+    if (sizeBytes <= store.meta().sizeBytes()) { // not latest, which may not be durable yet
+      done.done(ReplicaStore.Result.OK);
+    } else {
+      persist(old -> old.withSizeBytes(Math.max(old.sizeBytes(), sizeBytes)), done);
+    }
+  }
+}

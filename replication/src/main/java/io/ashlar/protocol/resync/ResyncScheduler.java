@@ -1,0 +1,256 @@
+package io.ashlar.protocol.resync;
+
+import io.ashlar.model.ReplicaState;
+import io.ashlar.model.Version;
+import io.ashlar.protocol.CoordinatorCounters;
+import io.ashlar.protocol.Timing;
+import io.ashlar.protocol.io.WritePipeline;
+import io.ashlar.protocol.peer.MemberLink;
+import io.ashlar.protocol.peer.Members;
+import io.ashlar.protocol.peer.ResponseHandler;
+import io.ashlar.protocol.peer.SealRound;
+import io.ashlar.protocol.snapshot.SnapshotPath;
+import io.ashlar.protocol.state.CoordinatorContext;
+import io.ashlar.protocol.state.CoordinatorStatus;
+import io.ashlar.protocol.state.RecordClient;
+import io.ashlar.protocol.state.ReplicaSets;
+import io.ashlar.wire.Message;
+import io.ashlar.wire.Message.Done;
+import io.ashlar.wire.Message.FinishJoin;
+import io.ashlar.wire.Message.Outcome;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Schedules the resyncs of a volume, at most one {@link ResyncSession} at a time: picks the target,
+ * records it as SYNCING, and aborts if it becomes unreachable. Loop thread only.
+ */
+public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
+  private final CoordinatorContext context;
+  private final CoordinatorStatus status;
+  private final RecordClient record;
+  private final Members members;
+  private final WritePipeline writes;
+  private final SnapshotPath snapshots;
+  private final ResyncThrottle throttle;
+  private final Timing timing;
+  private final CoordinatorCounters counters;
+
+  private Optional<ResyncSession> session = Optional.empty();
+  private int attempts;
+  private long notBefore;
+
+  public ResyncScheduler(
+      CoordinatorContext context,
+      WritePipeline writes,
+      SnapshotPath snapshots,
+      ResyncThrottle throttle,
+      Timing timing,
+      CoordinatorCounters counters) {
+    this.context = context;
+    this.status = context.status();
+    this.record = context.record();
+    this.members = context.members();
+    this.writes = writes;
+    this.snapshots = snapshots;
+    this.throttle = throttle;
+    this.timing = timing;
+    this.counters = counters;
+  }
+
+  public Optional<ResyncSession> current() {
+    return session;
+  }
+
+  /** The target's bit if its session matches, otherwise 0. */
+  public long maskOf(Predicate<ResyncSession> which) {
+    return session.filter(which).map(current -> current.target().bit()).orElse(0L);
+  }
+
+  /**
+   * Advances the current session, or starts one.
+   *
+   * @param round the seal round of the current epoch
+   * @return true if the target is ready to join the in-sync set
+   */
+  public boolean advance(boolean mayStart, Supplier<SealRound> round) {
+    if (session.isEmpty()) {
+      start(mayStart);
+      return false;
+    }
+    ResyncSession current = session.get();
+    if (current.state() == ResyncState.SWAPPING) {
+      return true;
+    }
+    if (isGone(current)) {
+      current.abort("the target is gone");
+    }
+    if (current.state() == ResyncState.MARKING) {
+      markSyncing(current);
+    } else if (!current.isFinished()) {
+      current.pump(round.get());
+    }
+    if (current.isFinished()) {
+      finish(current);
+    } else if (current.state() == ResyncState.SWAPPING) {
+      status.requestPass();
+    }
+    return false;
+  }
+
+  /** Takes the target out of the live stream; false if the snapshot must wait for its join. */
+  public boolean prepareForSnapshot() {
+    if (session.isPresent() && !session.get().allowsSnapshot()) {
+      return false;
+    }
+    session.ifPresent(ResyncSession::leaveStream);
+    return true;
+  }
+
+  private boolean isGone(ResyncSession current) {
+    return !isRecorded(current.target())
+        || current.isDisconnected()
+        || current.target().unresponsiveSince(context.now(), timing) >= 0;
+  }
+
+  /** A link outlives its entry in the record while the previous view requires it. */
+  private boolean isRecorded(MemberLink member) {
+    return record.membership().member(member.member().replica()).isPresent();
+  }
+
+  private void start(boolean mayStart) {
+    if (!mayStart || context.now() < notBefore || record.uncertain() || record.busy()) {
+      return;
+    }
+    for (MemberLink member : members.all()) {
+      boolean candidate =
+          switch (member.member().state()) {
+            case EMPTY, OUTDATED, SYNCING -> true;
+            case IN_SYNC, FAILED -> false;
+          };
+      boolean wanted = !member.member().leaving() || !context.sets().canDropLeaving();
+      wanted &= !member.latency().isBackingOff(context.now()) || context.sets().spareReplicas() < 0;
+      if (candidate
+          && wanted
+          && isRecorded(member)
+          && member.isWelcomed()
+          && !member.health().failed()) {
+        attempts++;
+        long attempt = Version.of(context.epoch(), attempts);
+        session =
+            Optional.of(new ResyncSession(context, writes, snapshots, throttle, member, attempt));
+        status.requestPass();
+        return;
+      }
+    }
+  }
+
+  private void markSyncing(ResyncSession current) {
+    long replica = current.target().member().replica();
+    ReplicaState recorded = current.target().member().state();
+    if (recorded == ReplicaState.SYNCING) {
+      current.marked();
+      status.requestPass();
+    } else if (recorded == ReplicaState.IN_SYNC || recorded == ReplicaState.FAILED) {
+      current.abort("the record says " + recorded);
+    } else if (!record.busy() && !record.uncertain()) {
+      record.compareAndSet(
+          record.membership().withMember(replica, member -> member.withState(ReplicaState.SYNCING)),
+          context.now());
+    }
+  }
+
+  /** Aborts the session and allows another. */
+  public void end(String reason) {
+    session.ifPresent(
+        current -> {
+          current.abort(reason);
+          finish(current);
+        });
+  }
+
+  /** Aborts the session when the coordinator ends. */
+  public void abort(String reason) {
+    session.ifPresent(current -> current.abort(reason));
+  }
+
+  /** All members have promised the view that includes the target. */
+  public void joined() {
+    ResyncSession current = session.orElseThrow();
+    current.joined();
+    finish(current);
+  }
+
+  private void finish(ResyncSession current) {
+    if (current.state() == ResyncState.DONE) {
+      counters.joins++;
+      counters.resyncExtents += current.extentsDone();
+      notBefore = context.now();
+    } else {
+      counters.joinsGivenUp++;
+      notBefore = context.now() + timing.renew();
+    }
+    session = Optional.empty();
+    status.requestPass();
+  }
+
+  @Override
+  public long streamingMask() {
+    return maskOf(ResyncSession::inStream);
+  }
+
+  @Override
+  public long joiningMask() {
+    return maskOf(ResyncSession::isJoining);
+  }
+
+  @Override
+  public void targetFailed(MemberLink member, String reason) {
+    session
+        .filter(current -> current.target() == member && !current.isFinished())
+        .ifPresent(
+            current -> {
+              current.abort(reason);
+              status.requestPass();
+            });
+  }
+
+  /** Aborts for an unreachable target, unless the record may already contain its join. */
+  public void dropUnreachableTarget() {
+    if (session.filter(this::isGone).filter(current -> !maybeJoined(current)).isPresent()) {
+      end("the target is gone");
+    }
+  }
+
+  private boolean maybeJoined(ResyncSession current) {
+    long replica = current.target().member().replica();
+    return record.membership().inSync().contains(replica)
+        || record.unresolvedSets().stream().anyMatch(set -> set.contains(replica));
+  }
+
+  /** Has members clear their incomplete marker once their join is recorded and sealed. */
+  public void finishJoins() {
+    for (MemberLink member : members.all()) {
+      if (member.needsFinishJoin(context.epoch())) {
+        member.finishJoinSent(context.epoch());
+        member.send(
+            new FinishJoin(members.nextRequest(), context.epoch(), member.member().joinAttempt()),
+            new ResponseHandler() {
+              @Override
+              public void onResponse(Message response, long at) {
+                if (response instanceof Done done && done.outcome() == Outcome.OK) {
+                  member.health().markerCleared();
+                } else {
+                  members.handleRefusal(member, response, at);
+                }
+              }
+
+              @Override
+              public void onDisconnect() {}
+            },
+            context.now());
+      }
+    }
+  }
+}

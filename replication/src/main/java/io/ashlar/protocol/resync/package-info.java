@@ -1,0 +1,2 @@
+/** The coordinator's side of a resync: scheduling, delta and snapshot copy, and throttling. */
+package io.ashlar.protocol.resync;

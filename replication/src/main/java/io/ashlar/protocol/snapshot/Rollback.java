@@ -1,0 +1,277 @@
+package io.ashlar.protocol.snapshot;
+
+import static io.ashlar.model.Blocks.BLOCK_BYTES;
+import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
+
+import io.ashlar.block.BlockKind;
+import io.ashlar.block.BlockRequest;
+import io.ashlar.block.BlockRequest.Kind;
+import io.ashlar.block.BlockRequest.Status;
+import io.ashlar.block.BlockRun;
+import io.ashlar.block.Payload;
+import io.ashlar.model.Address;
+import io.ashlar.model.Blocks;
+import io.ashlar.model.Snapshot;
+import io.ashlar.protocol.io.ReadPath;
+import io.ashlar.protocol.io.RequestDispatcher;
+import io.ashlar.protocol.peer.MemberLink;
+import io.ashlar.protocol.peer.ResponseHandler;
+import io.ashlar.protocol.state.CoordinatorContext;
+import io.ashlar.wire.Message;
+import io.ashlar.wire.Message.Extents;
+import io.ashlar.wire.Message.ListExtents;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Reverts the volume to a snapshot before the front-end starts. Differences are applied as ordinary
+ * writes, so versions never decrease, and resync, newer snapshots and encryption need no special
+ * case. It is idempotent: after an interruption it starts over. Loop thread only.
+ */
+public final class Rollback {
+  private static final int EXTENTS_AT_ONCE = 8;
+  private static final long RETRY_NANOS = 1_000_000_000L;
+
+  /** An extent, or a single block of an extent that contains a lost block. */
+  private record Piece(long firstBlock, int count) {}
+
+  private final CoordinatorContext context;
+  private final ReadPath reads;
+  private final RequestDispatcher requests;
+  private final Snapshot snapshot;
+  private final long session;
+  private final Deque<Piece> pieces = new ArrayDeque<>();
+  private long nextToList;
+  private boolean listing;
+  private int inFlight;
+  private long retryAt;
+  private boolean flushing;
+  private boolean durable;
+  private long blocksWritten;
+  private String waitsFor = "";
+
+  public Rollback(
+      CoordinatorContext context, ReadPath reads, RequestDispatcher requests, Snapshot snapshot) {
+    this.context = context;
+    this.reads = reads;
+    this.requests = requests;
+    this.snapshot = snapshot;
+    this.session = requests.openSession();
+  }
+
+  /** Whether all in-sync members durably hold the snapshot's content. */
+  public boolean done() {
+    return durable;
+  }
+
+  public long blocksWritten() {
+    return blocksWritten;
+  }
+
+  /** What blocks the rollback, for operators; "" if nothing does. */
+  public String waitsFor() {
+    return durable ? "" : waitsFor;
+  }
+
+  public void pump() {
+    if (context.now() < retryAt || durable) {
+      return;
+    }
+    while (inFlight < EXTENTS_AT_ONCE && !pieces.isEmpty()) {
+      inFlight++;
+      restore(pieces.poll());
+    }
+    if (pieces.isEmpty() && nextToList >= 0 && !listing) {
+      list();
+    } else if (pieces.isEmpty() && nextToList < 0 && inFlight == 0 && !flushing) {
+      flushing = true;
+      submit(Kind.FLUSH, 0, 0, null, this::flushed);
+    }
+  }
+
+  private void submit(
+      Kind kind,
+      long offsetBytes,
+      long lengthBytes,
+      Payload payload,
+      BlockRequest.Completion done) {
+    requests.submit(
+        session, new BlockRequest(kind, offsetBytes, lengthBytes, false, payload, done));
+  }
+
+  private void flushed(Status status, Payload none) {
+    flushing = false;
+    durable = status == Status.OK;
+    later(status);
+  }
+
+  private void later(Status status) {
+    if (status != Status.OK) {
+      retryAt = context.now() + RETRY_NANOS;
+    }
+  }
+
+  /** Lists the extents changed since the snapshot; any in-sync member knows them. */
+  private void list() {
+    for (MemberLink member : context.members().all()) {
+      if ((context.sets().readableMask() & member.bit()) != 0 && !listing) {
+        listing = true;
+        member.send(
+            new ListExtents(
+                context.members().nextRequest(), context.epoch(), snapshot.version(), nextToList),
+            new Listed(member),
+            context.now());
+      }
+    }
+  }
+
+  private final class Listed implements ResponseHandler {
+    private final MemberLink member;
+
+    Listed(MemberLink member) {
+      this.member = member;
+    }
+
+    @Override
+    public void onResponse(Message response, long now) {
+      listing = false;
+      if (response instanceof Extents found) {
+        for (long extent : found.extents()) {
+          long first = extent * EXTENT_BLOCKS;
+          long left = Blocks.blocksIn(context.sizeBytes()) - first;
+          pieces.add(new Piece(first, (int) Math.min(EXTENT_BLOCKS, left)));
+        }
+        nextToList = found.nextExtent();
+      } else {
+        context.members().handleRefusal(member, response, now);
+        retryAt = now + RETRY_NANOS;
+      }
+    }
+
+    @Override
+    public void onDisconnect() {
+      listing = false;
+    }
+  }
+
+  private void restore(Piece piece) {
+    reads.read(
+        piece.firstBlock,
+        piece.count,
+        (status, present) -> {
+          if (status == Status.OK || isLost(piece, status)) {
+            restore(piece, present);
+          } else {
+            ended(piece, status);
+          }
+        });
+  }
+
+  /** Whether the block is corrupt on every replica. */
+  private static boolean isLost(Piece piece, Status status) {
+    return status == Status.IO_ERROR && piece.count == 1;
+  }
+
+  /**
+   * @param present null if the volume's block is lost. If the snapshot's is lost too, reads of it
+   *     keep failing
+   */
+  private void restore(Piece piece, BlockRun present) {
+    reads.read(
+        Address.of(snapshot.number(), piece.firstBlock),
+        piece.count,
+        (status, past) -> {
+          if (status == Status.OK) {
+            new Difference(piece, present, past).write();
+            past.release();
+          } else {
+            ended(piece, present == null && isLost(piece, status) ? Status.OK : status);
+          }
+          if (present != null) {
+            present.release();
+          }
+        });
+  }
+
+  /** A failed piece is retried last, since the others may free space for it. */
+  private void ended(Piece piece, Status status) {
+    inFlight--;
+    if (status == Status.IO_ERROR && piece.count > 1) {
+      for (int i = 0; i < piece.count; i++) {
+        pieces.add(new Piece(piece.firstBlock + i, 1));
+      }
+      return;
+    }
+    if (status != Status.OK) {
+      pieces.add(piece);
+      waitsFor =
+          String.format(
+              "the volume goes back to snapshot %s, and block %s gives %s",
+              snapshot.number(), piece.firstBlock, status);
+    }
+    later(status);
+  }
+
+  /** Writes the differing blocks of one piece, coalescing adjacent ones. */
+  private final class Difference {
+    private final Piece piece;
+    private final BlockRun present;
+    private final BlockRun past;
+    private int left = 1;
+    private Status worst = Status.OK;
+
+    Difference(Piece piece, BlockRun present, BlockRun past) {
+      this.piece = piece;
+      this.present = present;
+      this.past = past;
+    }
+
+    void write() {
+      int from = 0;
+      while (from < past.count()) {
+        int to = from + 1;
+        if (differs(from)) {
+          while (to < past.count() && differs(to) && hasData(to) == hasData(from)) {
+            to++;
+          }
+          write(from, to);
+        }
+        from = to;
+      }
+      written(Status.OK, null);
+    }
+
+    private boolean hasData(int index) {
+      return past.kinds()[index] == BlockKind.DATA;
+    }
+
+    private boolean differs(int index) {
+      if (present == null) {
+        return true;
+      }
+      boolean data = present.kinds()[index] == BlockKind.DATA;
+      return data != hasData(index)
+          || (data && present.versions()[index] != past.versions()[index]);
+    }
+
+    private void write(int from, int to) {
+      long offset = (piece.firstBlock + from) * BLOCK_BYTES;
+      long length = Math.min(context.sizeBytes() - offset, (long) (to - from) * BLOCK_BYTES);
+      left++;
+      blocksWritten += to - from;
+      if (hasData(from)) {
+        Payload bytes = past.payload().slice(past.payloadOffset(from), (int) length);
+        submit(Kind.WRITE, offset, length, bytes, this::written);
+      } else {
+        submit(Kind.TRIM, offset, length, null, this::written);
+      }
+    }
+
+    private void written(Status status, Payload none) {
+      worst = status == Status.OK ? worst : status;
+      if (--left == 0) {
+        ended(piece, worst);
+      }
+    }
+  }
+}

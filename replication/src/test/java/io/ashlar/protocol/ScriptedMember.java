@@ -1,0 +1,180 @@
+package io.ashlar.protocol;
+
+import io.ashlar.block.BlockKind;
+import io.ashlar.block.BlockRun;
+import io.ashlar.block.Runs;
+import io.ashlar.env.Link;
+import io.ashlar.model.Version;
+import io.ashlar.wire.Message;
+import io.ashlar.wire.Message.BeginAttempt;
+import io.ashlar.wire.Message.Begun;
+import io.ashlar.wire.Message.Data;
+import io.ashlar.wire.Message.Digest;
+import io.ashlar.wire.Message.Digests;
+import io.ashlar.wire.Message.Done;
+import io.ashlar.wire.Message.Extents;
+import io.ashlar.wire.Message.Hello;
+import io.ashlar.wire.Message.ListExtents;
+import io.ashlar.wire.Message.MarkClean;
+import io.ashlar.wire.Message.Outcome;
+import io.ashlar.wire.Message.Read;
+import io.ashlar.wire.Message.Seal;
+import io.ashlar.wire.Message.Sealed;
+import io.ashlar.wire.Message.Welcome;
+import io.ashlar.wire.Message.Write;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * One member of a {@link ScriptedCluster}: what it says of itself, and what it leaves unanswered.
+ */
+final class ScriptedMember {
+  /** What it says of itself. */
+  boolean clean = true;
+
+  long highest;
+  long watermark;
+  long durable;
+  long grantedBlocks = 1_000;
+
+  private final ScriptedCluster cluster;
+  private final List<Message> heard = new ArrayList<>();
+  private final List<Message> keptBack = new ArrayList<>();
+  private Predicate<Message> keepsBack = message -> false;
+  private int promise = 1;
+  private boolean unreachable;
+  private long lost = -1;
+  private Link.Handler<Message> handler;
+  private ScriptedLink link;
+
+  ScriptedMember(ScriptedCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  // ---- what a test has it do
+
+  /** Does not answer these until {@link #answerKeptBack}; nor those that come after that. */
+  void keepBack(Predicate<Message> which) {
+    keepsBack = which;
+  }
+
+  void keepBack(Class<? extends Message> which) {
+    keepBack(which::isInstance);
+  }
+
+  boolean hasKeptBack() {
+    return !keptBack.isEmpty();
+  }
+
+  void answerKeptBack() {
+    answerKeptBack(this::answerTo);
+  }
+
+  void answerKeptBack(Function<Message, Message> answer) {
+    List<Message> kept = List.copyOf(keptBack);
+    keptBack.clear();
+    kept.forEach(message -> handler.received(link, answer.apply(message)));
+  }
+
+  /** No read gets this block any more. */
+  void loses(long block) {
+    lost = block;
+  }
+
+  private BlockRun read(Read read) {
+    BlockRun run = Runs.unmapped(read.firstBlock(), read.count());
+    if (lost >= read.firstBlock() && lost < run.endBlock()) {
+      run.kinds()[(int) (lost - read.firstBlock())] = BlockKind.CORRUPT;
+    }
+    return run;
+  }
+
+  void disappear() {
+    unreachable = true;
+    loseLink();
+  }
+
+  /** It can be reached at once again. */
+  void loseLink() {
+    link.closed = true;
+    keptBack.clear();
+    handler.closed(link, "reset");
+  }
+
+  <T extends Message> List<T> heard(Class<T> type) {
+    return heard.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  // ---- what it does by itself
+
+  void connected(Link.Handler<Message> its) {
+    if (unreachable) {
+      its.closed(null, "unreachable");
+      return;
+    }
+    handler = its;
+    link = new ScriptedLink();
+    handler.opened(link);
+  }
+
+  private void received(ScriptedLink on, Message message) {
+    if (on.closed) {
+      message.discard();
+      return;
+    }
+    heard.add(message);
+    if (keepsBack.test(message)) {
+      keptBack.add(message);
+    } else {
+      handler.received(link, answerTo(message));
+    }
+  }
+
+  private Message answerTo(Message message) {
+    long request = message.request();
+    return switch (message) {
+      case Hello hello -> new Welcome(request, promise, 1, clean, true, 0, highest, 0);
+      case Seal seal -> {
+        promise = seal.epoch();
+        yield new Sealed(
+            request, promise, 1, clean, true, 0, watermark, durable, highest, List.of());
+      }
+      case Write write -> {
+        for (long version : write.run().versions()) {
+          highest = Math.max(highest, version);
+        }
+        write.discard();
+        yield done(request);
+      }
+      case MarkClean mark -> {
+        clean = true;
+        yield done(request);
+      }
+      case Read read -> new Data(request, read(read));
+      case BeginAttempt begin -> new Begun(request, Version.NONE, 0, new long[0]);
+      case ListExtents list -> new Extents(request, new long[] {0}, -1);
+      case Digest digest -> new Digests(request, new long[digest.extents().length]);
+      default -> done(request);
+    };
+  }
+
+  private Done done(long request) {
+    return new Done(request, Outcome.OK, grantedBlocks, 0);
+  }
+
+  private final class ScriptedLink implements Link<Message> {
+    private boolean closed;
+
+    @Override
+    public void send(Message message) {
+      cluster.later(() -> received(this, message));
+    }
+
+    @Override
+    public void close() {
+      closed = true;
+    }
+  }
+}
