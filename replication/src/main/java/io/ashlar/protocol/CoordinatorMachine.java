@@ -323,7 +323,7 @@ public final class CoordinatorMachine {
       return;
     }
     if (record.isGone() && isDispensable()) {
-      end("the volume is deleted");
+      end("volume deleted");
       return;
     }
     if (state() == CoordinatorState.OPENING) {
@@ -332,7 +332,7 @@ public final class CoordinatorMachine {
     }
     record.readIfUncertain(context.now());
     if (!record.uncertain() && fencedByRecord()) {
-      end(shutdown.isPresent() ? "closed" : "the record names another coordinator or attachment");
+      end(shutdown.isPresent() ? "closed" : "fenced by another coordinator or attachment");
       return;
     }
     if (!record.uncertain() && !record.busy()) {
@@ -340,7 +340,7 @@ public final class CoordinatorMachine {
     }
     members.connect(context.now());
     if (status.hasServed() && eviction.noTrustedMember()) {
-      end("all copies have lost their power, or a part: another coordinator has to begin anew");
+      end("every in-sync replica lost power or a disk; a new coordinator must take over");
       return;
     }
     switch (state()) {
@@ -403,7 +403,7 @@ public final class CoordinatorMachine {
     writes.startServing();
     boolean first = !status.hasServed();
     status.markServed();
-    status.transitionTo(CoordinatorState.SERVING, "all equal");
+    status.transitionTo(CoordinatorState.SERVING, "replicas converged");
     if (first) {
       counters.opened++;
       rollback = pendingRollback();
@@ -453,16 +453,15 @@ public final class CoordinatorMachine {
     boolean mustChange =
         !context.sets().epochIsSealed() || writes.sequenceExhausted() || reconfiguration.isDue();
     if (mustChange) {
-      status.transitionTo(
-          CoordinatorState.RECONFIGURING, "members in trouble or the epoch has to move");
+      status.transitionTo(CoordinatorState.RECONFIGURING, "in-sync set or epoch must change");
     } else if (closeRequested && requests.idle()) {
       resyncs.end("closing");
       shutdown = Optional.of(new GracefulShutdown(context, writes));
-      status.transitionTo(CoordinatorState.CLOSING, "asked to close");
+      status.transitionTo(CoordinatorState.CLOSING, "close requested");
     } else {
       resyncs.finishJoins();
       if (resyncs.advance(!closeRequested, () -> rounds.forEpoch(false))) {
-        status.transitionTo(CoordinatorState.RECONFIGURING, "a member joins");
+        status.transitionTo(CoordinatorState.RECONFIGURING, "replica joining");
       }
     }
     status.waitFor(context.policy().mayIssue() ? "" : writesBlockedReason());
@@ -502,7 +501,7 @@ public final class CoordinatorMachine {
     }
     if (reconfiguration.isDue()) {
       shutdown = Optional.empty();
-      status.transitionTo(CoordinatorState.RECONFIGURING, "members in trouble while closing");
+      status.transitionTo(CoordinatorState.RECONFIGURING, "view change needed while closing");
     } else if (shutdown.orElseThrow().pump(flushes)) {
       record.compareAndSet(
           record

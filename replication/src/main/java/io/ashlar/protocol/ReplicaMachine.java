@@ -109,6 +109,11 @@ public final class ReplicaMachine {
     return status.promise();
   }
 
+  /** The version up to which this replica has synced every write. */
+  public long durableVersion() {
+    return blockIo.durableVersion();
+  }
+
   /** Runs the periodic sync when it is due. */
   public void tick(long now) {
     blockIo.syncIfStale(now);
@@ -172,7 +177,7 @@ public final class ReplicaMachine {
   public void partLost() {
     effects.log(meta().volume(), String.format("event=part_lost replica=%x", meta().replica()));
     sessions.endAll();
-    resync.abort("a disk is gone");
+    resync.abort("disk lost");
   }
 
   /** The connection has closed. */
@@ -197,7 +202,7 @@ public final class ReplicaMachine {
       }
       default -> {
         message.discard();
-        session.send(new Refused(message.request(), "not a question for a replica"));
+        session.send(new Refused(message.request(), "unexpected message type for a replica"));
         session.endAndClose();
         sessions.closed(session);
       }
@@ -232,7 +237,7 @@ public final class ReplicaMachine {
    * Fences the current coordinator for the controller, by promising an epoch that has no holder.
    */
   public void fence(Seal seal, long now, Consumer<Message> respond) {
-    check(seal.holder().isEmpty(), "a fence has no holder");
+    check(seal.holder().isEmpty(), "a fence must not name a holder");
     epochs.seal(seal, now, respond);
   }
 }

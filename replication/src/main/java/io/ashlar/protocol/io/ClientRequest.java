@@ -33,7 +33,7 @@ final class ClientRequest {
 
   /** True if this was the last part. */
   boolean partDone(Status partStatus) {
-    check(unfinished > 0, "a request was finished twice");
+    check(unfinished > 0, "request completed twice");
     if (status == Status.OK) {
       status = partStatus;
     }

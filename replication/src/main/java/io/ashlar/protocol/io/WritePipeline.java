@@ -325,7 +325,7 @@ public final class WritePipeline {
         if ((context.sets().requiredMask() & member.bit()) != 0) {
           context.monitor().memberFailed(member);
         } else {
-          context.sets().targetFailed(member, "live frame answered " + done.outcome());
+          context.sets().targetFailed(member, "live write returned " + done.outcome());
         }
       }
     }

@@ -105,8 +105,8 @@ public final class EvictionPolicy {
           .status()
           .waitFor(
               rest.isEmpty()
-                  ? "no in-sync member is reachable, clean and whole"
-                  : "the other members");
+                  ? "no in-sync replica is reachable, clean and complete"
+                  : "responses from the remaining replicas");
       return List.of();
     }
     return faulty;

@@ -123,7 +123,7 @@ public final class Reconfiguration {
     long replica = joining.target().member().replica();
     ReplicaState recorded = joining.target().member().state();
     if (recorded != ReplicaState.SYNCING) {
-      resyncs.end("the record says " + recorded);
+      resyncs.end("target is recorded as " + recorded);
       return;
     }
     compareAndSet(
@@ -144,7 +144,7 @@ public final class Reconfiguration {
     SealRound round = rounds.forEpoch(false);
     long required = inSync | resyncs.maskOf(ResyncSession::needsSeal);
     round.send(required, context.now());
-    status.waitFor("promises of " + round.waitingFor(required, context.now()));
+    status.waitFor("epoch promises from " + round.waitingFor(required, context.now()));
     boolean allTrusted =
         context.members().of(inSync).stream().allMatch(member -> member.health().isTrusted());
     if (!round.promisedBy(required) || !allTrusted) {

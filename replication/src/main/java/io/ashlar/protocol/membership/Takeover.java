@@ -86,7 +86,7 @@ public final class Takeover {
     } else if (!mayOpen(membership)) {
       return Optional.of("the volume is not attached here");
     } else if (membership.inSync().isEmpty()) {
-      return Optional.of("the record names no in-sync member");
+      return Optional.of("the record has no in-sync replica");
     } else {
       record.compareAndSet(
           membership.withCoordinator(Optional.of(self)).withEpoch(membership.epoch() + 1),
@@ -109,17 +109,17 @@ public final class Takeover {
       return;
     }
     if (record.hasUnresolved() || context.fence().epochIsTaken()) {
-      status.transitionTo(CoordinatorState.RECONFIGURING, "the epoch has to move");
+      status.transitionTo(CoordinatorState.RECONFIGURING, "epoch must advance");
       return;
     }
     long inSync = context.sets().inSyncMask();
     SealRound round = rounds.forEpoch(true);
     round.send(inSync, context.now());
-    status.waitFor("promises of " + round.waitingFor(inSync, context.now()));
+    status.waitFor("epoch promises from " + round.waitingFor(inSync, context.now()));
     if (round.promisedBy(inSync)) {
       allPromised(inSync, round);
     } else if (!eviction.candidates().isEmpty()) {
-      status.transitionTo(CoordinatorState.RECONFIGURING, "members in trouble");
+      status.transitionTo(CoordinatorState.RECONFIGURING, "view change needed");
     } else {
       recoverWithoutLost(inSync, round);
     }
@@ -145,10 +145,10 @@ public final class Takeover {
     List<MemberLink> members = context.members().of(promised);
     boolean noneTrusted = members.stream().noneMatch(it -> it.health().isTrusted());
     if (noneTrusted && powerLoss.recover(members, round)) {
-      status.waitFor("all copies have lost their power: one of them becomes the volume");
+      status.waitFor("power-loss recovery: choosing the authoritative replica");
     } else {
       status.waitFor(
-          "no in-sync member is clean and whole: the volume stays closed until one of them is back"
+          "no in-sync replica is clean and complete: the volume stays closed until one returns"
               + " with its data, since acknowledged writes may be missing from each");
     }
   }
@@ -185,12 +185,12 @@ public final class Takeover {
     Converger converger = converging.orElseThrow();
     if (record.uncertain() || reconfiguration.isDue()) {
       converger.cancel();
-      status.transitionTo(CoordinatorState.RECONFIGURING, "members in trouble");
+      status.transitionTo(CoordinatorState.RECONFIGURING, "view change needed");
       return false;
     }
     converger.pump();
     counters.blocksConverged = Math.max(counters.blocksConverged, converger.copied());
-    status.waitFor("the members are made equal");
+    status.waitFor("replica convergence");
     if (converger.cancelled() || !rounds.forEpoch(true).promisedBy(context.sets().inSyncMask())) {
       converger.cancel();
       rounds.startOver();

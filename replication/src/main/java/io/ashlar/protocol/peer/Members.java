@@ -90,7 +90,7 @@ public final class Members {
 
   public MemberLink get(long replica) {
     MemberLink link = byReplica.get(replica);
-    check(link != null, "replica %x is no member", replica);
+    check(link != null, "replica %x is not a member", replica);
     return link;
   }
 

@@ -62,7 +62,7 @@ public final class BlockIo {
     return watermark;
   }
 
-  long durableVersion() {
+  public long durableVersion() {
     return durableVersion;
   }
 

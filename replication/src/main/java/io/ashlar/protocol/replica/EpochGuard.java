@@ -74,7 +74,7 @@ public final class EpochGuard {
   public void seal(Seal seal, long now, Consumer<Message> respond) {
     Promise promise = store.meta().promise();
     if (seal.view().lineage() != promise.view().lineage()) {
-      respond.accept(new Refused(seal.request(), "the record is of another lineage"));
+      respond.accept(new Refused(seal.request(), "record lineage does not match the replica's"));
     } else if (seal.epoch() < Math.max(promise.epoch(), pendingEpoch)) {
       respond.accept(new Fenced(seal.request(), Math.max(promise.epoch(), pendingEpoch)));
     } else if (seal.epoch() == promise.epoch()) {

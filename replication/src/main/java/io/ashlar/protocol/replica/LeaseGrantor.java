@@ -60,7 +60,7 @@ public final class LeaseGrantor {
   public void renew(ReplicaSession session, Renew renew, long now) {
     if (renew.leaseNanos() > Timing.LEASE_MAX) {
       // After a restart, this replica waits only for LEASE_MAX.
-      session.send(new Refused(renew.request(), "no lease is as long as " + renew.leaseNanos()));
+      session.send(new Refused(renew.request(), "lease too long: nanos=" + renew.leaseNanos()));
       return;
     }
     blockIo.noteWatermark(renew.watermark());

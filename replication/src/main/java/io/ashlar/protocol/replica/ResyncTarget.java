@@ -128,7 +128,7 @@ public final class ResyncTarget {
       session.done(pull.request(), Outcome.REFUSED, 0);
       return;
     }
-    abort("the next part is asked for");
+    abort("superseded by the next pull");
     if (pull.extents().length == 0) {
       transfer(session, pull); // it only cancels the previous part
     } else {

@@ -39,7 +39,7 @@ public final class SessionTable {
           case PullHello hello -> mismatch(hello.cluster(), hello.replica(), hello.incarnation());
           default ->
               Optional.of(
-                  "a connection starts with a hello, not " + first.getClass().getSimpleName());
+                  "expected HELLO as the first message, got " + first.getClass().getSimpleName());
         };
     if (refusal.isEmpty() && !status.ready()) {
       refusal = Optional.of("replica is starting");
@@ -77,7 +77,7 @@ public final class SessionTable {
     if (replica != meta.replica() || incarnation != meta.incarnation()) {
       return Optional.of(
           String.format(
-              "replica %x incarnation %x is not here, but %x incarnation %x",
+              "replica %x incarnation %x not found; this node has %x incarnation %x",
               replica, incarnation, meta.replica(), meta.incarnation()));
     }
     return Optional.empty();

@@ -146,8 +146,7 @@ final class DeltaCopy {
 
   boolean pull() {
     if (requests.isPending() && context.now() - pullSentAt > PULL_NANOS_MAX) {
-      abort.accept(
-          "a part of the delta took longer than " + PULL_NANOS_MAX / 1_000_000_000L + " s");
+      abort.accept("pull timed out after " + PULL_NANOS_MAX / 1_000_000_000L + " s");
       return false;
     }
     if (requests.isPending() || !target.usable(context.epoch())) {
@@ -221,7 +220,7 @@ final class DeltaCopy {
    */
   private void retryPull(Done refusal) {
     if (refusal.outcome() != Outcome.REFUSED || refusal.detail() == 0) {
-      abort.accept("pull answered " + refusal.outcome());
+      abort.accept("Pull returned " + refusal.outcome());
       return;
     }
     if (refusal.detail() == target.member().replica()) {
@@ -272,7 +271,8 @@ final class DeltaCopy {
 
   boolean compare() {
     if (requests.isPending() && context.now() - comparingSince > COMPARE_NANOS_MAX) {
-      abort.accept("a part was not compared within " + COMPARE_NANOS_MAX / 1_000_000_000L + " s");
+      abort.accept(
+          "digest comparison timed out after " + COMPARE_NANOS_MAX / 1_000_000_000L + " s");
       return false;
     }
     MemberLink reference = reference();
@@ -301,7 +301,7 @@ final class DeltaCopy {
           onDigests.accept(((Digests) response).digests());
           compare(comparison);
         },
-        refusal -> abort.accept("Digest answered " + refusal.outcome()));
+        refusal -> abort.accept("Digest returned " + refusal.outcome()));
   }
 
   private MemberLink reference() {

@@ -84,7 +84,7 @@ public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
       return true;
     }
     if (isGone(current)) {
-      current.abort("the target is gone");
+      current.abort("target unreachable or removed");
     }
     if (current.state() == ResyncState.MARKING) {
       markSyncing(current);
@@ -153,7 +153,7 @@ public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
       current.marked();
       status.requestPass();
     } else if (recorded == ReplicaState.IN_SYNC || recorded == ReplicaState.FAILED) {
-      current.abort("the record says " + recorded);
+      current.abort("target is recorded as " + recorded);
     } else if (!record.busy() && !record.uncertain()) {
       record.compareAndSet(
           record.membership().withMember(replica, member -> member.withState(ReplicaState.SYNCING)),
@@ -219,7 +219,7 @@ public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
   /** Aborts for an unreachable target, unless the record may already contain its join. */
   public void dropUnreachableTarget() {
     if (session.filter(this::isGone).filter(current -> !maybeJoined(current)).isPresent()) {
-      end("the target is gone");
+      end("target unreachable or removed");
     }
   }
 

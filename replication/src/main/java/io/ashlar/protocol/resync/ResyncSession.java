@@ -138,7 +138,7 @@ public final class ResyncSession {
   private void transitionTo(ResyncState next) {
     check(
         state.canBecome(next),
-        "resync of %x: %s cannot become %s",
+        "resync of %x: illegal transition from %s to %s",
         target.member().replica(),
         state,
         next);
@@ -260,7 +260,7 @@ public final class ResyncSession {
             obsoletePull = false;
             requests.settled();
           },
-          refusal -> abort("Pull answered " + refusal.outcome()));
+          refusal -> abort("Pull returned " + refusal.outcome()));
     }
   }
 
@@ -380,7 +380,7 @@ public final class ResyncSession {
     status.log(event("resync_differs") + " extents=" + different);
     compareRounds++;
     if (compareRounds >= COMPARE_ROUNDS_MAX) {
-      abort("the copies still differ after " + compareRounds + " rounds");
+      abort("replicas still differ after " + compareRounds + " rounds");
       return;
     }
     copy.planPullOfDifferent();

@@ -65,7 +65,7 @@ final class StepRequests {
   }
 
   private void abort(Message request, Done refusal) {
-    abort.accept(request.getClass().getSimpleName() + " answered " + refusal.outcome());
+    abort.accept(request.getClass().getSimpleName() + " returned " + refusal.outcome());
   }
 
   private final class StepHandler implements ResponseHandler {

@@ -206,7 +206,7 @@ public final class Rollback {
       pieces.add(piece);
       waitsFor =
           String.format(
-              "the volume goes back to snapshot %s, and block %s gives %s",
+              "rollback to snapshot %s is retrying: block %s failed with %s",
               snapshot.number(), piece.firstBlock, status);
     }
     later(status);

@@ -32,7 +32,7 @@ public final class CoordinatorStatus {
   }
 
   public void transitionTo(CoordinatorState next, String reason) {
-    check(state.canBecome(next), "%s: %s cannot become %s", volume, state, next);
+    check(state.canBecome(next), "%s: illegal transition from %s to %s", volume, state, next);
     effects.log(
         volume,
         String.format(

@@ -98,7 +98,7 @@ public final class RecordClient {
    * it is not tracked as unresolved.
    */
   public void compareAndSet(Membership next, long now) {
-    check(!busy && !uncertain, "a record operation is under way");
+    check(!busy && !uncertain, "record is stale or an operation is in flight");
     busy = true;
     boolean matters =
         next.epoch() != membership().epoch()
@@ -145,7 +145,7 @@ public final class RecordClient {
     @Override
     public void gone() {
       gone = true;
-      unknown("there is no such volume");
+      unknown("volume not found");
     }
   }
 

@@ -66,7 +66,7 @@ public final class ReplicaSets {
     refreshInSync();
     check(
         Long.bitCount(inSyncMask) == inSyncCount,
-        "%s: who is in sync is no member",
+        "%s: an in-sync replica has no link",
         record.current().volume());
     return inSyncMask;
   }
