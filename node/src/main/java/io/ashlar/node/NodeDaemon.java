@@ -163,6 +163,11 @@ final class NodeDaemon implements AutoCloseable {
     LOG.info("event=codecs_loaded {}", codecs.result());
     attachments.resume(RESUME_TIMEOUT);
     DisksService disksService = new DisksService(disks.changes());
+    this.nodeService =
+        new NodeService(
+            CsiNodeOptions.of(
+                config.node(), config.deviceDir(), config.topology(), config.maxVolumes()),
+            new LocalAttacher(attachments, coordinators, controller, loop));
     this.agent =
         controlPlane
             .agentServer(agentLoops, tls)
@@ -172,6 +177,7 @@ final class NodeDaemon implements AutoCloseable {
                 new NodeStatsService(
                     loop, store, disksService, coordinators, metrics, clock::nanos))
             .intercept(new CallInterceptor(new StatusMapper(), CallObserver.NONE))
+            .addService(nodeService.pageCacheService())
             .addService(
                 new NodeAgentService(
                     loop, replicas, coordinators, attachments::resized, clock::nanos))
@@ -180,11 +186,6 @@ final class NodeDaemon implements AutoCloseable {
     serveNbd();
     onLoop(() -> sampler.samplePool(disks));
     controller.reportNow();
-    this.nodeService =
-        new NodeService(
-            CsiNodeOptions.of(
-                config.node(), config.deviceDir(), config.topology(), config.maxVolumes()),
-            new LocalAttacher(attachments, coordinators, controller, loop));
     makeSocketFolder();
     this.csi =
         new CsiServer(

@@ -77,9 +77,9 @@ final class DeviceRevocation {
   }
 
   /**
-   * Leaves a leaked file system as clean as an unmount would, because a read-only attachment cannot
-   * replay a journal. Mounting the device again reaches the leaked instance. If this fails, the
-   * flush before the revocation still saves the data.
+   * Leaves a leaked file system as clean as an unmount would, so that the next mount has no journal
+   * to replay. Mounting the device again reaches the leaked instance. If this fails, the flush
+   * before the revocation still saves the data.
    */
   void quiesceIfLeaked(VolumeId volume, Path path) throws IOException {
     Optional<FileSystemKind> kind = leakedFileSystem(volume);

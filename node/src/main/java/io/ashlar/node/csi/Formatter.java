@@ -32,7 +32,7 @@ final class Formatter {
     this.fileSystems = fileSystems;
   }
 
-  /** After this the device can be mounted; it was checked if it is not to be mounted read-only. */
+  /** Afterwards the device holds a file system of the wanted type. */
   void prepare(VolumeId volume, VolumeView view, AttachedVolume attached, VolumeUse use)
       throws IOException {
     switch (view.getFormat()) {
@@ -132,10 +132,6 @@ final class Formatter {
     if (!found.equals(use.kind().type())) {
       throw new RefusedException(
           Kind.WRONG_STATE, "volume %s holds %s, not %s", volume, found, use.kind().type());
-    }
-    if (!use.readerOnly()) {
-      fileSystems.check(use.kind(), attached.devicePath());
-      fileSystems.growUnmounted(use.kind(), attached.devicePath());
     }
   }
 }

@@ -10,6 +10,7 @@ import io.ashlar.node.attach.AttachedVolume;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.csi.RefusedException.Kind;
 import io.ashlar.node.mount.CommandException;
+import io.ashlar.node.mount.Ext4Tools;
 import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.node.mount.FileSystems;
 import io.ashlar.node.mount.MountEntry;
@@ -24,7 +25,6 @@ import java.util.Optional;
 /** How large a volume is, and how it grows, seen at one of its paths. */
 final class Measuring {
   private static final Duration STAT_LIMIT = Duration.ofSeconds(20);
-  private static final String NEEDS_CAPABILITY = "Permission denied to resize";
 
   private final VolumeAttacher attacher;
   private final NodeMounts mounts;
@@ -161,7 +161,7 @@ final class Measuring {
     try {
       fileSystems.grow(kind, attached.devicePath(), writable(volume, entry, path));
     } catch (CommandException failed) {
-      if (failed.getMessage().contains(NEEDS_CAPABILITY)) {
+      if (Ext4Tools.isOnlineResizeDenied(failed)) {
         throw new RefusedException(
             Kind.WRONG_STATE,
             "ext4 of volume %s cannot grow while it is mounted: the daemon has no CAP_SYS_RESOURCE"

@@ -110,6 +110,9 @@ final class MountMonitor implements AutoCloseable {
     for (var its : byVolume.entrySet()) {
       VolumeId volume = its.getKey();
       for (MountEntry entry : its.getValue()) {
+        if (entry.mountPoint().endsWith("/" + mounts.scratch(volume).getFileName())) {
+          continue; // no pod uses it
+        }
         if (faults.containsKey(entry)) {
           found.add(
               new DeadMount(

@@ -33,6 +33,10 @@ final class NodeMounts {
     return deviceDir.resolve(volume.value());
   }
 
+  Path scratch(VolumeId volume) {
+    return deviceDir.resolve("." + volume + ".mnt");
+  }
+
   /** Number of the device as it is now; empty if there is none. */
   Optional<String> number(VolumeId volume) {
     try {
@@ -79,6 +83,13 @@ final class NodeMounts {
   /** Those of the present device. */
   List<MountEntry> alive(VolumeId volume) throws IOException {
     return all(volume).stream().filter(entry -> isAlive(volume, entry)).toList();
+  }
+
+  /** A read-write mount of the file system on the present device. */
+  Optional<MountEntry> writableFileSystem(VolumeId volume) throws IOException {
+    return alive(volume).stream()
+        .filter(it -> !isNode(volume, it) && !it.isReadOnly() && !it.isFileSystemReadOnly())
+        .findFirst();
   }
 
   /** The mounts of every volume, alive or stale, in the order of the table. */

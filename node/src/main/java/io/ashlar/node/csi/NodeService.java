@@ -28,6 +28,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.mount.FileSystems;
 import io.ashlar.node.mount.Mounter;
+import io.grpc.BindableService;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -45,6 +46,7 @@ import java.util.Optional;
 public final class NodeService extends NodeGrpc.NodeImplBase implements AutoCloseable {
   private static final Duration MOUNT_LIMIT = Duration.ofSeconds(90);
   private static final Duration TOOL_LIMIT = Duration.ofMinutes(10);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
   private static final List<RPC.Type> CAPABILITIES =
       List.of(
           RPC.Type.STAGE_UNSTAGE_VOLUME,
@@ -62,6 +64,8 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   private final MountMonitor monitor;
   private final NodeVolumeHealth health;
   private final Thread sweeper;
+  private final Thread trimmer;
+  private final PageCacheService pageCache;
 
   public NodeService(CsiNodeOptions options, VolumeAttacher attacher) {
     NodeMounts mounts = new NodeMounts(options.deviceDir());
@@ -83,7 +87,18 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
             .name("stage-record-sweeper")
             .daemon()
             .start(new StageRecordSweeper(options.node(), attacher, mounts, records, tasks));
+    this.trimmer =
+        Thread.ofPlatform()
+            .name("periodic-trim")
+            .daemon()
+            .start(new PeriodicTrim(attacher, mounts, tasks));
+    this.pageCache = new PageCacheService(attacher, mounts, tasks);
     monitor.start();
+  }
+
+  /** For the server that the controller calls. */
+  public BindableService pageCacheService() {
+    return pageCache;
   }
 
   /**
@@ -276,7 +291,10 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   @Override
   public void close() {
     sweeper.interrupt();
+    trimmer.interrupt();
     monitor.close();
     tasks.close();
+    // A child that waits for a device that is no longer served keeps the container from ending.
+    tasks.awaitIdle(CLOSE_TIMEOUT);
   }
 }

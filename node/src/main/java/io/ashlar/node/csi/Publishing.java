@@ -76,13 +76,28 @@ final class Publishing {
     try {
       // A bind does not protect a device node: block volumes are read-only as a whole, by
       // ControllerPublish, or not.
-      List<String> options = readOnly && !use.block() ? List.of("ro") : List.of();
-      mounter.bind(source, target, options);
+      if (readOnly && !use.block()) {
+        bindReadOnly(volume, source, target);
+      } else {
+        records.publishedWritable(volume, target);
+        mounter.bind(source, target, List.of());
+      }
     } catch (IOException failed) {
       removeTarget(target);
       throw failed;
     }
     log.info("published volume={} target={} readOnly={}", volume, target, readOnly);
+  }
+
+  /**
+   * A bind inherits the flags of its source, so the target is never writable. A remount of the
+   * target could be interrupted, and would not propagate to the kubelet's mount namespace.
+   */
+  private void bindReadOnly(VolumeId volume, Path source, Path target) throws IOException {
+    try (ScratchMount scratch = new ScratchMount(mounts, mounter, volume)) {
+      mounter.bind(source, scratch.path(), List.of("ro"));
+      mounter.bind(scratch.path(), target, List.of());
+    }
   }
 
   /**
@@ -182,6 +197,10 @@ final class Publishing {
     }
     boolean same = use.block() == mounts.isNode(volume, entry);
     boolean sameWay = use.block() || entry.isReadOnly() == readOnly;
+    if (same && !sameWay && readOnly && !records.isPublishedWritable(volume, target)) {
+      mounter.unmount(target); // an older release died between its bind and its remount
+      return false;
+    }
     if (!same || !sameWay) {
       throw new RefusedException(
           Kind.CONFLICT, "volume %s is published at %s already in another way", volume, target);

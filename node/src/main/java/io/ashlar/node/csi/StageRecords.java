@@ -21,9 +21,9 @@ import java.util.stream.Stream;
 
 /**
  * What the mount table cannot tell once a mount has died: how the volume was staged, and which
- * targets were rebound under a running workload. One hidden file per volume beside its device node,
- * so it survives the daemon and, like the mounts, need not survive a reboot. Volumes that an older
- * release staged have none.
+ * targets are meant to be writable or were rebound under a running workload. One hidden file per
+ * volume beside its device node, so it survives the daemon and, like the mounts, need not survive a
+ * reboot. Volumes that an older release staged have none.
  *
  * <p>Any thread reads; only the volume's own CSI operation writes.
  */
@@ -48,6 +48,7 @@ final class StageRecords {
 
   private static final String PATH = "path";
   private static final String READ_ONLY = "readOnly";
+  private static final String WRITABLE = "writable.";
   private static final String REBOUND = "rebound.";
   private static final Pattern FILE_NAME = Pattern.compile("\\.(.+)\\.(stage|new)");
 
@@ -102,8 +103,21 @@ final class StageRecords {
             record.merge(REBOUND + MountTable.normal(target), formerDevice, (a, b) -> a + " " + b));
   }
 
+  void publishedWritable(VolumeId volume, Path target) throws IOException {
+    update(volume, record -> record.setProperty(WRITABLE + MountTable.normal(target), "true"));
+  }
+
+  boolean isPublishedWritable(VolumeId volume, Path target) throws IOException {
+    return read(volume).containsKey(WRITABLE + MountTable.normal(target));
+  }
+
   void unpublished(VolumeId volume, Path target) throws IOException {
-    update(volume, record -> record.remove(REBOUND + MountTable.normal(target)));
+    update(
+        volume,
+        record -> {
+          record.remove(REBOUND + MountTable.normal(target));
+          record.remove(WRITABLE + MountTable.normal(target));
+        });
   }
 
   private Properties read(VolumeId volume) throws IOException {

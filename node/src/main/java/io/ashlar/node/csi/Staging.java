@@ -9,12 +9,14 @@ import io.ashlar.node.attach.AttachedVolume;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.csi.RefusedException.Kind;
 import io.ashlar.node.mount.CommandException;
+import io.ashlar.node.mount.DeviceUsers;
 import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.node.mount.FileSystems;
 import io.ashlar.node.mount.MountEntry;
 import io.ashlar.node.mount.MountTable;
 import io.ashlar.node.mount.Mounter;
 import io.ashlar.node.mount.PathState;
+import io.ashlar.node.mount.PendingDiscards;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,6 +37,7 @@ final class Staging {
   private final Mounter mounter;
   private final FileSystems fileSystems;
   private final Formatter formatter;
+  private final MountPreparation preparation;
   private final FileSystemKind defaultKind;
   private final MountInspector inspector;
   private final StageRecords records;
@@ -51,6 +54,7 @@ final class Staging {
     this.mounter = mounter;
     this.fileSystems = fileSystems;
     this.formatter = new Formatter(attacher, fileSystems);
+    this.preparation = new MountPreparation(mounts, mounter, fileSystems);
     this.defaultKind = defaultKind;
     this.inspector = new MountInspector(attacher, mounts);
     this.records = new StageRecords(mounts.deviceDir());
@@ -107,6 +111,10 @@ final class Staging {
     if (use.block()) {
       return attached; // a file system on it belongs to the workload
     }
+    ScratchMount.clear(mounts, mounter, volume);
+    if (isLeftWritable(volume, use)) {
+      return devices.replace(volume, "an interrupted journal replay left it writable");
+    }
     Optional<MountFault> fault =
         inspector.faults(volume).values().stream()
             .filter(it -> it != MountFault.DEVICE_LOST)
@@ -121,6 +129,14 @@ final class Staging {
       return devices.replace(volume, "it is still mounted in another namespace");
     }
     return attached;
+  }
+
+  private boolean isLeftWritable(VolumeId volume, VolumeUse use) throws IOException {
+    Optional<String> number = mounts.number(volume);
+    return use.readOnlyDevice()
+        && number.isPresent()
+        && !DeviceUsers.isReadOnly(number.get())
+        && mounts.alive(volume).isEmpty();
   }
 
   /** After "mount -o remount,ro" the mount table looks as if it had been staged read-only. */
@@ -155,8 +171,11 @@ final class Staging {
     if (!staged) {
       if (!hasLostOnlyStagingMount(volume, path)) {
         formatter.prepare(volume, view, attached, use);
+        if (view.getFormat() == FormatState.FORMATTED && !use.readerOnly()) {
+          preparation.forWriting(volume, attached, use.kind());
+        }
       }
-      mount(volume, attached, use, path);
+      mountWithReplay(volume, attached, use, path);
       log.info("staged volume={} fsType={} path={}", volume, use.kind().type(), path);
     }
     // Also if it was mounted before: the call that did it may not have come to this.
@@ -169,6 +188,23 @@ final class Staging {
   private boolean hasLostOnlyStagingMount(VolumeId volume, Path path) throws IOException {
     return records.stage(volume).filter(stage -> stage.isAt(path)).isPresent()
         && !mounts.alive(volume).isEmpty();
+  }
+
+  /**
+   * A read-only device cannot be mounted while its journal needs replay, as after a restore.
+   * Skipping the replay would hide committed files, so it is done on a temporary writable device.
+   */
+  private void mountWithReplay(VolumeId volume, AttachedVolume attached, VolumeUse use, Path path)
+      throws IOException {
+    try {
+      mount(volume, attached, use, path);
+    } catch (CommandException refused) {
+      if (!use.readOnlyDevice() || isLeftInUse(volume, refused)) {
+        throw refused;
+      }
+      preparation.forReading(volume, attacher.attachForReplay(volume).devicePath(), use);
+      mount(volume, devices.replace(volume, "it was writable only for journal replay"), use, path);
+    }
   }
 
   /**
@@ -257,6 +293,7 @@ final class Staging {
     if (there.isPresent()) {
       unmountStaged(volume, path, there.get());
     }
+    ScratchMount.clear(mounts, mounter, volume);
     List<MountEntry> left = mounts.all(volume);
     if (!left.isEmpty()) {
       throw new RefusedException(
@@ -287,6 +324,7 @@ final class Staging {
       attacher.requireAnswer(volume);
     }
     if (inspector.fault(volume, entry).isEmpty()) {
+      PendingDiscards.drain(entry);
       mounter.unmount(path);
     } else {
       mounter.unmountDead(path);

@@ -82,7 +82,8 @@ final class VolumeTasks implements AutoCloseable {
         : Math.min(longest, deadline.timeRemaining(TimeUnit.NANOSECONDS) - MARGIN.toNanos());
   }
 
-  private CompletableFuture<Object> enqueue(String volumeId, Object request, Task<?> task) {
+  /** Runs or joins without waiting. */
+  CompletableFuture<Object> enqueue(String volumeId, Object request, Task<?> task) {
     synchronized (queues) {
       Deque<Entry> queue = queues.computeIfAbsent(volumeId, any -> new ArrayDeque<>());
       // Only the last one: after it the volume is as this caller wants it. One that has ended is
@@ -133,6 +134,15 @@ final class VolumeTasks implements AutoCloseable {
         queues.remove(volumeId);
       }
       return queue.peekFirst();
+    }
+  }
+
+  /** After {@link #close}: waits at most this long for the operations that still run. */
+  void awaitIdle(Duration timeout) {
+    try {
+      var _ = threads.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 

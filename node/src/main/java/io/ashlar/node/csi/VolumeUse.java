@@ -55,13 +55,20 @@ record VolumeUse(
       options.removeIf(option -> option.equals("rw") || option.equals("ro"));
       options.add("ro");
     }
-    // A journal cannot be replayed on a device that nobody can write to.
-    if (readOnlyDevice) {
-      options.add(kind == FileSystemKind.XFS ? "norecovery" : "noload");
+    if (!readerOnly() && !sets("discard") && !sets("nodiscard")) {
+      options.add("discard"); // returns the blocks of deleted files to the pool
+    }
+    if (!readerOnly() && kind == FileSystemKind.EXT4 && !sets("errors=")) {
+      options.add("errors=remount-ro"); // continuing after a failed metadata write corrupts ext4
     }
     if (kind == FileSystemKind.XFS && !options.contains("nouuid")) {
       options.add("nouuid");
     }
     return options;
+  }
+
+  /** One flag may hold several options. */
+  private boolean sets(String option) {
+    return flags.stream().anyMatch(flag -> ("," + flag).contains("," + option));
   }
 }

@@ -21,6 +21,10 @@ public final class DeviceUsers {
         .findFirst();
   }
 
+  public static boolean isReadOnly(String majorMinor) throws IOException {
+    return Files.readString(BY_NUMBER.resolve(majorMinor).resolve("ro")).strip().equals("1");
+  }
+
   /** The file behind a loop device; empty once it is unbound. */
   public static Optional<String> backingFile(String majorMinor) {
     try {

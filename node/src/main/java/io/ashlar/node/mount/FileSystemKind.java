@@ -36,23 +36,4 @@ public enum FileSystemKind {
     }
     return List.of(values()).stream().filter(kind -> kind.type.equals(type)).findFirst();
   }
-
-  /**
-   * For a fresh thin volume, which reads as zeros: nothing is discarded, and ext4 needs not write
-   * its inode tables at once.
-   */
-  List<String> makeCommand(String device) {
-    return switch (this) {
-      case EXT4 ->
-          List.of(
-              "mkfs.ext4",
-              "-F",
-              "-q",
-              "-m0",
-              "-E",
-              "nodiscard,lazy_itable_init=1,lazy_journal_init=1",
-              device);
-      case XFS -> List.of("mkfs.xfs", "-f", "-q", "-K", device);
-    };
-  }
 }

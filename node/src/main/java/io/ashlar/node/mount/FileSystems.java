@@ -8,8 +8,6 @@ import java.util.Optional;
 
 /** Makes, checks, probes and grows file systems, in child processes. No state. */
 public final class FileSystems {
-  /** e2fsck(8): errors were corrected, 2: and the system should be rebooted (not for ours). */
-  private static final int FSCK_UNCORRECTED = 4;
 
   /** blkid(8): nothing was found; 8: what was found is ambivalent. */
   private static final int BLKID_NOTHING = 2;
@@ -23,6 +21,10 @@ public final class FileSystems {
    */
   public FileSystems(Duration limit) {
     this.limit = limit;
+  }
+
+  public Ext4Tools ext4() {
+    return new Ext4Tools(limit);
   }
 
   /** What blkid says is on a device. Empty: no signature that it knows, which proves nothing. */
@@ -54,7 +56,12 @@ public final class FileSystems {
 
   /** Writes a new file system. Whoever calls has proof that nothing is lost. */
   public void make(FileSystemKind kind, Path device) throws IOException {
-    requireExclusive(kind.makeCommand(device.toString()));
+    requireExclusive(
+        switch (kind) {
+          case EXT4 -> MkfsCommands.ext4(device);
+          case XFS ->
+              MkfsCommands.xfs(device, ChildProcess.run(QUICK, List.of("mkfs.xfs")).errors());
+        });
   }
 
   /** Makes the whole device read as zeros again. */
@@ -75,13 +82,8 @@ public final class FileSystems {
    * @throws CommandException if errors are left, or it could not be checked
    */
   public void check(FileSystemKind kind, Path device) throws IOException {
-    if (kind != FileSystemKind.EXT4) {
-      return;
-    }
-    List<String> command = List.of("e2fsck", "-p", device.toString());
-    ChildProcess.Result result = ChildProcess.exclusive(limit, command);
-    if (result.exitCode() >= FSCK_UNCORRECTED) {
-      throw ChildProcess.failure(command, result);
+    if (kind == FileSystemKind.EXT4) {
+      ext4().check(device);
     }
   }
 
@@ -100,21 +102,8 @@ public final class FileSystems {
    * CAP_SYS_RESOURCE grow a mounted one, and this way needs nothing.
    */
   public void growUnmounted(FileSystemKind kind, Path device) throws IOException {
-    if (kind != FileSystemKind.EXT4) {
-      return;
-    }
-    List<String> command = List.of("resize2fs", device.toString());
-    ChildProcess.Result result = ChildProcess.run(limit, command);
-    if (!result.isOk() && (result.errors() + result.output()).contains("e2fsck -f")) {
-      List<String> full = List.of("e2fsck", "-f", "-p", device.toString());
-      ChildProcess.Result checked = ChildProcess.run(limit, full);
-      if (checked.exitCode() >= FSCK_UNCORRECTED) {
-        throw ChildProcess.failure(full, checked);
-      }
-      result = ChildProcess.run(limit, command);
-    }
-    if (!result.isOk()) {
-      throw ChildProcess.failure(command, result);
+    if (kind == FileSystemKind.EXT4) {
+      ext4().grow(device);
     }
   }
 

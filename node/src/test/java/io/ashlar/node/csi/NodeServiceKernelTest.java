@@ -41,6 +41,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -322,6 +323,41 @@ final class NodeServiceKernelTest {
     unpublish(target());
     unpublish(other);
     unstage();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ext4", "xfs"})
+  void periodicTrimReturnsWhatAMountWithoutDiscardKeeps(String fsType) throws IOException {
+    attacher.create(ID, 4097 * MIB);
+    VolumeCapability.Builder capability = mount(fsType, Mode.SINGLE_NODE_WRITER).toBuilder();
+    capability.getMountBuilder().addMountFlags("noatime,nodiscard");
+    node.nodeStageVolume(stage(capability.build()));
+    try (VolumeTasks tasks = new VolumeTasks(Duration.ofMinutes(1))) {
+      PeriodicTrim trim = new PeriodicTrim(attacher, new NodeMounts(attacher.deviceDir()), tasks);
+      trim.trimDue(0);
+      Files.write(
+          staging().resolve("f"),
+          new byte[32 << 20],
+          StandardOpenOption.CREATE,
+          StandardOpenOption.SYNC);
+      long used = allocatedMebibytes();
+      Files.delete(staging().resolve("f"));
+      unstage();
+      node.nodeStageVolume(stage(capability.build()));
+
+      trim.trimDue(Duration.ofHours(23).toNanos());
+      assertThat(allocatedMebibytes()).isGreaterThan(used - 8);
+      trim.trimDue(Duration.ofHours(24).toNanos());
+      unstage();
+      assertThat(allocatedMebibytes()).isLessThan(used - 24);
+    }
+  }
+
+  private long allocatedMebibytes() throws IOException {
+    List<String> command = List.of("stat", "-c", "%b", attacher.file(ID).toString());
+    return Long.parseLong(ChildProcess.require(Duration.ofMinutes(1), command).output().strip())
+        * 512
+        / MIB;
   }
 
   @Test

@@ -1,0 +1,100 @@
+package io.ashlar.node.csi;
+
+import io.ashlar.model.VolumeId;
+import io.ashlar.node.attach.AttachedVolume;
+import io.ashlar.node.attach.VolumeAttacher;
+import io.ashlar.node.mount.ChildProcess;
+import io.ashlar.node.mount.MountEntry;
+import io.ashlar.node.mount.MountTable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Trims each mounted file system soon after it appears, and then daily. That returns what online
+ * discard misses: deletions before a crash or a snapshot, and on mounts without that option.
+ */
+final class PeriodicTrim implements Runnable {
+  private static final Logger log = LoggerFactory.getLogger(PeriodicTrim.class);
+  private static final Duration SCAN_INTERVAL = Duration.ofMinutes(10);
+  private static final Duration TRIM_INTERVAL = Duration.ofDays(1);
+  private static final Duration STEP_TIMEOUT = Duration.ofMinutes(1);
+
+  /** CSI operations on the volume wait for one step at most. */
+  private static final long STEP_BYTES = 4L << 30;
+
+  private final VolumeAttacher attacher;
+  private final NodeMounts mounts;
+  private final VolumeTasks tasks;
+  private final Map<VolumeId, Long> trimmedAtNanos = new HashMap<>();
+
+  PeriodicTrim(VolumeAttacher attacher, NodeMounts mounts, VolumeTasks tasks) {
+    this.attacher = attacher;
+    this.mounts = mounts;
+    this.tasks = tasks;
+  }
+
+  @Override
+  public void run() {
+    while (!Thread.currentThread().isInterrupted()) {
+      try {
+        Thread.sleep(SCAN_INTERVAL);
+        trimDue(System.nanoTime());
+      } catch (IOException failed) {
+        log.warn("event=trim_failed reason=\"{}\"", failed.toString());
+      } catch (InterruptedException closed) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** A volume whose trim fails stays due. */
+  void trimDue(long nowNanos) throws IOException {
+    Set<VolumeId> mounted = mounts.byVolume(MountTable.read()).keySet();
+    trimmedAtNanos.keySet().retainAll(mounted);
+    trimmedAtNanos.values().removeIf(at -> nowNanos - at >= TRIM_INTERVAL.toNanos());
+    for (VolumeId volume : mounted) {
+      if (!trimmedAtNanos.containsKey(volume) && trim(volume)) {
+        trimmedAtNanos.put(volume, nowNanos);
+      }
+    }
+  }
+
+  private boolean trim(VolumeId volume) {
+    try {
+      for (long offset = 0; !Thread.currentThread().isInterrupted(); offset += STEP_BYTES) {
+        long from = offset;
+        if (!tasks.run(volume.value(), new Object(), Boolean.class, () -> step(volume, from))) {
+          return true;
+        }
+      }
+    } catch (IOException | RuntimeException failed) {
+      log.warn("event=trim_failed volume={} reason=\"{}\"", volume, failed.getMessage());
+    }
+    return false;
+  }
+
+  /** Returns whether more may follow. */
+  private boolean step(VolumeId volume, long offset) throws IOException {
+    Optional<MountEntry> mount = mounts.writableFileSystem(volume);
+    if (mount.isEmpty()
+        || offset >= attacher.find(volume).map(AttachedVolume::sizeBytes).orElse(0L)) {
+      return false;
+    }
+    attacher.requireAnswer(volume); // on a stalled volume the child could not be killed
+    List<String> command =
+        List.of("fstrim", "--offset=" + offset, "--length=" + STEP_BYTES, mount.get().mountPoint());
+    ChildProcess.Result result = ChildProcess.run(STEP_TIMEOUT, command);
+    boolean pastEnd = offset > 0 && result.said().contains("Invalid argument");
+    if (!result.isOk() && !pastEnd) {
+      throw ChildProcess.failure(command, result);
+    }
+    return !pastEnd;
+  }
+}
