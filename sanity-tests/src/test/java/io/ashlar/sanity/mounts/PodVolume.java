@@ -1,9 +1,11 @@
 package io.ashlar.sanity.mounts;
 
 import io.ashlar.csi.v1.CapacityRange;
+import io.ashlar.csi.v1.ControllerExpandVolumeRequest;
 import io.ashlar.csi.v1.ControllerGrpc;
 import io.ashlar.csi.v1.ControllerPublishVolumeRequest;
 import io.ashlar.csi.v1.ControllerUnpublishVolumeRequest;
+import io.ashlar.csi.v1.CreateSnapshotRequest;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.DeleteVolumeRequest;
 import io.ashlar.csi.v1.NodeGetVolumeHealthRequest;
@@ -12,6 +14,7 @@ import io.ashlar.csi.v1.NodePublishVolumeRequest;
 import io.ashlar.csi.v1.NodeStageVolumeRequest;
 import io.ashlar.csi.v1.NodeUnpublishVolumeRequest;
 import io.ashlar.csi.v1.NodeUnstageVolumeRequest;
+import io.ashlar.csi.v1.Snapshot;
 import io.ashlar.csi.v1.VolumeCapability;
 import io.ashlar.sanity.cluster.CsiClient;
 import io.ashlar.sanity.cluster.CsiVolume;
@@ -33,25 +36,56 @@ final class PodVolume {
   private final VolumeCapability capability;
   private final Map<String, String> secrets;
   private final String id;
+  private final long capacityBytes;
 
   PodVolume(DevCluster cluster, String type, boolean encrypted) throws InterruptedException {
-    this.cluster = cluster;
-    this.name = type + (encrypted ? "-encrypted" : "-plain");
-    this.capability = capability(type);
-    this.secrets = encrypted ? Map.of("encryption-key", newKey()) : Map.of();
-    var request =
-        CreateVolumeRequest.newBuilder()
-            .setName(name)
-            .setCapacityRange(CapacityRange.newBuilder().setRequiredBytes(SIZE_BYTES))
-            .addVolumeCapabilities(capability)
+    this(
+        cluster,
+        request(type + (encrypted ? "-encrypted" : "-plain"), type, SIZE_BYTES)
             .putParameters("ashlar.io/replicas", "2")
             .putParameters("ashlar.io/encryption", Boolean.toString(encrypted))
-            .putAllSecrets(secrets);
-    this.id =
-        csi("controller")
-            .call(ControllerGrpc.getCreateVolumeMethod(), request.build())
-            .getVolume()
-            .getVolumeId();
+            .putAllSecrets(encrypted ? Map.of("encryption-key", newKey()) : Map.of())
+            .build());
+  }
+
+  PodVolume(DevCluster cluster, CreateVolumeRequest request) throws InterruptedException {
+    this.cluster = cluster;
+    this.name = request.getName();
+    this.capability = request.getVolumeCapabilities(0);
+    this.secrets = request.getSecretsMap();
+    var created =
+        csi("controller").call(ControllerGrpc.getCreateVolumeMethod(), request).getVolume();
+    this.id = created.getVolumeId();
+    this.capacityBytes = created.getCapacityBytes();
+  }
+
+  static CreateVolumeRequest.Builder request(String name, String type, long sizeBytes) {
+    return CreateVolumeRequest.newBuilder()
+        .setName(name)
+        .setCapacityRange(CapacityRange.newBuilder().setRequiredBytes(sizeBytes))
+        .addVolumeCapabilities(capability(type));
+  }
+
+  String id() {
+    return id;
+  }
+
+  /** At creation. */
+  long capacityBytes() {
+    return capacityBytes;
+  }
+
+  Snapshot snapshot(String snapshotName) throws InterruptedException {
+    var request = CreateSnapshotRequest.newBuilder().setSourceVolumeId(id).setName(snapshotName);
+    return csi("controller")
+        .call(ControllerGrpc.getCreateSnapshotMethod(), request.build())
+        .getSnapshot();
+  }
+
+  void expand(long sizeBytes) throws InterruptedException {
+    var request = ControllerExpandVolumeRequest.newBuilder().setVolumeId(id);
+    request.getCapacityRangeBuilder().setRequiredBytes(sizeBytes);
+    csi("controller").call(ControllerGrpc.getControllerExpandVolumeMethod(), request.build());
   }
 
   private static VolumeCapability capability(String type) {
@@ -80,10 +114,15 @@ final class PodVolume {
   }
 
   void attach(String node) throws InterruptedException {
+    attach(node, false);
+  }
+
+  void attach(String node, boolean readOnly) throws InterruptedException {
     var request =
         ControllerPublishVolumeRequest.newBuilder()
             .setVolumeId(id)
             .setNodeId(node)
+            .setReadonly(readOnly)
             .setVolumeCapability(capability);
     csi("controller").call(ControllerGrpc.getControllerPublishVolumeMethod(), request.build());
   }
@@ -120,10 +159,10 @@ final class PodVolume {
   }
 
   void publish(String node, String pod) throws InterruptedException {
-    publish(node, pod, Map.of());
+    publish(node, pod, Map.of(), false);
   }
 
-  private void publish(String node, String pod, Map<String, String> given)
+  private void publish(String node, String pod, Map<String, String> given, boolean readOnly)
       throws InterruptedException {
     var request =
         NodePublishVolumeRequest.newBuilder()
@@ -131,13 +170,18 @@ final class PodVolume {
             .setStagingTargetPath(path(node, "staging"))
             .setTargetPath(path(node, pod))
             .setVolumeCapability(capability)
+            .setReadonly(readOnly)
             .putAllSecrets(given);
     csi(node).call(NodeGrpc.getNodePublishVolumeMethod(), request.build());
   }
 
   /** As for a StorageClass that names a node-publish secret. */
   void publishWithSecrets(String node, String pod) throws InterruptedException {
-    publish(node, pod, secrets);
+    publish(node, pod, secrets, false);
+  }
+
+  void publishReadOnly(String node, String pod) throws InterruptedException {
+    publish(node, pod, Map.of(), true);
   }
 
   void unpublish(String node, String pod) throws InterruptedException {
