@@ -225,6 +225,17 @@ final class CoordinatorMachineTest {
     return rotten;
   }
 
+  @Test
+  void aRollbackTrimsBlocksWrittenSinceTheSnapshot() {
+    ScriptedCluster cluster = new ScriptedCluster(ReplicaState.IN_SYNC);
+    cluster.change(before -> before.withSnapshot(new Snapshot(7, 1)).withRollback(7));
+    cluster.member(1).stores(5);
+    cluster.open();
+    assertThat(cluster.member(1).heard(WriteRange.class))
+        .extracting(WriteRange::firstBlock)
+        .containsExactly(5L);
+  }
+
   /** No copy has a block of the volume intact any more, and the snapshot has another one there. */
   @Test
   void aRollbackReplacesABlockThatIsLost() {

@@ -29,6 +29,7 @@ import io.ashlar.wire.Message.Begun;
 import io.ashlar.wire.Message.Digest;
 import io.ashlar.wire.Message.Digests;
 import io.ashlar.wire.Message.Done;
+import io.ashlar.wire.Message.Fenced;
 import io.ashlar.wire.Message.Hello;
 import io.ashlar.wire.Message.Pending;
 import io.ashlar.wire.Message.PrepareJoin;
@@ -231,7 +232,40 @@ final class ReplicaMachineTest {
     assertThat(sent.getLast()).isInstanceOf(Sealed.class);
   }
 
+  @Test
+  void theOldEpochIsFencedAsSoonAsANewOneIsRequested() {
+    run();
+    receive(renew(1));
+    machine.fence(seal(Optional.empty()), 0, sent::add);
+    assertThat(sent.getLast()).isInstanceOf(Pending.class);
+    receive(renew(1));
+    assertThat(sent.getLast()).isInstanceOf(Fenced.class);
+
+    machine.fence(seal(Optional.empty()), Timing.LEASE_MAX * 2, sent::add);
+    receive(trim(1));
+    assertThat(sent.getLast()).isInstanceOf(Fenced.class);
+  }
+
+  @Test
+  void tombstonesAreKeptWhileAResyncMayNeedThem() {
+    run();
+    receive(new Renew(1, 1, 10, true, Timing.DEFAULT.lease()));
+    verify(store, never()).dropTombstones(anyLong());
+    receive(renew(10));
+    verify(store).dropTombstones(10);
+  }
+
   // ---- what is durable
+
+  @Test
+  void anIdleReplicaConfirmsTheTailOfItsLog() {
+    run();
+    receive(trim(1));
+    machine.tick(1);
+    verify(store, never()).vouch(any());
+    machine.tick(1 + Timing.DEFAULT.selfSync());
+    verify(store).vouch(any());
+  }
 
   /** Of what came since, some may have arrived and what is older may not. */
   @Test

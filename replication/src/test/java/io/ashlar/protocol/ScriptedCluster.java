@@ -45,19 +45,13 @@ final class ScriptedCluster implements CoordinatorEffects {
   private final CoordinatorRef self = new CoordinatorRef(node(1), 1, 100);
   private final Timing timing = Timing.DEFAULT;
   private final SimPool pool = new SimPool();
-  private final CoordinatorMachine machine =
-      new CoordinatorMachine(
-          new CoordinatorMachine.Opening(
-              1, new VolumeId("v"), self, OptionalLong.of(1), Optional.empty(), false),
-          this,
-          timing,
-          pool);
+  private CoordinatorMachine machine;
 
   private final List<ScriptedMember> members = new ArrayList<>();
   private final List<Membership> recorded = new ArrayList<>();
   private final Deque<Runnable> events = new ArrayDeque<>();
   private final Deque<Runnable> beside = new ArrayDeque<>();
-  private boolean abandoned;
+  private boolean mayEnd;
   private FailureMode mode = FailureMode.ALWAYSON;
   private VolumeView record;
   private boolean recordIsOut;
@@ -107,6 +101,21 @@ final class ScriptedCluster implements CoordinatorEffects {
   // ---- time
 
   void open() {
+    open(false);
+  }
+
+  /**
+   * @param inUse whether the device predates the coordinator, which may then end itself
+   */
+  void open(boolean inUse) {
+    mayEnd = inUse;
+    machine =
+        new CoordinatorMachine(
+            new CoordinatorMachine.Opening(
+                1, new VolumeId("v"), self, OptionalLong.of(1), Optional.empty(), inUse),
+            this,
+            timing,
+            pool);
     machine.open(now);
     pass(200);
     session = machine.openSession();
@@ -278,12 +287,17 @@ final class ScriptedCluster implements CoordinatorEffects {
     return taken;
   }
 
+  void replaceSession() {
+    machine.endSession(session, now);
+    session = machine.openSession();
+  }
+
   String waitingFor() {
     return machine.waitingFor();
   }
 
   void abandon() {
-    abandoned = true;
+    mayEnd = true;
     machine.abandon("abandoned", now);
     settle();
   }
@@ -312,7 +326,7 @@ final class ScriptedCluster implements CoordinatorEffects {
 
   @Override
   public void closed(String reason) {
-    assertThat(abandoned).as("the coordinator has ended: " + reason).isTrue();
+    assertThat(mayEnd).as("the coordinator has ended: " + reason).isTrue();
   }
 
   @Override

@@ -2,8 +2,10 @@ package io.ashlar.protocol;
 
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
+import io.ashlar.block.Payload;
 import io.ashlar.block.Runs;
 import io.ashlar.env.Link;
+import io.ashlar.model.Blocks;
 import io.ashlar.model.Version;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.BeginAttempt;
@@ -22,6 +24,7 @@ import io.ashlar.wire.Message.Seal;
 import io.ashlar.wire.Message.Sealed;
 import io.ashlar.wire.Message.Welcome;
 import io.ashlar.wire.Message.Write;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -46,6 +49,7 @@ final class ScriptedMember {
   private int promise = 1;
   private boolean unreachable;
   private long lost = -1;
+  private long mapped = -1;
   private Link.Handler<Message> handler;
   private ScriptedLink link;
 
@@ -83,12 +87,23 @@ final class ScriptedMember {
     lost = block;
   }
 
+  /** Reads return data for this block; all others are unmapped. */
+  void stores(long block) {
+    mapped = block;
+  }
+
   private BlockRun read(Read read) {
     BlockRun run = Runs.unmapped(read.firstBlock(), read.count());
     if (lost >= read.firstBlock() && lost < run.endBlock()) {
       run.kinds()[(int) (lost - read.firstBlock())] = BlockKind.CORRUPT;
     }
-    return run;
+    if (mapped < read.firstBlock() || mapped >= run.endBlock()) {
+      return run;
+    }
+    run.kinds()[(int) (mapped - read.firstBlock())] = BlockKind.DATA;
+    run.versions()[(int) (mapped - read.firstBlock())] = highest;
+    Payload data = Payload.unpooled(ByteBuffer.allocate(Blocks.BLOCK_BYTES));
+    return new BlockRun(run.firstBlock(), run.kinds(), run.versions(), run.crcs(), data);
   }
 
   void disappear() {

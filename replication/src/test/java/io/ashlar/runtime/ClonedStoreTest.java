@@ -7,6 +7,8 @@ import static org.mockito.ArgumentMatchers.anyInt;
 import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.ashlar.block.PayloadPool;
@@ -33,6 +35,7 @@ final class ClonedStoreTest {
 
   private final CloneSource source =
       new CloneSource(new VolumeId("source"), new Snapshot(1, SNAPSHOT));
+  private final ReplicaStore own = having(new long[] {2, 4}, OWN);
   private SourceState state = SourceState.HERE;
   private long[] itsSources = {1, 2, 3};
 
@@ -41,7 +44,7 @@ final class ClonedStoreTest {
     ReplicaMeta meta =
         ReplicaMeta.created(
             new VolumeId("v"), 1, 1, 5 * EXTENT_BYTES, new View(1, List.of(1L), 0, 0));
-    ReplicaStore own = having(new long[] {2, 4}, OWN);
+
     when(own.meta()).thenReturn(meta.clonedFrom(source));
     ReplicaStore below = having(itsSources, Version.of(1, 1));
     ClonedStore.Sources sources = mock(ClonedStore.Sources.class);
@@ -109,5 +112,12 @@ final class ClonedStoreTest {
   void nothingIsToldWithoutTheSource() {
     state = SourceState.NOT_NOW;
     assertThat(told(Version.NONE, 10)).containsExactly("GONE");
+  }
+
+  /** Without its tombstone, a trimmed block would show the source's data again. */
+  @Test
+  void tombstonesAreKeptUntilTheCloneIsIndependent() {
+    store().dropTombstones(OWN);
+    verify(own, never()).dropTombstones(anyLong());
   }
 }

@@ -4,8 +4,10 @@ import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.ashlar.block.BlockKind;
@@ -34,7 +36,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One source, a store that answers when it is told to, and extents 0 and 1 to pull. */
+/** Pulls extents 0 and 1 into a scripted store. Only the first of two sources starts connected. */
 final class ExtentPullerTest {
   private static final long ATTEMPT = 9;
   private static final long START = 4;
@@ -42,6 +44,8 @@ final class ExtentPullerTest {
   private final Deque<Callback> replaced = new ArrayDeque<>();
   private final Deque<PullExtent> asked = new ArrayDeque<>();
   private final List<Outcome> outcomes = new ArrayList<>();
+  private final ReplicaStore store = mock(ReplicaStore.class);
+  private final List<Link.Handler<Message>> handlers = new ArrayList<>();
   private Link.Handler<Message> source;
   private final Link<Message> link = link();
 
@@ -57,7 +61,7 @@ final class ExtentPullerTest {
   @BeforeEach
   void start() {
     View view = new View(1, List.of(1L), 7, 0);
-    ReplicaStore store = mock(ReplicaStore.class);
+
     when(store.meta()).thenReturn(ReplicaMeta.created(new VolumeId("v"), 2, 2, 1 << 20, view));
     doAnswer(call -> replaced.add(call.getArgument(2)))
         .when(store)
@@ -70,14 +74,8 @@ final class ExtentPullerTest {
         .when(store)
         .raiseExtents(any(), any(), any());
     ReplicaEffects effects = mock(ReplicaEffects.class);
-    doAnswer(
-            call -> {
-              source = call.getArgument(1);
-              return null;
-            })
-        .when(effects)
-        .connect(any(), any());
-    List<Source> sources = List.of(new Source(1, 1, "n1", START));
+    doAnswer(call -> handlers.add(call.getArgument(1))).when(effects).connect(any(), any());
+    List<Source> sources = List.of(new Source(1, 1, "n1", START), new Source(3, 3, "n3", START));
     new ExtentPuller(
             new ReplicaStatus(1, 1, "host", store, new MetaWriter(store)),
             store,
@@ -86,18 +84,28 @@ final class ExtentPullerTest {
             effects,
             (outcome, detail) -> outcomes.add(outcome))
         .start();
+    connect(0);
+  }
+
+  private void connect(int index) {
+    source = handlers.get(index);
     source.opened(link);
     source.received(link, new Welcome(1, 1, START, true, true, 0, 50, 0));
   }
 
   /** Answers the oldest question that is open. */
   private long send() {
+    return send(BlockKind.UNMAPPED);
+  }
+
+  private long send(BlockKind kind) {
     PullExtent pull = asked.remove();
     BlockKind[] kinds = new BlockKind[EXTENT_BLOCKS];
-    Arrays.fill(kinds, BlockKind.UNMAPPED);
+    Arrays.fill(kinds, kind);
+    long[] versions = new long[EXTENT_BLOCKS];
+    Arrays.fill(versions, kind == BlockKind.UNMAPPED ? 0 : 50);
     long first = pull.extent() * EXTENT_BLOCKS;
-    BlockRun run =
-        new BlockRun(first, kinds, new long[EXTENT_BLOCKS], new int[EXTENT_BLOCKS], null);
+    BlockRun run = new BlockRun(first, kinds, versions, new int[EXTENT_BLOCKS], null);
     source.received(link, new ExtentData(pull.request(), ATTEMPT, START, 50, run));
     return pull.extent();
   }
@@ -138,5 +146,27 @@ final class ExtentPullerTest {
     send();
     storeSays(Result.NO_SPACE);
     assertThat(outcomes).containsExactly(Outcome.NO_SPACE);
+  }
+
+  @Test
+  void keepsLiveWritesAndAdoptsTheExtentVersion() {
+    send();
+    storeSays(Result.OK);
+    verify(store).replace(any(), eq(100L), any());
+    verify(store).raiseExtents(eq(new long[] {0}), eq(new long[] {50}), any());
+  }
+
+  @Test
+  void aCorruptExtentIsRequestedFromAnotherSource() {
+    long corrupt = send(BlockKind.CORRUPT);
+    send();
+    storeSays(Result.OK);
+    storeSays(Result.OK);
+    assertThat(outcomes).isEmpty();
+
+    connect(1);
+    assertThat(send()).isEqualTo(corrupt);
+    storeSays(Result.OK);
+    assertThat(outcomes).containsExactly(Outcome.OK);
   }
 }
