@@ -177,7 +177,7 @@ metadata:
   name: ashlarvolumes.ashlar.io
   annotations:
     # Raise with every change: the controllers apply a definition only if it is newer.
-    ashlar.io/definition-revision: "2"
+    ashlar.io/definition-revision: "3"
 spec:
   group: ashlar.io
   scope: Cluster
@@ -199,6 +199,7 @@ spec:
         - {name: Node, type: string, jsonPath: .status.node, description: where it is attached}
         - {name: State, type: string, jsonPath: .status.state}
         - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
+        - {name: Claim, type: string, jsonPath: .status.claim}
         - {name: Id, type: string, jsonPath: .status.id, priority: 1}
         - {name: Mode, type: string, jsonPath: .spec.failureMode.kind, priority: 1}
         - {name: Compression, type: string, jsonPath: .spec.compression, priority: 1}
@@ -236,6 +237,7 @@ spec:
               properties:
                 id: {type: string, description: CSI volume id}
                 size: {type: string}
+                claim: {type: string, description: namespace/name of its current or last PersistentVolumeClaim}
                 copies: {type: string, description: copies in sync of those wanted}
                 node: {type: string, description: where it is attached}
                 key: {type: string, description: what wraps the key of an encrypted volume}
@@ -379,6 +381,64 @@ volumeBindingMode: WaitForFirstConsumer
 allowVolumeExpansion: true
 
 ---
+# Source: ashlar/templates/api.yaml
+# Grant this with a ClusterRoleBinding.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: ashlar-admin
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+rules:
+  # The role itself, which the controllers check with a SubjectAccessReview.
+  - apiGroups: [ashlar.io]
+    resources: [api]
+    verbs: [get, update]
+  # kubectl ashlar finds the controllers, proves the user's identity, and connects.
+  - apiGroups: [storage.k8s.io]
+    resources: [csidrivers]
+    resourceNames: [csi.ashlar.io]
+    verbs: [get]
+  - apiGroups: [certificates.k8s.io]
+    resources: [certificatesigningrequests]
+    verbs: [create]
+  - apiGroups: [""]
+    resources: [services/proxy]
+    resourceNames: ["https:ashlar-api:api"]
+    verbs: [get, create, update, patch, delete]
+
+---
+# Source: ashlar/templates/api.yaml
+# Grant this with a ClusterRoleBinding.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: ashlar-viewer
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+rules:
+  # The role itself, which the controllers check with a SubjectAccessReview.
+  - apiGroups: [ashlar.io]
+    resources: [api]
+    verbs: [get]
+  # kubectl ashlar finds the controllers, proves the user's identity, and connects.
+  - apiGroups: [storage.k8s.io]
+    resources: [csidrivers]
+    resourceNames: [csi.ashlar.io]
+    verbs: [get]
+  - apiGroups: [certificates.k8s.io]
+    resources: [certificatesigningrequests]
+    verbs: [create]
+  - apiGroups: [""]
+    resources: [services/proxy]
+    resourceNames: ["https:ashlar-api:api"]
+    verbs: [get, create, update, patch, delete]
+
+---
 # Source: ashlar/templates/rbac.yaml
 # What the controllers and their sidecars may do: records of our own, and what Kubernetes CSI asks of its sidecars.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -404,7 +464,14 @@ rules:
       - ashlarclusters.ashlar.io
       - ashlarcontrollers.ashlar.io
     verbs: [get, create, patch]
-  # Which node a token is of.
+  # The roles of API users, and the sessions of kubectl ashlar.
+  - apiGroups: [authorization.k8s.io]
+    resources: [subjectaccessreviews]
+    verbs: [create]
+  - apiGroups: [certificates.k8s.io]
+    resources: [certificatesigningrequests]
+    verbs: [get, delete]
+  # Authenticates nodes and API users.
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
     verbs: [create]
@@ -589,6 +656,23 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-controller}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
+
+---
+# Source: ashlar/templates/api.yaml
+# The JSON API and web UI. Unlike ashlar-controller, this Service lists only ready controllers.
+apiVersion: v1
+kind: Service
+metadata:
+  name: ashlar-api
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+spec:
+  selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
+  ports:
+    - {name: api, port: 7436, targetPort: api}
 
 ---
 # Source: ashlar/templates/controller.yaml
@@ -867,6 +951,7 @@ spec:
             - --webhook-listen=$(POD_IP):10250
             - --drain-guard-template=ashlar-drain-guard
             - --over-provisioning=10
+            - --api-listen=$(POD_IP):7436
           env:
             - {name: ASHLAR_HEAP, value: 160m}
             - name: POD_NAMESPACE
@@ -879,6 +964,7 @@ spec:
             - {name: control, containerPort: 7431}
             - {name: http, containerPort: 7432}
             - {name: webhook, containerPort: 10250}
+            - {name: api, containerPort: 7436}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -1034,6 +1120,9 @@ apiVersion: storage.k8s.io/v1
 kind: CSIDriver
 metadata:
   name: csi.ashlar.io
+  # Where kubectl ashlar finds the controllers.
+  annotations:
+    ashlar.io/namespace: "ashlar"
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar

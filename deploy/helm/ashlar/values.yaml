@@ -12,8 +12,8 @@ controller:
   replicas: 2
   port: 7431
   httpPort: 7432
-  # Serves the operators' API inside the cluster too, with TLS, if there is a Secret with tls.crt, tls.key and a token of 32
-  # characters at least. Without it, "kubectl exec" into a controller is the way to it.
+  # The JSON API and web UI accept Kubernetes users, with a certificate from Ashlar's own authority. An optional Secret with
+  # tls.crt, tls.key and token replaces the certificate, and adds a static admin token of at least 32 characters.
   api:
     secret: ""
     port: 7436

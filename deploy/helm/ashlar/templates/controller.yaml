@@ -105,8 +105,8 @@ spec:
             {{- with .Values.maxFeatureLevel }}
             - --max-feature-level={{ . }}
             {{- end }}
-            {{- if .Values.controller.api.secret }}
             - --api-listen=$(POD_IP):{{ .Values.controller.api.port }}
+            {{- if .Values.controller.api.secret }}
             - --api-tls-dir=/api
             - --api-token-file=/api/token
             {{- end }}
@@ -130,9 +130,7 @@ spec:
             {{- if include "ashlar.enabled" .Values.podPlacement }}
             - {name: webhook, containerPort: {{ include "ashlar.webhookPort" . }}}
             {{- end }}
-            {{- if .Values.controller.api.secret }}
             - {name: api, containerPort: {{ .Values.controller.api.port }}}
-            {{- end }}
           {{- include "ashlar.unprivileged" . | nindent 10 }}
           # The launcher brings a daemon back by itself; the kubelet steps in for one that hangs.
           startupProbe:

@@ -2,6 +2,9 @@ apiVersion: storage.k8s.io/v1
 kind: CSIDriver
 metadata:
   name: csi.ashlar.io
+  # Where kubectl ashlar finds the controllers.
+  annotations:
+    ashlar.io/namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "ashlar.labels" . | nindent 4 }}
 spec:
   attachRequired: true

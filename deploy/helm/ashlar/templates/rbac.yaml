@@ -19,7 +19,14 @@ rules:
       - ashlarclusters.ashlar.io
       - ashlarcontrollers.ashlar.io
     verbs: [get, create, patch]
-  # Which node a token is of.
+  # The roles of API users, and the sessions of kubectl ashlar.
+  - apiGroups: [authorization.k8s.io]
+    resources: [subjectaccessreviews]
+    verbs: [create]
+  - apiGroups: [certificates.k8s.io]
+    resources: [certificatesigningrequests]
+    verbs: [get, delete]
+  # Authenticates nodes and API users.
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
     verbs: [create]

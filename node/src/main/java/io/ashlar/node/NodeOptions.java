@@ -29,6 +29,7 @@ import picocli.CommandLine.Option;
     name = "ashlar node",
     mixinStandardHelpOptions = true,
     sortOptions = false,
+    footer = "%nFor 'node list', 'node drain' and the other commands, see 'ashlar help node'.",
     description = "Replicas, coordinators and devices of one node.")
 final class NodeOptions {
   static final String TLS_CA = "--tls-ca";

@@ -11,38 +11,34 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.eclipse.jetty.client.ContentResponse;
-import org.eclipse.jetty.client.HttpClient;
-import org.eclipse.jetty.client.Request;
-import org.eclipse.jetty.client.StringRequestContent;
-import org.eclipse.jetty.util.component.LifeCycle;
 
-/** A conversation with the controller's JSON API. Blocks; for one thread. */
+/** A client of the controller's JSON API. Blocks; for one thread. */
 final class Api implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final long ANSWER_SECONDS = 30;
+  static final String ROOT = "/api/v1";
   private static final long PAUSE_MILLIS = 300;
   private static final int ERROR = 400;
   private static final int NOT_FOUND = 404;
 
   private final Server server;
-  private final HttpClient http;
+  private final Connection connection;
   private final long endNanos;
 
   /**
-   * @param timeout after which a request that goes on is not joined any more
+   * @param timeout how long to wait for a long operation
    */
-  Api(Server server, Duration timeout) throws Failure {
+  Api(Server server, Duration timeout) throws Failure, InterruptedException {
     this.server = server;
-    this.http = server.client();
+    this.connection = server.connect();
     this.endNanos = System.nanoTime() + timeout.toNanos();
-    LifeCycle.start(http);
   }
 
-  /** One part of a path. */
+  Connection connection() {
+    return connection;
+  }
+
+  /** Encodes a path segment or query value. */
   static String part(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
@@ -72,8 +68,7 @@ final class Api implements AutoCloseable {
   }
 
   /**
-   * Answers when the work is done: a request that goes on at the controller is repeated, which
-   * joins it.
+   * Repeats the request while the controller reports it as in progress.
    *
    * @param body null for none
    * @return the object; missing if there is nothing to say
@@ -81,7 +76,7 @@ final class Api implements AutoCloseable {
   JsonNode ask(String method, String path, JsonNode body) throws Failure, InterruptedException {
     boolean joining = false;
     while (true) {
-      ContentResponse response = send(method, path, body);
+      ContentResponse response = connection.send(method, ROOT + path, Http.json(body));
       JsonNode answer = read(response);
       if (response.getStatus() < ERROR) {
         return answer;
@@ -97,36 +92,15 @@ final class Api implements AutoCloseable {
     }
   }
 
-  /** Before something is looked at again. */
+  /** Pauses between polls; throws after the timeout. */
   void pauseUnlessOver(String what) throws Failure, InterruptedException {
     if (System.nanoTime() >= endNanos) {
       throw new Failure(
           Failures.NOT_YET,
           "not done yet: " + what,
-          "It goes on. Repeat the command to wait longer, with a longer --timeout.");
+          "The operation continues. Repeat the command, or raise --timeout.");
     }
     Thread.sleep(PAUSE_MILLIS);
-  }
-
-  private ContentResponse send(String method, String path, JsonNode body)
-      throws Failure, InterruptedException {
-    Request request =
-        http.newRequest(server.at(path)).method(method).timeout(ANSWER_SECONDS, TimeUnit.SECONDS);
-    server.prepare(request);
-    if (body != null) {
-      request.body(new StringRequestContent("application/json", body.toString()));
-    }
-    try {
-      return request.send();
-    } catch (ExecutionException | TimeoutException failed) {
-      Throwable cause = failed.getCause() == null ? failed : failed.getCause();
-      throw new Failure(
-          Failures.NO_CONTROLLER,
-          "no controller answers on %s: %s".formatted(server.address(), cause.getMessage()),
-          "Run this where a controller runs, as its user or root, or say with --server where one"
-              + " is. On Kubernetes: kubectl exec -n ashlar deploy/ashlar-controller -- ashlar"
-              + " ...");
-    }
   }
 
   private JsonNode read(ContentResponse response) throws Failure {
@@ -135,9 +109,9 @@ final class Api implements AutoCloseable {
     } catch (IOException notJson) {
       throw new Failure(
           Failures.NO_CONTROLLER,
-          "%s answers with status %d, but not as a controller does"
+          "%s responded with status %d, but not with JSON"
               .formatted(server.address(), response.getStatus()),
-          "Look whether --server names the API of a controller.");
+          "Check that --server names a controller's API.");
     }
   }
 
@@ -150,6 +124,6 @@ final class Api implements AutoCloseable {
 
   @Override
   public void close() {
-    LifeCycle.stop(http);
+    connection.close();
   }
 }

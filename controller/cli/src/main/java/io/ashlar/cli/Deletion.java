@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.cli.Failures.Failure;
 import picocli.CommandLine.Option;
 
-/** Deletes something for good, if whoever asks means it. */
+/** Deletes an object after confirmation. */
 abstract class Deletion extends Verb {
-  @Option(names = "--yes", description = "Do not ask whether this is meant.")
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
   /** Of the collection that it is in. */
@@ -21,16 +21,16 @@ abstract class Deletion extends Verb {
   @Override
   final void run(Api api) throws Failure, InterruptedException {
     JsonNode found = api.get(collection() + "/" + Api.part(wanted()));
-    String what = text(found);
+    String what = Terminal.printable(text(found));
     if (!yes) {
-      requireMeant("Delete " + what + " with all data on it?", what + " was not deleted");
+      requireMeant("Delete " + what + " and all its data?", what + " was not deleted");
     }
     // By its id: the name may be another one's by now.
     var _ = api.ask("DELETE", collection() + "/" + Api.part(found.path("id").asText()), null);
     out().println(what + " is deleted");
   }
 
-  /** Asks whoever sits at the terminal; without one nobody said yes. */
+  /** Fails unless a user at the terminal confirms. */
   static void requireMeant(String question, String otherwise) throws Failure {
     boolean meant =
         Terminal.console()
@@ -38,7 +38,10 @@ abstract class Deletion extends Verb {
             .filter("yes"::equals)
             .isPresent();
     if (!meant) {
-      throw new Failure(Failures.NOT_DONE, otherwise + ": nobody said yes", "Say so with --yes.");
+      throw new Failure(
+          Failures.NOT_DONE,
+          otherwise + ": this needs confirmation, and nobody said yes",
+          "Add --yes to confirm.");
     }
   }
 }

@@ -7,7 +7,7 @@ import picocli.CommandLine.ParseResult;
 
 /** Says what failed, why and what to do, and gives the exit code that {@link Main} documents. */
 final class Failures implements IExecutionExceptionHandler {
-  /** Something did not happen, for a reason that people can do something about. */
+  /** An expected error, with its remedy. */
   static final class Failure extends Exception {
     private static final long serialVersionUID = 1L;
     private final int exitCode;
@@ -21,6 +21,10 @@ final class Failures implements IExecutionExceptionHandler {
       super(what);
       this.exitCode = exitCode;
       this.remedy = remedy;
+    }
+
+    String remedy() {
+      return remedy;
     }
 
     int exitCode() {
@@ -40,7 +44,7 @@ final class Failures implements IExecutionExceptionHandler {
     PrintWriter error = commandLine.getErr();
     return switch (thrown) {
       case Failure failure -> {
-        error.println("ashlar: " + failure.getMessage());
+        error.println("ashlar: " + Terminal.printable(failure.getMessage()));
         error.println(failure.remedy);
         yield failure.exitCode;
       }

@@ -11,15 +11,26 @@ import java.util.List;
 /** How results are printed; the names are the values of {@code --output}. */
 enum Format {
   table,
+  wide,
   json,
   yaml;
 
-  /** With a line's end. An object with {@code items} is a list. */
+  boolean isText() {
+    return this == table || this == wide;
+  }
+
+  /** Ends with a newline. An object with {@code items} is a list. */
   String text(JsonNode object, View view) {
+    if (!isText()) {
+      return serialize(object);
+    }
+    return object.has("items") ? rows(object.path("items"), view) : view.details(object);
+  }
+
+  String serialize(JsonNode object) {
     try {
       return switch (this) {
-        case table -> object.has("items") ? rows(object.path("items"), view) : view.details(object);
-        case json ->
+        case table, wide, json ->
             new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(object) + "\n";
         case yaml ->
             YAMLMapper.builder()
@@ -53,10 +64,15 @@ enum Format {
     for (List<String> row : rows) {
       StringBuilder line = new StringBuilder();
       for (int i = 0; i < widths.length; i++) {
-        line.append(row.get(i)).repeat(' ', widths[i] - row.get(i).length() + 2);
+        line.append(Terminal.printable(row.get(i)))
+            .repeat(' ', widths[i] - row.get(i).length() + 2);
       }
       text.append(line.toString().stripTrailing()).append('\n');
     }
     return text.toString();
+  }
+
+  static String orDash(String cell) {
+    return cell.isEmpty() ? "-" : cell;
   }
 }

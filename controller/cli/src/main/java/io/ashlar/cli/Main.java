@@ -1,5 +1,10 @@
 package io.ashlar.cli;
 
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -7,33 +12,94 @@ import picocli.CommandLine.Command;
 @Command(
     name = "ashlar",
     mixinStandardHelpOptions = true,
-    description = "Volumes, snapshots and nodes of an Ashlar cluster.",
+    description = "Manages Ashlar, replicated block storage. Start with 'status'.%n",
+    commandListHeading = "%nCommands:%n",
+    footer =
+        "%nEvery command takes --help. The daemons are 'ashlar controller', 'ashlar node' and"
+            + " 'ashlar device-holder'.",
     subcommands = {
+      StatusCommand.class,
+      TopCommand.class,
+      EventsCommand.class,
+      UiCommand.class,
       VolumeCommands.class,
       SnapshotCommands.class,
       NodeCommands.class,
-      ClusterCommands.class
+      DiskCommands.class,
+      ClusterCommands.class,
+      PreflightCommand.class,
+      SupportBundleCommand.class,
+      WhoAmI.class,
+      CompletionCommand.class,
+      CommandLine.HelpCommand.class
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:done",
-      "1:not done; the reason was printed, and what to do",
-      "2:wrong usage",
-      "3:there is no such thing",
-      "4:no controller answers",
-      "5:not done yet when --timeout was over; the work goes on"
+      "0:success",
+      "1:failure; the message gives the reason and remedy",
+      "2:invalid usage",
+      "3:not found",
+      "4:no controller responds",
+      "5:timeout; the operation continues"
     })
 public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
-    // There is no log here; its library would tell so.
+    // Silences the warning that there is no logging provider.
     System.setProperty("slf4j.internal.verbosity", "ERROR");
-    System.exit(commandLine().execute(arguments));
+    CommandLine root = commandLine();
+    // Unlike picocli's writer, this one reports a closed pipe, which ends 'top'.
+    root.setOut(new PrintWriter(System.out, true, System.out.charset()));
+    List<String> words = List.of(arguments);
+    if (words.indexOf("__complete") == 0) {
+      CompletionCommand.candidates(root, words.subList(1, words.size()))
+          .forEach(root.getOut()::println);
+      return;
+    }
+    System.exit(root.execute(commandFirst(words).toArray(String[]::new)));
+  }
+
+  /** Accepts connection options before the command too, as kubectl does. */
+  static List<String> commandFirst(List<String> words) {
+    int leading = 0;
+    while (leading < words.size()
+        && words
+            .get(leading)
+            .matches(
+                "--(context|kubeconfig|as|ashlar-namespace|server|token-file|ca-file)(=.*)?")) {
+      leading += words.get(leading).contains("=") ? 1 : 2;
+    }
+    List<String> rotated = new ArrayList<>(words);
+    Collections.rotate(rotated, -Math.min(leading, words.size()));
+    return rotated;
+  }
+
+  /** What the user typed to run this program. */
+  static String name() {
+    return System.getenv("ASHLAR_KUBECTL_PLUGIN") == null ? "ashlar" : "kubectl ashlar";
+  }
+
+  static String version() {
+    return "ashlar "
+        + Objects.requireNonNullElse(Main.class.getPackage().getImplementationVersion(), "dev");
   }
 
   static CommandLine commandLine() {
-    return ParameterHelp.addTo(new CommandLine(new Main()))
-        .setExecutionExceptionHandler(new Failures());
+    CommandLine root = ParameterHelp.addTo(new CommandLine(new Main()));
+    configureHelp(root);
+    return root.setCommandName(name()).setExecutionExceptionHandler(new Failures());
+  }
+
+  private static void configureHelp(CommandLine command) {
+    command
+        .getCommandSpec()
+        .version(version())
+        .usageMessage()
+        .abbreviateSynopsis(true)
+        .sortOptions(false)
+        .width(100)
+        .longOptionsMaxWidth(28);
+    command.getSubcommands().values().forEach(Main::configureHelp);
   }
 }

@@ -10,7 +10,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "node",
     mixinStandardHelpOptions = true,
-    description = "The nodes of the cluster.",
+    description = {
+      "Lists, cordons and drains nodes.",
+      "With options and no subcommand, this runs the node daemon."
+    },
     subcommands = {
       NodeCommands.Listing.class,
       NodeCommands.Get.class,
@@ -23,7 +26,6 @@ import picocli.CommandLine.Parameters;
 final class NodeCommands {
   private static final View VIEW = new NodeView();
 
-  /** All of them. */
   @Command(name = "list", mixinStandardHelpOptions = true, description = "Lists all nodes.")
   static final class Listing extends Verb {
     @Override
@@ -34,7 +36,7 @@ final class NodeCommands {
 
   /** A command about one node, which it prints in the end. */
   abstract static class NodeVerb extends Verb {
-    @Parameters(paramLabel = "NAME", description = "Of the node.")
+    @Parameters(paramLabel = "NAME", description = "The node's name.")
     private String name;
 
     final String path() {
@@ -46,11 +48,10 @@ final class NodeCommands {
     }
   }
 
-  /** No more copies. */
   @Command(
       name = "cordon",
       mixinStandardHelpOptions = true,
-      description = "Gives a node no more copies; those that it has stay, and so do attachments.")
+      description = "Stops placing new replicas on a node.")
   static final class Cordon extends NodeVerb {
     @Override
     void run(Api api) throws Failure, InterruptedException {
@@ -58,11 +59,10 @@ final class NodeCommands {
     }
   }
 
-  /** As before. */
   @Command(
       name = "uncordon",
       mixinStandardHelpOptions = true,
-      description = "Lets a node take copies again; those that have not left yet stay.")
+      description = "Undoes a cordon, or stops a drain.")
   static final class Uncordon extends NodeVerb {
     @Override
     void run(Api api) throws Failure, InterruptedException {
@@ -70,37 +70,39 @@ final class NodeCommands {
     }
   }
 
-  /** No copies at all. */
   @Command(
       name = "drain",
       mixinStandardHelpOptions = true,
       description = {
-        "Has all copies on a node go to others, one by one, in use or not.",
-        "A copy leaves when its successor is in sync. Where there is no other node for it, it"
-            + " stays."
+        "Moves all replicas off a node, without interrupting I/O.",
+        "A replica is removed once its replacement is in sync. It stays if no other node is"
+            + " eligible."
       })
   static final class Drain extends NodeVerb {
-    @Option(names = "--wait", description = "Wait until the node has no copy any more.")
+    @Option(names = "--wait", description = "Wait until the node has no replicas.")
     private boolean wait;
 
     @Override
     void run(Api api) throws Failure, InterruptedException {
       JsonNode node = schedule(api, "draining");
-      while (wait && node.path("copies").asInt() > 0) {
-        api.pauseUnlessOver(node.path("copies").asInt() + " copies are there still");
-        node = api.get(path());
+      int total = node.path("copies").asInt();
+      try (ProgressLine progress = new ProgressLine(notes())) {
+        while (wait && node.path("copies").asInt() > 0) {
+          api.pauseUnlessOver("replicas left on the node: " + node.path("copies").asInt());
+          node = api.get(path());
+          progress.count("replicas moved", Math.max(0, total - node.path("copies").asInt()), total);
+        }
       }
       print(node, VIEW);
     }
   }
 
-  /** No node any more. */
   @Command(
       name = "delete",
       mixinStandardHelpOptions = true,
       description = {
-        "Forgets a node that is gone for good.",
-        "One that is alive, or that volumes still have a copy on, stays."
+        "Removes a lost node from the cluster.",
+        "It must be unreachable, with no replicas or attachments."
       })
   static final class Delete extends NodeVerb {
     @Override
@@ -110,7 +112,6 @@ final class NodeCommands {
     }
   }
 
-  /** One of them. */
   @Command(name = "get", mixinStandardHelpOptions = true, description = "Shows one node.")
   static final class Get extends NodeVerb {
     @Override

@@ -15,15 +15,15 @@ import picocli.CommandLine.Parameters;
     name = "token",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes what a node's daemon needs to talk TLS with the others, new or not.",
-      "DIR gets two files; bring them to the node, for --tls-ca DIR/ca.crt and --tls-token"
-          + " DIR/token. Whoever has the token can be that node."
+      "Writes a node's join token and the CA certificate.",
+      "Copy DIR to the node, and start its daemon with --tls-ca DIR/ca.crt --tls-token DIR/token."
+          + " Keep the token secret."
     })
 final class NodeToken extends NodeCommands.NodeVerb {
   private static final FileAttribute<?> PRIVATE =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
-  @Parameters(paramLabel = "DIR", description = "Folder for the files; made if need be.")
+  @Parameters(paramLabel = "DIR", description = "The output directory; created if missing.")
   private Path folder;
 
   @Override
@@ -37,8 +37,7 @@ final class NodeToken extends NodeCommands.NodeVerb {
       Files.createFile(token, PRIVATE);
       Files.writeString(token, made.path("token").asText());
     } catch (IOException failed) {
-      throw new Failure(
-          1, "the files were not written: " + failed, "Name a folder that you may write to.");
+      throw new Failure(1, "the files were not written: " + failed, "Choose a writable directory.");
     }
     notes().println(token + " and " + folder.resolve("ca.crt") + " are for this node's daemon");
   }

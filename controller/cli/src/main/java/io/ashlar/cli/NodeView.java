@@ -8,7 +8,7 @@ import java.util.List;
 final class NodeView implements View {
   @Override
   public List<String> columns() {
-    return List.of("NAME", "STATE", "SIZE", "FREE", "COPIES", "ATTACHED", "VERSION");
+    return List.of("NAME", "STATE", "SIZE", "FREE", "COPIES", "ATTACHED", "VERSION", "ZONE");
   }
 
   @Override
@@ -20,7 +20,8 @@ final class NodeView implements View {
         Sizes.text(sum(node, "freeBytes")),
         node.path("copies").asText(),
         node.path("attached").asText(),
-        node.path("version").asText());
+        node.path("version").asText(),
+        Format.orDash(node.path("zone").asText()));
   }
 
   private static String state(JsonNode node) {
@@ -58,10 +59,16 @@ final class NodeView implements View {
     lines.add(
         List.of(
             "Copies:",
-            "%s, of volumes of %s"
+            "%s, %s provisioned"
                 .formatted(
                     node.path("copies").asText(),
                     Sizes.text(node.path("provisionedBytes").asLong()))));
+    node.path("disks")
+        .forEach(
+            disk ->
+                lines.add(
+                    List.of(
+                        "Disk:", disk.path("path").asText() + " " + disk.path("state").asText())));
     lines.add(List.of("Attached:", node.path("attached").asText()));
     node.path("topology")
         .properties()

@@ -5,73 +5,74 @@ import static io.ashlar.model.Invariants.require;
 import io.ashlar.cli.Failures.Failure;
 import io.ashlar.tls.Pem;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
-import org.eclipse.jetty.client.HttpClient;
-import org.eclipse.jetty.client.Request;
-import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
-import org.eclipse.jetty.io.ClientConnector;
-import org.eclipse.jetty.io.Transport;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Options that say where the controller is, and what it wants to see. */
+/** Options that select the controller and the credentials. */
 final class Server {
+  /** Lists these after the options of the command itself. */
+  static final int HELP_ORDER = 100;
+
   private static final String UNIX = "unix://";
 
   @Option(
       names = "--server",
+      order = HELP_ORDER,
       paramLabel = "URL",
       defaultValue = "${env:ASHLAR_API:-unix:///var/lib/ashlar/controller/api.sock}",
       description = {
-        "The controller: unix:///PATH of api.sock in its state directory, or https://HOST:PORT.",
+        "unix:///PATH of the controller's api.sock, https://HOST:PORT, or kubernetes.",
         "Default: $$ASHLAR_API, else unix:///var/lib/ashlar/controller/api.sock."
       })
   private String address;
 
   @Option(
       names = "--token-file",
+      order = HELP_ORDER,
       paramLabel = "FILE",
       defaultValue = "${env:ASHLAR_TOKEN_FILE:-}",
-      description = "With the API's token, for https. Default: $$ASHLAR_TOKEN_FILE.")
+      description = "The token, for HTTPS. Default: $$ASHLAR_TOKEN_FILE.")
   private String tokenFile;
 
   @Option(
       names = "--ca-file",
+      order = HELP_ORDER,
       paramLabel = "FILE",
       defaultValue = "${env:ASHLAR_CA_FILE:-}",
       description =
-          "Authorities that may have signed the controller's certificate, PEM. Default:"
-              + " $$ASHLAR_CA_FILE, else those that Java trusts.")
+          "CA certificates for HTTPS, in PEM. Default:"
+              + " $$ASHLAR_CA_FILE, else Java's trust store.")
   private String authorityFile;
+
+  @Mixin private KubernetesOptions kubernetes;
 
   String address() {
     return address;
   }
 
-  private boolean isLocal() {
-    return address.startsWith(UNIX);
-  }
-
-  URI at(String path) {
-    require(
-        isLocal() || address.startsWith("https://"),
-        "--server '%s': want unix:///PATH or https://HOST:PORT",
-        address);
-    return URI.create((isLocal() ? "http://localhost" : address) + "/api/v1" + path);
-  }
-
-  HttpClient client() throws Failure {
-    ClientConnector connector = new ClientConnector();
-    if (!isLocal()) {
-      connector.setSslContextFactory(trust());
+  Connection connect() throws Failure, InterruptedException {
+    if (address.equals("kubernetes")) {
+      return kubernetes.connect();
     }
-    return new HttpClient(new HttpClientTransportOverHTTP(connector));
+    require(
+        !kubernetes.isAnySet(), "Kubernetes options need 'kubectl ashlar' or --server kubernetes");
+    if (address.startsWith(UNIX)) {
+      return new DirectConnection(
+          address, Optional.empty(), Http.unix(Path.of(address.substring(UNIX.length()))));
+    }
+    require(
+        address.startsWith("https://"),
+        "invalid --server '%s': expected unix:///PATH, https://HOST:PORT or kubernetes",
+        address);
+    return new DirectConnection(
+        address, token(), Http.https(address.replaceFirst("/$", ""), trust()));
   }
 
   private SslContextFactory.Client trust() throws Failure {
@@ -92,18 +93,8 @@ final class Server {
     }
   }
 
-  /** The way there, and the token if there is one. */
-  void prepare(Request request) throws Failure {
-    if (isLocal()) {
-      request.transport(new Transport.TCPUnix(Path.of(address.substring(UNIX.length()))));
-    }
-    Optional<String> token = token();
-    token.ifPresent(
-        text -> request.headers(headers -> headers.put("Authorization", "Bearer " + text)));
-  }
-
   private Optional<String> token() throws Failure {
-    if (tokenFile.isEmpty() || isLocal()) {
+    if (tokenFile.isEmpty()) {
       return Optional.empty();
     }
     try {
@@ -117,6 +108,6 @@ final class Server {
     return new Failure(
         Failures.WRONG_USAGE,
         "%s %s cannot be read: %s".formatted(option, file, cause),
-        "Name another file.");
+        "Check the path and its permissions.");
   }
 }

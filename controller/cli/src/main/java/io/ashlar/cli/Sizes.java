@@ -1,5 +1,6 @@
 package io.ashlar.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
 
 /** Sizes for people. */
@@ -21,5 +22,10 @@ final class Sizes {
             ? String.format(Locale.ROOT, "%.0f", value)
             : String.format(Locale.ROOT, value < 10 ? "%.2f" : "%.1f", value);
     return digits + " " + UNITS[unit];
+  }
+
+  /** A dash if the size is not known. */
+  static String text(JsonNode bytes) {
+    return bytes.isNumber() ? text(bytes.asLong()) : "-";
   }
 }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "snapshot",
     mixinStandardHelpOptions = true,
-    description = "Snapshots of volumes. One is named by its name or its id.",
+    description = "Takes, lists and deletes snapshots.",
     subcommands = {
       SnapshotCommands.Listing.class,
       SnapshotCommands.Get.class,
@@ -30,10 +30,7 @@ final class SnapshotCommands {
       mixinStandardHelpOptions = true,
       description = "Lists snapshots, the oldest first.")
   static final class Listing extends Verb {
-    @Option(
-        names = "--volume",
-        description = "Only those of this volume, given by its name or id.",
-        defaultValue = "")
+    @Option(names = "--volume", description = "Only snapshots of this volume.", defaultValue = "")
     private String volume;
 
     @Override
@@ -59,14 +56,13 @@ final class SnapshotCommands {
       name = "create",
       mixinStandardHelpOptions = true,
       description = {
-        "Takes a snapshot of a volume, in use or not; it has everything that was written until"
-            + " now.",
-        "One that the volume has already with this name is as good.",
-        "Of several volumes, snapshots of the same moment.",
+        "Takes a snapshot of a volume, attached or not.",
+        "With several volumes, the snapshots are mutually consistent. Repeating the command returns"
+            + " the existing snapshot.",
         "Example: ashlar snapshot create before-upgrade --volume data --volume logs"
       })
   static final class Create extends Verb {
-    @Parameters(paramLabel = "NAME", description = "That no other snapshot has.")
+    @Parameters(paramLabel = "NAME", description = "A unique name for the snapshot.")
     private String name;
 
     @Option(

@@ -9,8 +9,8 @@ import picocli.CommandLine.Parameters;
     name = "delete",
     mixinStandardHelpOptions = true,
     description = {
-      "Deletes a snapshot. The volume, and volumes that were made from it, stay as they are.",
-      "Of one that a VolumeSnapshot of Kubernetes has, delete that instead."
+      "Deletes a snapshot. Its volume and clones are not affected.",
+      "If it belongs to a Kubernetes VolumeSnapshot, delete that instead."
     })
 final class SnapshotDelete extends Deletion {
   @Parameters(paramLabel = "SNAPSHOT", description = "Its name or id.")

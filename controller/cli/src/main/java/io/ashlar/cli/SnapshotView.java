@@ -7,7 +7,7 @@ import java.util.List;
 final class SnapshotView implements View {
   @Override
   public List<String> columns() {
-    return List.of("NAME", "ID", "VOLUME", "SIZE", "CREATED");
+    return List.of("NAME", "ID", "VOLUME", "SIZE", "CREATED", "CLAIM");
   }
 
   @Override
@@ -17,7 +17,8 @@ final class SnapshotView implements View {
         snapshot.path("id").asText(),
         volume(snapshot),
         Sizes.text(snapshot.path("sizeBytes").asLong()),
-        snapshot.path("created").asText());
+        snapshot.path("created").asText(),
+        VolumeView.claim(snapshot).orElse("-"));
   }
 
   private static String volume(JsonNode snapshot) {

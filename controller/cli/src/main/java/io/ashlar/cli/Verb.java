@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.cli.Failures.Failure;
+import io.ashlar.model.Durations;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -12,32 +13,33 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** One command: asks the controller, and prints what it says. */
+/** A command that uses the controller's API. */
 abstract class Verb implements Callable<Integer> {
   @Mixin private Server server;
 
   @Option(
       names = {"-o", "--output"},
-      paramLabel = "table|json|yaml",
+      paramLabel = "FORMAT",
       defaultValue = "table",
-      description = "For people, or for programs: ${COMPLETION-CANDIDATES}.")
+      description = "One of ${COMPLETION-CANDIDATES}.")
   private Format format;
 
   @Option(
       names = "--timeout",
-      paramLabel = "SECONDS",
+      paramLabel = "TIME",
       defaultValue = "300",
-      description = "How long work is waited for that takes its time. Default: ${DEFAULT-VALUE}.")
-  private int timeoutSeconds;
+      description =
+          "How long to wait: seconds, or a duration such as 1h. Default: ${DEFAULT-VALUE}.")
+  private String timeout;
 
   @Spec private CommandSpec spec;
 
-  /** Does it; throws if it was not done. */
+  /** Throws if the command fails. */
   abstract void run(Api api) throws Failure, InterruptedException;
 
   @Override
   public final Integer call() throws Failure, InterruptedException {
-    try (Api api = new Api(server, Duration.ofSeconds(timeoutSeconds))) {
+    try (Api api = new Api(server, timeout())) {
       run(api);
       return 0;
     } finally {
@@ -45,17 +47,36 @@ abstract class Verb implements Callable<Integer> {
     }
   }
 
+  final Duration timeout() {
+    return duration(timeout);
+  }
+
+  static Duration duration(String text) {
+    return text.matches("[0-9]{1,10}")
+        ? Duration.ofSeconds(Integer.parseInt(text))
+        : Durations.parse(text);
+  }
+
+  final Format format() {
+    return format;
+  }
+
   final PrintWriter out() {
     return spec.commandLine().getOut();
   }
 
-  /** For what is not the result. */
+  /** Standard error, for progress and hints. */
   final PrintWriter notes() {
     return spec.commandLine().getErr();
   }
 
   final void print(JsonNode object, View view) {
     out().print(format.text(object, view));
+  }
+
+  /** For a result that is not a listing. */
+  final void print(JsonNode object, String text) {
+    out().print(format.isText() ? text : format.serialize(object));
   }
 
   static ObjectNode object() {

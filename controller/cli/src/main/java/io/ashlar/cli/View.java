@@ -3,15 +3,15 @@ package io.ashlar.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 
-/**
- * A kind of object for people: some columns if there are several, and all that is to know of one.
- */
+/** Renders one kind of object as text. */
 interface View {
   List<String> columns();
 
-  /** What one object has in them. */
+  /** One cell for each column. */
   List<String> row(JsonNode object);
 
-  /** One object alone. */
-  String details(JsonNode object);
+  /** A single object in full. */
+  default String details(JsonNode object) {
+    return Format.aligned(List.of(columns(), row(object)));
+  }
 }

@@ -1,6 +1,9 @@
 package io.ashlar.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.cli.Failures.Failure;
+import java.util.Comparator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -8,7 +11,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "volume",
     mixinStandardHelpOptions = true,
-    description = "The volumes of the cluster. A volume is named by its name or its id.",
+    description = {
+      "Creates, inspects, changes and mounts volumes.",
+      "VOLUME is a name, an id or NAMESPACE/CLAIM."
+    },
     subcommands = {
       VolumeCommands.Listing.class,
       VolumeGet.class,
@@ -17,6 +23,10 @@ import picocli.CommandLine.Option;
       VolumeSet.class,
       VolumeRollback.class,
       VolumePromote.class,
+      VolumeAttach.class,
+      VolumeDetach.class,
+      VolumeMount.class,
+      VolumeUnmount.class,
       VolumeDelete.class
     })
 final class VolumeCommands {
@@ -28,7 +38,6 @@ final class VolumeCommands {
     return "/volumes/" + Api.part(volume);
   }
 
-  /** All of them, page by page. */
   @Command(name = "list", mixinStandardHelpOptions = true, description = "Lists volumes by name.")
   static final class Listing extends Verb {
     @Option(
@@ -39,14 +48,36 @@ final class VolumeCommands {
 
     @Option(
         names = "--node",
-        description = "Only those with a copy on this node, or attached there.",
+        description = "Only those with a replica or attachment on this node.",
         defaultValue = "")
     private String node;
+
+    @Option(
+        names = {"-n", "--namespace"},
+        paramLabel = "NAME",
+        description = "Only those with a claim in this namespace.")
+    private String namespace = "";
 
     @Override
     void run(Api api) throws Failure, InterruptedException {
       String path = "/volumes?state=%s&node=%s".formatted(Api.part(state), Api.part(node));
-      print(api.all(path, "name"), VIEW);
+      // Controllers of the first release reject the parameter.
+      JsonNode volumes =
+          api.all(namespace.isEmpty() ? path : path + "&namespace=" + Api.part(namespace), "name");
+      if (format() == Format.table && api.connection().kubernetes().isPresent()) {
+        ObjectNode sorted = object();
+        sorted
+            .putArray("items")
+            .addAll(
+                volumes
+                    .path("items")
+                    .valueStream()
+                    .sorted(Comparator.comparing(VolumeView::displayName))
+                    .toList());
+        print(sorted, new CompactVolumeView());
+      } else {
+        print(volumes, VIEW);
+      }
     }
   }
 }

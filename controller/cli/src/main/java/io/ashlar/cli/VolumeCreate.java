@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
     name = "create",
     mixinStandardHelpOptions = true,
     description = {
-      "Creates a volume; one that is there already with the same properties is as good.",
+      "Creates a volume, or returns an identical existing one.",
       "A clone or restore inherits the parameters of its source, except those given here.",
       "Example: ashlar volume create data --size 10G replicas=2 compression=lz4",
       "Example: ashlar volume create copy --from-snapshot monday"
@@ -23,35 +23,28 @@ import picocli.CommandLine.Parameters;
 final class VolumeCreate extends VolumeVerb {
   @Option(
       names = "--size",
-      description = {
-        "As in 512M, 10GiB or 1.5T, all powers of 1024; rounded up to the next MiB.",
-        "Not needed for a volume that is made from something."
-      })
+      description = "Such as 512M, 10Gi or 1.5T, in powers of 1024. Default: the source's size.")
   private String size;
 
   @Option(
       names = "--from-snapshot",
       paramLabel = "SNAPSHOT",
-      description = "Begin with what this snapshot has, given by its name or id.")
+      description = "Restore this snapshot.")
   private String fromSnapshot;
 
-  @Option(
-      names = "--from-volume",
-      paramLabel = "VOLUME",
-      description = "Begin with what this volume has now.")
+  @Option(names = "--from-volume", paramLabel = "VOLUME", description = "Clone this volume.")
   private String fromVolume;
 
   @Option(
       names = "--file-system",
       paramLabel = "ext4|xfs|none",
-      description =
-          "What it is for; none for a raw device. Default: that of what it is made from, or ext4.")
+      description = "none is a raw block device. Default: the source's, else ext4.")
   private String fileSystem;
 
   @Parameters(
       index = "1..*",
       paramLabel = "KEY=VALUE",
-      description = "As the parameters of a StorageClass, with or without ashlar.io/.")
+      description = "StorageClass parameters; the prefix ashlar.io/ is optional.")
   private Map<String, String> parameters = new TreeMap<>();
 
   @Override
@@ -60,7 +53,7 @@ final class VolumeCreate extends VolumeVerb {
       throw new Failure(
           Failures.WRONG_USAGE,
           "Missing required option: '--size'",
-          "Or say what to make it from.");
+          "Give --size, --from-snapshot or --from-volume.");
     }
     ObjectNode body = object().put("name", volume);
     putParameters(body, parameters);

@@ -9,12 +9,11 @@ import picocli.CommandLine.Parameters;
     name = "delete",
     mixinStandardHelpOptions = true,
     description = {
-      "Deletes a volume with all data on it, and waits until it is gone. Its snapshots stay.",
-      "One that is attached is not deleted. Of a volume that a claim of Kubernetes has, delete the"
-          + " claim instead."
+      "Deletes a detached volume and its data. Its snapshots remain.",
+      "If it belongs to a Kubernetes claim, delete the claim instead."
     })
 final class VolumeDelete extends Deletion {
-  @Parameters(paramLabel = "VOLUME", description = "Its name or id.")
+  @Parameters(paramLabel = "VOLUME", description = "Its name, id or NAMESPACE/CLAIM.")
   private String volume;
 
   @Override
@@ -31,7 +30,7 @@ final class VolumeDelete extends Deletion {
   String text(JsonNode found) {
     return "volume %s of %s (%s)"
         .formatted(
-            found.path("name").asText(),
+            VolumeView.displayName(found),
             Sizes.text(found.path("sizeBytes").asLong()),
             found.path("id").asText());
   }

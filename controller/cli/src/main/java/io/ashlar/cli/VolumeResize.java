@@ -11,12 +11,12 @@ import picocli.CommandLine.Parameters;
     name = "resize",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes a volume larger, also while it is in use.",
-      "The file system on it does not grow by that. Of a volume that a claim of Kubernetes has,"
-          + " change the claim instead: then both grow."
+      "Expands a volume, attached or not.",
+      "A mounted file system does not grow. On Kubernetes, edit the claim instead, which expands"
+          + " both."
     })
 final class VolumeResize extends VolumeVerb {
-  @Parameters(index = "1", paramLabel = "SIZE", description = "All of it, as in 20G.")
+  @Parameters(index = "1", paramLabel = "SIZE", description = "The new total size, such as 20G.")
   private String size;
 
   @Override

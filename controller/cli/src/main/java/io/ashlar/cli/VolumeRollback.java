@@ -11,24 +11,24 @@ import picocli.CommandLine.Parameters;
     name = "rollback",
     mixinStandardHelpOptions = true,
     description = {
-      "Gives a volume back what one of its snapshots has; what was written since is lost, unless a"
-          + " newer snapshot has it.",
-      "The volume must not be attached. Whoever attaches it next waits until it is done.",
+      "Reverts a detached volume to one of its snapshots.",
+      "Later writes are lost, unless a newer snapshot holds them. The rollback runs at the next"
+          + " attach.",
       "Example: ashlar volume rollback data before-upgrade"
     })
 final class VolumeRollback extends VolumeVerb {
   @Parameters(index = "1", paramLabel = "SNAPSHOT", description = "Its name or id.")
   private String snapshot;
 
-  @Option(names = "--yes", description = "Do not ask whether this is meant.")
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
   @Override
   JsonNode result(Api api, String volume) throws Failure, InterruptedException {
     if (!yes) {
       Deletion.requireMeant(
-          "Lose what was written to volume " + volume + " since snapshot " + snapshot + "?",
-          "volume " + volume + " stays as it is");
+          "Discard all writes to volume " + volume + " since snapshot " + snapshot + "?",
+          "volume " + volume + " was not changed");
     }
     return api.ask("PATCH", VolumeCommands.path(volume), object().put("rollbackTo", snapshot));
   }

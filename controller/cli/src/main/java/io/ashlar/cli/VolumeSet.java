@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
     name = "set",
     mixinStandardHelpOptions = true,
     description = {
-      "Changes parameters of a volume, also while it is in use.",
+      "Changes a volume's parameters, attached or not.",
       "Example: ashlar volume set data replicas=2 --wait"
     })
 final class VolumeSet extends VolumeVerb {

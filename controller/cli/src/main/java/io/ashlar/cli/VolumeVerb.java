@@ -9,12 +9,10 @@ import picocli.CommandLine.Parameters;
 
 /** A command about one volume, which it prints in the end. */
 abstract class VolumeVerb extends Verb {
-  @Parameters(index = "0", paramLabel = "VOLUME", description = "Its name or id.")
+  @Parameters(index = "0", paramLabel = "VOLUME", description = "Its name, id or NAMESPACE/CLAIM.")
   private String volume;
 
-  @Option(
-      names = "--wait",
-      description = "Wait until all copies are in sync, and show how far it is.")
+  @Option(names = "--wait", description = "Show progress until all replicas are in sync.")
   private boolean wait;
 
   /** Does it, and gives the volume as it is then. */

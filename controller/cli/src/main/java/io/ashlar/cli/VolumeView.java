@@ -3,12 +3,14 @@ package io.ashlar.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Volumes for people. */
 final class VolumeView implements View {
   @Override
   public List<String> columns() {
-    return List.of("NAME", "ID", "SIZE", "STATE", "IN SYNC", "NODE");
+    return List.of("NAME", "ID", "SIZE", "STATE", "IN SYNC", "NODE", "CLAIM", "USED", "STORED");
   }
 
   @Override
@@ -19,7 +21,36 @@ final class VolumeView implements View {
         Sizes.text(volume.path("sizeBytes").asLong()),
         volume.path("state").asText(),
         inSync(volume) + "/" + copies(volume),
-        volume.path("node").asText("-"));
+        volume.path("node").asText("-"),
+        claim(volume).orElse("-"),
+        Sizes.text(volume.path("usedBytes")),
+        Sizes.text(volume.path("storedBytes")));
+  }
+
+  static Optional<String> claim(JsonNode object) {
+    return Optional.ofNullable(object.get("claim"))
+        .map(it -> it.path("namespace").asText() + "/" + it.path("name").asText());
+  }
+
+  static String displayName(JsonNode volume) {
+    return claim(volume).orElse(volume.path("name").asText());
+  }
+
+  static String pods(JsonNode volume) {
+    return Format.orDash(
+        volume.path("pods").valueStream().map(JsonNode::asText).collect(Collectors.joining(",")));
+  }
+
+  private static void addUsage(JsonNode volume, List<List<String>> lines) {
+    claim(volume).ifPresent(claim -> lines.add(List.of("Claim:", claim)));
+    if (volume.has("pods")) {
+      lines.add(List.of("Pods:", pods(volume)));
+    }
+    if (volume.has("usedBytes")) {
+      lines.add(List.of("Used:", Sizes.text(volume.path("usedBytes"))));
+      lines.add(List.of("Stored:", Sizes.text(volume.path("storedBytes")) + " per replica"));
+      lines.add(List.of("In snapshots:", Sizes.text(volume.path("snapshotBytes"))));
+    }
   }
 
   static long copies(JsonNode volume) {
@@ -45,10 +76,19 @@ final class VolumeView implements View {
     lines.add(List.of("Name:", volume.path("name").asText()));
     lines.add(List.of("Id:", volume.path("id").asText()));
     lines.add(List.of("Size:", Sizes.text(volume.path("sizeBytes").asLong())));
+    addUsage(volume, lines);
     lines.add(
         List.of(
             "State:",
             volume.path("state").asText() + " (" + volume.path("message").asText() + ")"));
+    volume
+        .path("faults")
+        .forEach(
+            fault ->
+                lines.add(
+                    List.of(
+                        "Fault:",
+                        fault.path("kind").asText() + ": " + fault.path("detail").asText())));
     lines.add(List.of("Attached to:", volume.path("node").asText("nobody")));
     if (volume.has("rollbackTo")) {
       lines.add(List.of("Goes back to:", volume.path("rollbackTo").asText()));

@@ -35,6 +35,10 @@ final class DiskClient implements AutoCloseable {
             .build();
   }
 
+  ManagedChannel channel() {
+    return channel;
+  }
+
   DisksGrpc.DisksBlockingStub disks() {
     return DisksGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
   }

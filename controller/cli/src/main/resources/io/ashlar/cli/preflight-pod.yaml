@@ -1,0 +1,24 @@
+# Runs the host checks on one node, with the privileges of a node daemon.
+apiVersion: v1
+kind: Pod
+metadata:
+  generateName: ashlar-preflight-
+  labels: {app.kubernetes.io/name: ashlar-preflight}
+spec:
+  restartPolicy: Never
+  activeDeadlineSeconds: 600
+  automountServiceAccountToken: false
+  hostNetwork: true
+  tolerations: [{operator: Exists}]
+  containers:
+    - name: preflight
+      image: ashlar
+      imagePullPolicy: IfNotPresent
+      args: [preflight, --output=json, --data-dir=/data]
+      securityContext: {privileged: true}
+      volumeMounts:
+        - {name: data, mountPath: /data, readOnly: true}
+        - {name: dev, mountPath: /dev}
+  volumes:
+    - {name: data, hostPath: {path: /var/lib/ashlar, type: DirectoryOrCreate}}
+    - {name: dev, hostPath: {path: /dev}}
