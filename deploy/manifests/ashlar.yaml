@@ -1181,6 +1181,39 @@ template:
           requests: {cpu: 1m, memory: 4Mi}
 
 ---
+# Source: ashlar/templates/crd-protection.yaml
+# Deleting a definition deletes its records. The policy outlives the release, as the records do, and applies only while a
+# volume exists: volumes are its parameters.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-definitions.ashlar.ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  # It cannot be evaluated once the definition of volumes is gone.
+  failurePolicy: Ignore
+  paramKind: {apiVersion: ashlar.io/v1alpha1, kind: AshlarVolume}
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [apiextensions.k8s.io]
+        apiVersions: ["*"]
+        operations: [DELETE]
+        resources: [customresourcedefinitions]
+  matchConditions:
+    - name: ashlar
+      expression: oldObject.spec.group == "ashlar.io"
+  validations:
+    - expression: oldObject.metadata.?annotations[?"ashlar.io/allow-deletion"].orValue("") == "true"
+      message: >-
+        Ashlar volumes exist, and this definition holds their metadata. Delete the volumes first, or annotate the
+        definition with ashlar.io/allow-deletion=true
+      reason: Forbidden
+
+---
 # Source: ashlar/templates/drain-guard.yaml
 # This namespace admits privileged pods, so the right to write Deployments is narrowed to harmless guards.
 apiVersion: admissionregistration.k8s.io/v1
@@ -1242,6 +1275,24 @@ spec:
       message: >-
         records of Ashlar are written by its controllers only: change or delete the PersistentVolumeClaim instead
       reason: Forbidden
+
+---
+# Source: ashlar/templates/crd-protection.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-definitions.ashlar.ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  policyName: ashlar-definitions.ashlar.ashlar
+  paramRef:
+    selector: {}
+    parameterNotFoundAction: Allow
+  validationActions: [Deny]
 
 ---
 # Source: ashlar/templates/drain-guard.yaml

@@ -13,6 +13,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.node.DrainProtection;
 import io.ashlar.controller.reconcile.node.Rebalancer;
 import io.ashlar.controller.reconcile.volume.ParameterWarnings;
+import io.ashlar.controller.recovery.CatalogPublisher;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.telemetry.EventLog;
 import io.ashlar.env.Clock;
@@ -76,6 +77,7 @@ final class Supervision {
     term.every(
         TICK.multipliedBy(5), "parameter-warnings", new ParameterWarnings(cluster, events)::step);
     term.every(TICK, "pool-warnings", new PoolWarnings(cluster.nodes(), events, clock)::step);
+    term.every(TICK, "recovery-catalog", new CatalogPublisher(cluster, events)::step);
     orchestrator.ifPresent(it -> lead(term, it));
   }
 

@@ -177,7 +177,7 @@ final class ClonesTest {
                             .setName("one")
                             .build()))
         .isInstanceOf(StatusRuntimeException.class)
-        .hasMessageContaining("take over what it was made from");
+        .hasMessageContaining("still being filled");
     cluster.nodes().forEach(FakeNode::takenOver);
     assertThat(snapshot("one")).startsWith(id);
   }

@@ -8,6 +8,7 @@ import io.ashlar.grpc.PeerCheck;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.node.agent.Enrolment;
 import io.ashlar.node.csi.CsiNodeOptions;
+import io.ashlar.node.pool.DiskClusterId;
 import io.ashlar.tls.Tls;
 import io.ashlar.tls.TlsNames;
 import io.grpc.ManagedChannel;
@@ -67,6 +68,10 @@ record ControlPlaneSetup(NodeConfig config, StateDir stateDir) {
         .setMaxVolumes(config.maxVolumes())
         .setVersion(version)
         .setFeatureLevel(FeatureLevel.SUPPORTED)
+        .setDiskClusterId(
+            stateDir.cluster().isPresent()
+                ? ""
+                : DiskClusterId.find(config.disks(), config.node()).orElse(""))
         .setClusterId(stateDir.cluster().orElse(""))
         .build();
   }

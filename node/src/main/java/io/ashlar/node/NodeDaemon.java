@@ -43,6 +43,7 @@ import io.ashlar.node.kubelet.RegistrationOptions;
 import io.ashlar.node.pool.DiskOpening;
 import io.ashlar.node.pool.NodeDisks;
 import io.ashlar.node.pool.Opening;
+import io.ashlar.node.recovery.CatalogService;
 import io.ashlar.node.rehearsal.Rehearsal;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.ReplicaHost;
@@ -110,6 +111,7 @@ final class NodeDaemon implements AutoCloseable {
   private final Attachments attachments;
   private final EventLoopGroup agentLoops =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+  private final CatalogService catalog;
   private final Server agent;
   private final NodeService nodeService;
   private final CsiServer csi;
@@ -168,11 +170,13 @@ final class NodeDaemon implements AutoCloseable {
             CsiNodeOptions.of(
                 config.node(), config.deviceDir(), config.topology(), config.maxVolumes()),
             new LocalAttacher(attachments, coordinators, controller, loop));
+    this.catalog = new CatalogService(disks, loop);
     this.agent =
         controlPlane
             .agentServer(agentLoops, tls)
             // Adding a disk can erase any device, so it needs an authenticated controller.
             .addServices(tls.isPresent() ? List.of(disksService.bindService()) : List.of())
+            .addService(catalog)
             .addService(
                 new NodeStatsService(
                     loop, store, disksService, coordinators, metrics, clock::nanos))
@@ -340,6 +344,7 @@ final class NodeDaemon implements AutoCloseable {
     admin.close();
     nodeService.close();
     agent.shutdownNow();
+    catalog.close();
     var _ = agentLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     attachments.close();
     holder.close();

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A disk or a file with one, opened for looking only: not locked, and never written to. */
@@ -40,12 +41,18 @@ public final class DiskImage implements Disk {
 
   /** Whether the disk is one of this cluster, node and pool, as far as can be read. */
   static boolean serves(Path path, PayloadPool pool, DiskIdentity wanted) {
-    try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
-      return StoreFormat.identify(new DiskImage(path, file), pool)
-          .filter(found -> found.serves(wanted))
-          .isPresent();
-    } catch (IOException unreadable) {
-      return false;
+    return identify(path, pool).filter(found -> found.serves(wanted)).isPresent();
+  }
+
+  /** Empty if the disk is missing, unreadable, blank or not Ashlar's. */
+  public static Optional<DiskIdentity> identify(Path path, PayloadPool pool) {
+    try {
+      var _ = FileDisk.isDevice(path); // opening a FIFO would block
+      try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
+        return StoreFormat.identify(new DiskImage(path, file), pool);
+      }
+    } catch (IOException | IllegalArgumentException unreadable) {
+      return Optional.empty();
     }
   }
 

@@ -139,10 +139,7 @@ public final class FileDisk implements Disk {
       if (!FileDescriptorIo.tryLock(fd, path.toString())) {
         throw new DiskInUseException(path + " is in use by another process");
       }
-      long sizeBytes =
-          device
-              ? FileDescriptorIo.deviceSize(fd, path.toString())
-              : FileDescriptorIo.fileSize(fd, path.toString());
+      long sizeBytes = size(fd, path, device);
       return new FileDisk(path, opened, device, sizeBytes, threads, loop, readiness);
     } catch (IOException e) {
       FileDescriptorIo.close(fd);
@@ -150,7 +147,29 @@ public final class FileDisk implements Disk {
     }
   }
 
-  private static boolean isDevice(Path path) throws IOException {
+  /**
+   * A second descriptor of a disk that this process holds, for the blocking calls only. Its sync
+   * errors are reported independently of the store's.
+   */
+  public static FileDisk openUnlocked(Path path, Executor loop, Readiness readiness)
+      throws IOException {
+    boolean device = isDevice(path);
+    Opened opened = openDirect(path, /* device= */ false); // without O_EXCL
+    try {
+      return new FileDisk(path, opened, device, size(opened.fd, path, device), 1, loop, readiness);
+    } catch (IOException e) {
+      FileDescriptorIo.close(opened.fd);
+      throw e;
+    }
+  }
+
+  private static long size(int fd, Path path, boolean device) throws IOException {
+    return device
+        ? FileDescriptorIo.deviceSize(fd, path.toString())
+        : FileDescriptorIo.fileSize(fd, path.toString());
+  }
+
+  static boolean isDevice(Path path) throws IOException {
     if (Files.isRegularFile(path)) {
       return false;
     }

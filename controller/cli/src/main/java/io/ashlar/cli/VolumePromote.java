@@ -6,29 +6,25 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Has a copy that was left behind be the volume. */
+/** {@code ashlar volume promote}. */
 @Command(
     name = "promote",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes a copy that is not in sync the volume, for when all that are in sync are gone for"
-          + " ever.",
-      "What was written since it was left behind is lost, and so are snapshots taken since. The"
-          + " volume must not be attached.",
+      "Promotes an outdated replica, when all in-sync replicas are lost for good.",
+      "Writes and snapshots since it fell out of sync are lost. The volume must be detached.",
       "Example: ashlar volume promote data node2"
     })
 final class VolumePromote extends VolumeVerb {
-  @Parameters(index = "1", paramLabel = "NODE", description = "That has the copy.")
+  @Parameters(index = "1", paramLabel = "NODE", description = "The node with the replica.")
   private String node;
 
-  @Option(names = "--yes", description = "Do not ask whether this is meant.")
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
   @Option(
       names = "--user-is-gone",
-      description =
-          "The node that used the volume last is off for ever, or has no disk of this volume:"
-              + " nobody could be asked to keep it from writing.")
+      description = "The last attached node could not be fenced, but is permanently off.")
   private boolean userIsGone;
 
   @Override

@@ -97,6 +97,7 @@ public final class ApiServer implements AutoCloseable {
   static List<Resource> resources(ApiContext context) {
     List<Resource> all = new ArrayList<>(coreResources(context));
     all.add(new ClusterResource(context.status()));
+    all.add(new RecoveryResource(context));
     all.add(new StatusResource(context));
     all.add(new AttachmentsResource(context));
     all.add(new DisksResource(context));

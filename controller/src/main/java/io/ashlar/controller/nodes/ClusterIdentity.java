@@ -43,15 +43,24 @@ public final class ClusterIdentity {
    *     ours, and what it knows of the store's age is not about our store
    */
   String join(String node, String known) {
+    return join(node, known, "");
+  }
+
+  /**
+   * @param ofDisks the cluster that its disks name, if it has lost its state directory
+   */
+  String join(String node, String known, String ofDisks) {
+    String proposed = known.isEmpty() && ofDisks.matches("[0-9a-f]{16}") ? ofDisks : known;
     Named named = records.get(KEY).orElseThrow().value();
     if (!named.settled()) {
-      named = records.update(KEY, now -> now.joinedBy(known)).orElseThrow().value();
+      named = records.update(KEY, now -> now.joinedBy(proposed)).orElseThrow().value();
     }
     if (!known.isEmpty() && !known.equals(named.id())) {
       throw new RefusedException(
           Kind.CONFLICT,
           "node %s has data of cluster %s, and this is cluster %s: connect it to its own"
-              + " controllers, or give it an empty state directory and blank disks",
+              + " controllers, or give it an empty state directory and blank disks. To recover a"
+              + " lost cluster, see docs/guides/recovery.md",
           node,
           known,
           named.id());

@@ -58,7 +58,8 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
   @Override
   public void register(RegisterRequest request, StreamObserver<RegisterReply> observer) {
     Speaker.requireIs(new NodeId(request.getNodeId()));
-    String clusterId = cluster.join(request.getNodeId(), request.getClusterId());
+    String clusterId =
+        cluster.join(request.getNodeId(), request.getClusterId(), request.getDiskClusterId());
     NodeRecord node = ControlMapping.node(request);
     features.ifPresent(
         gate ->

@@ -43,6 +43,25 @@ public final class RecordRecovered {
         .respecified(old.spec().withSizeBytes(size));
   }
 
+  /**
+   * Rebuilds a lost record from its copy in the recovery catalog. Pending operations are dropped;
+   * the reconcilers start them again. Only a running coordinator keeps its attachment, because a
+   * rebuilt orchestrator would never detach the volume.
+   */
+  public static VolumeRecord rebuilt(
+      VolumeRecord saved, Membership membership, List<Copy> copies, int era, long nowMillis) {
+    VolumeRecord record =
+        of(
+            saved.withOperations(Operations.NONE),
+            new Known(membership, true),
+            copies,
+            era,
+            nowMillis);
+    return membership.attachment().isPresent() && membership.coordinator().isEmpty()
+        ? record.detached()
+        : record;
+  }
+
   private static Publication publication(VolumeRecord old, Attachment attachment) {
     return old.publication()
         .filter(known -> known.node().equals(attachment.node()))

@@ -54,6 +54,12 @@ public final class DeviceSelection {
     return select(filter, new Devices().list(), look);
   }
 
+  /** Every device that the filter matches, usable or not. */
+  public static List<Path> matching(Pattern filter) throws IOException {
+    return new Devices()
+        .list().stream().filter(device -> device.matches(filter)).map(Device::path).toList();
+  }
+
   static Found select(Pattern filter, List<Device> devices, Look look) throws NoDeviceException {
     DeviceSelection selection = new DeviceSelection(filter);
     devices.forEach(device -> selection.consider(device, look));

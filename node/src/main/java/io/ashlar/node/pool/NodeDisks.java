@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,6 +68,13 @@ public final class NodeDisks implements AutoCloseable {
   }
 
   // ---- which ones
+
+  /** The disks that have not failed, by id. */
+  public Map<Long, Path> workingPaths() {
+    return disks.stream()
+        .filter(disk -> !disk.store().failed())
+        .collect(Collectors.toMap(NodeDisk::id, NodeDisk::path));
+  }
 
   List<NodeDisk> all() {
     return List.copyOf(disks);

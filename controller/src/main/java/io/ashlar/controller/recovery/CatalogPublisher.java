@@ -1,0 +1,120 @@
+package io.ashlar.controller.recovery;
+
+import io.ashlar.control.v1.CatalogEntry;
+import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.nodes.Fanout;
+import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Sends changed volume records to the catalogs of their replicas' nodes. One thread of the leader.
+ */
+public final class CatalogPublisher {
+  private static final int FEATURE_LEVEL = 2;
+  private static final int BATCH_BYTES = 1 << 20;
+
+  /** A restarting node fails a few attempts; a warning needs this many in a row. */
+  private static final int FAILURES_TO_WARN = 30;
+
+  private final Cluster cluster;
+  private final Events events;
+  private final Map<NodeId, Progress> progress = new HashMap<>();
+
+  /** What one daemon process has acknowledged. */
+  private static final class Progress {
+    final long instance;
+    final Map<VolumeId, Versioned<VolumeRecord>> sent = new HashMap<>();
+
+    /** The cache's list when nothing was left to send. An unchanged cache returns the same list. */
+    List<Versioned<VolumeRecord>> completeAt = List.of();
+
+    int failures;
+
+    Progress(long instance) {
+      this.instance = instance;
+    }
+  }
+
+  public CatalogPublisher(Cluster cluster, Events events) {
+    this.cluster = cluster;
+    this.events = events;
+  }
+
+  public void step() {
+    if (!cluster.volumes().allowsLevel(FEATURE_LEVEL) || !cluster.nodes().haveSpoken()) {
+      return;
+    }
+    List<Versioned<VolumeRecord>> all = cluster.volumes().cached().all();
+    progress.keySet().removeIf(node -> !cluster.nodes().isHeard(node));
+    List<NodeId> due = new ArrayList<>();
+    for (NodeStatus node : cluster.nodes().all()) {
+      long instance = node.record().instance();
+      Progress known =
+          progress.compute(
+              node.id(),
+              (_, old) -> old != null && old.instance == instance ? old : new Progress(instance));
+      if (cluster.nodes().isHeard(node.id()) && known.completeAt != all) {
+        due.add(node.id());
+      }
+    }
+    Fanout.toAll(due, node -> publish(node, all))
+        .forEach((node, failure) -> failure.ifPresent(it -> failed(node, it)));
+  }
+
+  private void publish(NodeId node, List<Versioned<VolumeRecord>> all) throws AgentException {
+    Progress known = progress.get(node);
+    // An unverified record, from a restored backup, must not replace a newer entry.
+    List<Versioned<VolumeRecord>> volumes =
+        cluster.volumesOn(node).stream()
+            .filter(it -> it.value().exists() && cluster.isSure(it.value()))
+            .filter(it -> it.value().membership().memberOn(node).isPresent())
+            .toList();
+    known
+        .sent
+        .keySet()
+        .retainAll(volumes.stream().map(it -> it.value().id()).collect(Collectors.toSet()));
+    List<Versioned<VolumeRecord>> changed =
+        volumes.stream().filter(it -> !it.equals(known.sent.get(it.value().id()))).toList();
+    List<CatalogEntry> batch = batch(changed);
+    if (!batch.isEmpty()) {
+      cluster.agents().putCatalog(node, batch);
+    }
+    changed.subList(0, batch.size()).forEach(it -> known.sent.put(it.value().id(), it));
+    known.failures = 0;
+    if (batch.size() == changed.size()) {
+      known.completeAt = all;
+    }
+  }
+
+  private static List<CatalogEntry> batch(List<Versioned<VolumeRecord>> volumes) {
+    List<CatalogEntry> batch = new ArrayList<>();
+    int bytes = 0;
+    while (bytes < BATCH_BYTES && batch.size() < volumes.size()) {
+      Versioned<VolumeRecord> volume = volumes.get(batch.size());
+      batch.add(new SavedRecord(volume.value(), volume.revision()).toEntry());
+      bytes += batch.getLast().getSerializedSize();
+    }
+    return batch;
+  }
+
+  private void failed(NodeId node, AgentException failure) {
+    if (++progress.get(node).failures == FAILURES_TO_WARN) {
+      events.node(
+          node,
+          Events.warning(
+              "RecoveryCatalogStale",
+              "New volumes may not be recoverable from this node's disks: %s",
+              failure.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,73 @@
+paths:
+  /recovery:
+    get:
+      operationId: planRecovery
+      summary: The volumes that have replicas on the disks but no record. Changes nothing.
+      parameters:
+        - {name: lostNode, in: query, schema: {type: array, items: {type: string}}, description: Nodes whose replicas are given up.}
+        - {name: volume, in: query, schema: {type: array, items: {type: string}}, description: Only these ids.}
+      responses:
+        "200":
+          description: The plan.
+          content: {application/json: {schema: {$ref: "#/components/schemas/RecoveryPlan"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: recover
+      summary: Rebuilds the records of up to 100 ready or at-risk volumes. Repeat it while any remain.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                lostNodes: {type: array, items: {type: string}}
+                volumes: {type: array, items: {type: string}}
+      responses:
+        "200":
+          description: The plan, with the volumes that this request recovered.
+          content: {application/json: {schema: {$ref: "#/components/schemas/RecoveryPlan"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /recovery/manifests:
+    get:
+      operationId: getRecoveryManifests
+      summary: A PersistentVolume and a claim for each volume that had a claim.
+      parameters:
+        - {name: storageClass, in: query, schema: {type: string, default: ashlar}}
+        - {name: keySecret, in: query, schema: {type: string}, description: NAMESPACE/NAME of the Secret with your own wrapping key.}
+        - {name: volume, in: query, schema: {type: array, items: {type: string}}, description: Only these volumes.}
+      responses:
+        "200":
+          description: A Kubernetes List.
+          content: {application/json: {schema: {type: object, additionalProperties: true}}}
+        default: {$ref: "#/components/responses/Problem"}
+components:
+  schemas:
+    RecoveryPlan:
+      type: object
+      additionalProperties: false
+      required: [nodes, absentNodes, volumes]
+      properties:
+        nodes: {type: array, items: {type: string}, description: The nodes that responded.}
+        absentNodes: {type: array, items: {type: string}, description: Registered nodes that did not.}
+        volumes:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [id, name, claim, sizeBytes, snapshots, nodes, state, detail]
+            properties:
+              id: {type: string}
+              name: {type: string, description: Empty if unknown.}
+              claim: {type: string, description: NAMESPACE/NAME; empty if it had none.}
+              sizeBytes: {type: integer, format: int64}
+              snapshots: {type: integer}
+              nodes: {type: array, items: {type: string}}
+              state:
+                type: string
+                enum: [ready, at-risk, waiting, conflict, unknown, recovered]
+                description: >-
+                  ready: no newer replica can exist. at-risk: a lost node may have had newer data. waiting: an absent replica
+                  may be newer. conflict: its name is taken. unknown: no disk has its record.
+              detail: {type: string}

@@ -1,0 +1,58 @@
+package io.ashlar.sanity.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+
+/**
+ * The CRDs are protected; once they are deleted anyway, the recovery guide brings everything back.
+ */
+final class MetadataLossTest extends KubernetesScenario {
+  @Test
+  void recoversVolumesSnapshotsAndClaims() throws Exception {
+    ensureInstalled();
+    Writer running = new Writer(kube, "running", false).start("ashlar", "256Mi");
+    Writer secret =
+        new Writer(kube, "secret", false)
+            .start("ashlar", "256Mi", "{ashlar.io/encryption: \"true\"}");
+    String id = secret.volume();
+    assertThat(volumes.field(id, ".status.record.key.text")).startsWith("cluster:");
+    ashlar("snapshot", "create", "monday", "--volume", running.volume());
+    ashlar("snapshot", "create", "tuesday", "--volume", id);
+    String snapshots = ashlar("snapshot", "list");
+    loseClaim(secret);
+
+    String crds = kube.top().resolve("deploy/helm/ashlar/crds").toString();
+    assertThatThrownBy(() -> kube.kubectl("delete", "-f", crds))
+        .hasMessageContaining("Ashlar volumes exist");
+    kube.kubectl("annotate", "-f", crds, "ashlar.io/allow-deletion=true");
+    kube.kubectl("delete", "-f", crds);
+
+    kube.kubectl("apply", "-f", crds);
+    kube.kubectl("rollout", "restart", "deployment/ashlar-controller");
+    installation.awaitRollout();
+    await(
+        "the plan has searched every node",
+        () -> ashlar("cluster", "recover").contains(String.join(",", Kube.NODES)));
+    assertThat(ashlar("cluster", "recover", "--yes", "--wait"))
+        .contains("default/running", "default/secret", "recovered");
+    assertThat(ashlar("snapshot", "list")).isEqualTo(snapshots);
+    kube.apply(ashlar("cluster", "recover", "--manifests", "--volume", id));
+    kube.kubectl("scale", "deployment/secret", "--replicas=1");
+    verify(secret);
+    verify(running);
+    running.verifyNoError();
+    assertThat(secret.volume()).isEqualTo(id);
+  }
+
+  /** As with a rebuilt control plane: the volume stays, and its Kubernetes objects are gone. */
+  private void loseClaim(Writer writer) throws Exception {
+    String volume = "pv/" + kube.field("pvc/" + writer.name(), ".spec.volumeName");
+    kube.kubectl(
+        "patch", volume, "-p", "{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Retain\"}}");
+    kube.kubectl("scale", "deployment/" + writer.name(), "--replicas=0");
+    kube.kubectl("delete", "pvc/" + writer.name(), volume, "--wait=false");
+    await("the PersistentVolume is gone", () -> kube.field(volume, ".metadata.name").isEmpty());
+  }
+}

@@ -1,0 +1,138 @@
+package io.ashlar.sanity.recovery;
+
+import static io.ashlar.sanity.cluster.Report.say;
+import static io.ashlar.testing.Eventually.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.sanity.cluster.Commands;
+import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.cluster.DevCluster;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Volumes of the first release survive an upgrade and then the loss of everything but the disks.
+ */
+@Tag("server")
+final class ClusterRecoverTest {
+  private static final List<String> MACHINES = List.of("controller", "node1", "node2");
+
+  private final Path top = Path.of(System.getProperty("ashlar.top"));
+  private final List<CsiVolume> volumes = new ArrayList<>();
+  @TempDir Path folder;
+  private DevCluster cluster;
+
+  @AfterEach
+  void stop() throws Exception {
+    try (DevCluster ending = cluster) {
+      ending.keepLogs(top.resolve("target/recovery-logs"));
+    }
+  }
+
+  @Test
+  void recoversTheLatestDataAndTheSnapshots() throws Exception {
+    createWithTheReleaseAndUpgrade();
+    String snapshots = ashlar("snapshot", "list");
+    cluster.act("poweroff", "node2");
+    for (CsiVolume volume : volumes) {
+      write(volume, "second");
+    }
+    for (String machine : MACHINES) {
+      cluster.act("poweroff", machine);
+      Commands.run(60, List.of("rm", "-r", cluster.folder(machine).resolve("state").toString()));
+    }
+
+    cluster.act("start", "controller");
+    cluster.act("start", "node2");
+    cluster.exports("node2");
+    await(() -> ashlar("cluster", "recover").contains("A replica on node1 may be newer"));
+    assertThatThrownBy(() -> ashlar("cluster", "recover", "--yes"))
+        .hasMessageContaining("incomplete");
+    assertThat(ashlar("cluster", "recover", "--lost-node", "node1")).contains("at-risk");
+    assertThat(ashlar("volume", "list")).doesNotContain("encrypted");
+
+    cluster.act("start", "node1");
+    String result = ashlar("cluster", "recover", "--yes", "--wait");
+    say(result);
+    assertThat(result).contains("encrypted-false", "encrypted-true", "recovered");
+    assertThat(ashlar("cluster", "recover", "--yes")).contains("No replica there lacks a record");
+    assertThat(ashlar("snapshot", "list")).isEqualTo(snapshots);
+    for (CsiVolume volume : volumes) {
+      assertThat(readOnStaleNode(volume)).isEqualTo("second");
+      ashlar("volume", "rollback", volume.id(), "of-" + volume.id(), "--yes");
+      assertThat(readOnStaleNode(volume)).isEqualTo("first");
+    }
+  }
+
+  private void createWithTheReleaseAndUpgrade() throws Exception {
+    String release =
+        Commands.run(900, List.of(top + "/deploy/dev/lib/release"))
+            .strip()
+            .lines()
+            .toList()
+            .getLast();
+    cluster = DevCluster.up(top, folder.resolve("c"), 2, "--tree", release);
+    for (String encryption : List.of("false", "true")) {
+      CsiVolume volume =
+          CsiVolume.create(
+              cluster,
+              "encrypted-" + encryption,
+              64L << 20,
+              1,
+              CsiVolume.EXT4,
+              Map.of("ashlar.io/encryption", encryption));
+      volume.attach("node1");
+      volume.mount("node1");
+      write(volume, "first");
+      volume.takeSnapshot("of-" + volume.id());
+      volumes.add(volume);
+    }
+    for (String machine : MACHINES) {
+      cluster.upgrade(machine, top);
+      for (CsiVolume volume : volumes) {
+        ashlar("volume", "get", volume.id(), "--wait");
+      }
+    }
+    await(() -> hasCatalog("node1") && hasCatalog("node2"));
+  }
+
+  private boolean hasCatalog(String node) throws Exception {
+    return cluster
+        .exec(
+            node,
+            "sh",
+            "-c",
+            "dd if=%s/disk iflag=direct bs=4k skip=144 count=1 status=none | head -c 8"
+                .formatted(cluster.folder(node)))
+        .contains("ASHLARC1");
+  }
+
+  private void write(CsiVolume volume, String word) throws Exception {
+    cluster.exec(
+        "node1",
+        "sh",
+        "-c",
+        "echo %s >%s/file && sync -f %2$s".formatted(word, volume.target("node1")));
+  }
+
+  private String readOnStaleNode(CsiVolume volume) throws Exception {
+    volume.attach("node2");
+    volume.mount("node2");
+    String word = cluster.exec("node2", "cat", volume.target("node2") + "/file").strip();
+    ashlar("volume", "get", volume.id(), "--wait");
+    volume.unmount("node2");
+    volume.detach("node2");
+    return word;
+  }
+
+  private String ashlar(String... arguments) throws Exception {
+    return cluster.cli(top, arguments);
+  }
+}
