@@ -71,4 +71,67 @@ class PoolSwitchTest {
       }
     }
   }
+
+  /** The target completes its last sync, but fails to store the new shard table. */
+  @Test
+  void theSourceSurvivesATargetThatFailsAtTheSwitch() throws IOException {
+    for (int steps = 0; steps < 30; steps++) {
+      PoolFixture its = new PoolFixture(steps, 2, 40).open();
+      ReplicaStore replica = its.create("a");
+      assertThat(its.on.write(replica, 0, 10)).isEqualTo(Result.OK);
+      its.on.settle();
+      from = its.diskOf(replica, 0);
+      to = 1 - from;
+      its.disks.get(to).delaySyncs(20_000_000);
+      its.pool.drain(its.pool.stores().get(from).identity().diskId(), result -> {});
+      its.on.pass(10_000_000);
+      assertThat(replica.mappedBlocks()).as("copied, and waiting for the sync").isEqualTo(2);
+      its.disks.get(to).failWrites(0, its.mediums.get(to).sizeBytes());
+      for (int i = 0; i < steps; i++) {
+        its.on.step();
+      }
+      its.crash();
+
+      its.tryOpen(its.mediumsWithout(to));
+      assertThat(its.replica("a").isComplete()).as("crash after %s steps", steps).isTrue();
+      assertThat(its.on.read(its.replica("a"), 0, 1).versions()).containsExactly(10);
+    }
+  }
+
+  @Test
+  void theShardSurvivesBothDisksBeingAbsentInTurn() throws IOException {
+    for (int seed = 0; seed < 4; seed++) {
+      for (int steps = 4; steps < 30; steps++) {
+        PoolFixture its = endedInTheSwitch(seed, 2, steps);
+        its.tryOpen(its.mediumsWithout(to));
+        long expected = 10;
+        if (its.replica("a").isComplete()) {
+          expected = 20;
+          assertThat(its.on.write(its.replica("a"), 0, expected)).isEqualTo(Result.OK);
+        }
+        its.settleAndCrash();
+        its.tryOpen(its.mediumsWithout(from)).settleAndCrash();
+
+        its.tryOpen(its.mediums);
+        assertThat(its.on.read(its.replica("a"), 0, 1).versions())
+            .as("seed %s, %s steps", seed, steps)
+            .containsExactly(expected);
+      }
+    }
+  }
+
+  @Test
+  void aStaleDiskThatStartedAloneDoesNotEraseNewerShards() throws IOException {
+    PoolFixture its = new PoolFixture(1, 2, 40).open();
+    its.create("a");
+    its.settleAndCrash();
+    its.tryOpen(its.mediumsWithout(1));
+    assertThat(its.on.write(its.replica("a"), 0, 10)).isEqualTo(Result.OK);
+    its.settleAndCrash();
+    its.tryOpen(its.mediumsWithout(0)).settleAndCrash();
+    its.tryOpen(its.mediumsWithout(0)).settleAndCrash();
+
+    its.tryOpen(its.mediums);
+    assertThat(its.on.read(its.replica("a"), 0, 1).versions()).containsExactly(10);
+  }
 }

@@ -18,7 +18,19 @@ import java.util.function.UnaryOperator;
  * has it and the roster names no other one. Loop thread only.
  */
 final class PoolMeta {
-  private record Change(UnaryOperator<ReplicaMeta> step, Callback done) {}
+  /**
+   * Marks the sequence of a provisional state. It lies between the roster epoch and the counter.
+   */
+  static final long PROVISIONAL = 1L << 31;
+
+  /**
+   * @param first a disk that must store the change before any other does, or null
+   */
+  private record Change(UnaryOperator<ReplicaMeta> step, PoolDisk first, Callback done) {
+    Change(UnaryOperator<ReplicaMeta> step, Callback done) {
+      this(step, null, done);
+    }
+  }
 
   private final DiskPool pool;
   private final Map<PoolDisk, LogReplica> parts;
@@ -27,6 +39,12 @@ final class PoolMeta {
   private ReplicaMeta durable;
   private boolean held;
   private boolean writing;
+
+  /**
+   * The state comes from stale disks and nothing depends on it yet. It keeps its old roster epoch,
+   * so that it cannot outrank the newer state on an absent disk.
+   */
+  private boolean provisional;
 
   /**
    * @param parts the replica's parts on the disks that are there; its owner keeps it so
@@ -38,7 +56,9 @@ final class PoolMeta {
       Map<PoolDisk, LogReplica> parts,
       ReplicaMeta found,
       boolean settled,
+      boolean provisional,
       Runnable changed) {
+    this.provisional = provisional;
     this.pool = pool;
     this.held = !settled;
     this.parts = parts;
@@ -79,6 +99,15 @@ final class PoolMeta {
     change(old -> old.withSpread(step.apply(old.spread())), done);
   }
 
+  /**
+   * Gives a shard to another disk. That disk stores the change first, and if it fails to, the table
+   * stays unchanged. So no disk gives up a shard that the new owner has not accepted.
+   */
+  void handOver(PoolDisk owner, UnaryOperator<Spread> step, Callback done) {
+    changes.add(new Change(old -> old.withSpread(step.apply(old.spread())), owner, done));
+    pump();
+  }
+
   /** Has what was found on all disks, though every change still waits. */
   void align(Callback done) {
     write(new Change(old -> old, done));
@@ -104,11 +133,43 @@ final class PoolMeta {
 
   private void write(Change change) {
     writing = true;
-    ReplicaMeta next = change.step.apply(durable);
-    long sequence = Math.max(next.spread().sequence(), pool.firstSequence()) + 1;
-    ReplicaMeta full = next.withSpread(next.spread().naming(pool.diskIds()).withSequence(sequence));
+    ReplicaMeta next = numbered(change.step.apply(durable));
+    PoolDisk first = change.first;
+    if (first == null || first.isGone() || !parts.containsKey(first)) {
+      writeAll(next, null, change);
+    } else {
+      parts.get(first).persistMeta(next, first.asked(result -> firstWritten(next, change, result)));
+    }
+  }
+
+  private void firstWritten(ReplicaMeta next, Change change, Result result) {
+    if (pool.seen(change.first, result) == Result.OK) {
+      writeAll(next, change.first, change);
+    } else {
+      // The failed disk may have stored the change, so the old table needs a higher sequence.
+      Spread unchanged = durable.spread().withSequence(next.spread().sequence());
+      writeAll(numbered(durable.withSpread(unchanged)), null, change);
+    }
+  }
+
+  private ReplicaMeta numbered(ReplicaMeta next) {
+    Spread spread = next.spread();
+    provisional &=
+        next.unclean() && attempt(next).equals(attempt(durable)) && spread.equals(durable.spread());
+    long sequence =
+        provisional
+            ? spread.sequence() | PROVISIONAL
+            : Math.max(spread.sequence(), pool.firstSequence());
+    return next.withSpread(spread.naming(pool.diskIds()).withSequence(sequence + 1));
+  }
+
+  /**
+   * @param except a disk that has the state already, or null
+   */
+  private void writeAll(ReplicaMeta full, PoolDisk except, Change change) {
     // Map.copyOf would have another order in each process, and a seed would not repeat.
     Map<PoolDisk, LogReplica> there = new LinkedHashMap<>(parts);
+    there.remove(except);
     there.keySet().removeIf(PoolDisk::isGone); // a replica that was deleted is not told of it
     Gather written =
         new Gather(there.size() + 1, ignored -> pool.whenRosterIsKept(() -> written(full, change)));

@@ -63,7 +63,9 @@ public final class PoolReplica implements ReplicaStore {
     this.reads = new PoolReads(pool, parts, layout);
     this.settling = new Settling(pool, byDisk, stayed);
     this.settled = !settling.isNeeded();
-    this.state = new PoolMeta(pool, byDisk, settling.meta(), settled, this::changed);
+    this.state =
+        new PoolMeta(
+            pool, byDisk, settling.meta(), settled, settling.isProvisional(), this::changed);
     this.placing = new Placing(pool, state, layout, this::forNewShards, this::vouch);
     parts.forEach(promises::add);
     snapshots = settling.snapshots();
@@ -189,6 +191,10 @@ public final class PoolReplica implements ReplicaStore {
 
   void respread(UnaryOperator<Spread> step, Callback done) {
     state.spread(step, done);
+  }
+
+  void handOver(PoolDisk owner, UnaryOperator<Spread> step, Callback done) {
+    state.handOver(owner, step, done);
   }
 
   LogReplica partOn(PoolDisk disk) {

@@ -30,6 +30,7 @@ final class Settling {
   private ReplicaMeta meta;
   private List<Snapshot> snapshots = List.of();
   private boolean needed;
+  private final boolean provisional;
 
   /**
    * @param parts as found; those of another incarnation are taken out at once, and new ones come in
@@ -40,6 +41,7 @@ final class Settling {
     this.parts = parts;
     this.meta = PoolReplica.newest(parts.values()).meta();
     this.volume = meta.volume();
+    Spread found = meta.spread();
     takeOutOthers();
     lookAtDisks();
     parts.forEach(this::lookAtPart);
@@ -47,6 +49,18 @@ final class Settling {
     takeWhatParts(stayed);
     // A disk that was left behind may have a later state of its own, which must not count later.
     needed |= meta.spread().sequence() < pool.firstSequence();
+    provisional =
+        isStale(stayed) && deleted.isEmpty() && meta.spread().equals(found) && drops.isEmpty();
+  }
+
+  private boolean isStale(Roster.Known stayed) {
+    return (meta.spread().sequence() & PoolMeta.PROVISIONAL) != 0
+        || parts.keySet().stream().noneMatch(disk -> stayed.disks().contains(disk.id()));
+  }
+
+  /** Whether only stale disks were found, and recovery removes nothing from them. */
+  boolean isProvisional() {
+    return provisional;
   }
 
   private void takeOutOthers() {

@@ -284,7 +284,8 @@ final class ShardMove {
             return;
           }
           state = State.SWITCHING;
-          replica.respread(old -> mayPlace(old) ? old.placed(shard, to.id()) : old, this::switched);
+          replica.handOver(
+              to, old -> mayPlace(old) ? old.placed(shard, to.id()) : old, this::switched);
         });
   }
 
@@ -306,8 +307,8 @@ final class ShardMove {
     outcome = there && !to.isGone() ? Result.OK : Result.GONE;
     if (there && to.isGone()) {
       // The old disk still has all of it: nothing that went to the new one alone was answered.
-      replica.respread(
-          old -> mayGoBack(old) ? old.placed(shard, from.id()) : old, ignored -> ended());
+      replica.handOver(
+          from, old -> mayGoBack(old) ? old.placed(shard, from.id()) : old, ignored -> ended());
     } else if (there) {
       drop(source, from);
     } else {
