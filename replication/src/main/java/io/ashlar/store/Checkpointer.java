@@ -234,6 +234,7 @@ final class Checkpointer {
         .pieces()
         .forEach(piece -> segments.piece(piece.place(), -unitsOf(piece)));
     superblock = next;
+    segments.checkpointPages(next.checkpoint().pages());
     aIsOlder = !aIsOlder;
     lastLsn = record.lsn();
     segments.release(empty);

@@ -100,12 +100,12 @@ final class LogEnd {
    * @param floor free segments that are left to others
    * @return false if that needs a segment that this stream may not open now
    */
-  boolean makeRoom(int entryCount, int payloadPages, int floor) {
+  boolean makeRoom(int entryCount, int payloadPages, SegmentReserve floor) {
     if (segment >= 0 && !fits(entryCount, payloadPages)) {
       close();
     }
     if (segment < 0) {
-      if (shared.segments.freeCount() <= floor) {
+      if (shared.segments.freeCount() <= floor.segments(shared.segments)) {
         return false;
       }
       segment = shared.segments.open(shared.sequence.nextSegment());

@@ -81,7 +81,7 @@ final class LogParts {
             timers,
             sequence,
             new LogEnd(shared, endHost),
-            RoomMaker.KEPT_FROM_OPERATIONS,
+            SegmentReserve.FOREGROUND,
             options.largeEntries(),
             new StreamHost(true));
     this.collected =
@@ -89,7 +89,7 @@ final class LogParts {
             timers,
             sequence,
             new LogEnd(shared, endHost),
-            RoomMaker.KEPT_FROM_COLLECTION,
+            SegmentReserve.GC,
             Integer.MAX_VALUE,
             new StreamHost(false));
     this.nodeLog =

@@ -55,7 +55,7 @@ final class LogStream {
   private final Timers timers;
   private final LogSequence sequence;
   private final LogEnd end;
-  private final int floor;
+  private final SegmentReserve floor;
   private final Host host;
   private final ArrayDeque<Append> queue = new ArrayDeque<>();
   private final ArrayDeque<Vouching> vouching = new ArrayDeque<>();
@@ -72,7 +72,12 @@ final class LogStream {
    *     everything that is before a batch in this stream when it is put together
    */
   LogStream(
-      Timers timers, LogSequence sequence, LogEnd end, int floor, int largeEntries, Host host) {
+      Timers timers,
+      LogSequence sequence,
+      LogEnd end,
+      SegmentReserve floor,
+      int largeEntries,
+      Host host) {
     this.timers = timers;
     this.sequence = sequence;
     this.end = end;

@@ -187,8 +187,10 @@ final class NodeLog {
   }
 
   /** Only a checkpoint, which makes segments free, may take the last ones. */
-  private int floor() {
-    return checkpoint.isPresent() || record != null ? 0 : RoomMaker.KEPT_FROM_CLEANING;
+  private SegmentReserve floor() {
+    return checkpoint.isPresent() || record != null
+        ? SegmentReserve.CHECKPOINT
+        : SegmentReserve.INDEX_FLUSH;
   }
 
   /** Payload pages of the next batch; 0 if no segment may be opened. */

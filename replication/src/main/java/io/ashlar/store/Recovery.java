@@ -240,6 +240,7 @@ final class Recovery {
     for (NodeLog.Piece piece : superblock.checkpoint().pieces()) {
       segments.piece(piece.place(), piece.pages() * Segments.UNITS_A_PAGE);
     }
+    segments.checkpointPages(superblock.checkpoint().pages());
     nextNumber = record.nextNumber();
     deadNodes.addAll(record.deadNodes());
     for (ReplicaRecord replica : record.replicas()) {

@@ -9,14 +9,6 @@ import io.ashlar.store.map.MapCache;
  * Loop thread only.
  */
 final class RoomMaker {
-  /** Free segments that operations leave to those who make room. */
-  static final int KEPT_FROM_OPERATIONS = 5;
-
-  /** Free segments that collection leaves to maps. */
-  static final int KEPT_FROM_COLLECTION = 3;
-
-  /** Free segments that nodes which have to leave the memory leave to checkpoints. */
-  static final int KEPT_FROM_CLEANING = 2;
 
   private static final int WANTED_MAX = 64;
 
@@ -38,8 +30,7 @@ final class RoomMaker {
   private final MapCache cache;
   private final Collector collector;
   private final Checkpointer checkpointer;
-  private final int wanted;
-  private final int behindMax;
+
   private long segmentAtCheckpoint;
   private long entriesAtCheckpoint;
   private boolean needed;
@@ -65,8 +56,7 @@ final class RoomMaker {
     this.cache = cache;
     this.collector = collector;
     this.checkpointer = checkpointer;
-    this.wanted = KEPT_FROM_OPERATIONS + 2 + Math.min(WANTED_MAX, segments.count() / 16);
-    this.behindMax = Math.clamp(segments.count() / 8, 2, BEHIND_MAX);
+
     this.segmentAtCheckpoint = segmentAtCheckpoint;
   }
 
@@ -113,6 +103,12 @@ final class RoomMaker {
 
   private void decide() {
     int free = segments.freeCount();
+    int reserve = SegmentReserve.FOREGROUND.segments(segments);
+    int wanted = reserve + 2 + Math.min(WANTED_MAX, segments.count() / 16);
+    // Each checkpoint fills segments with its record and empties those of the previous record.
+    // Counting either would make one checkpoint trigger the next.
+    int record = segments.checkpointSegments();
+    int behindMax = Math.clamp(segments.count() / 8, 2, BEHIND_MAX) + 2 * record;
     boolean behind =
         sequence.lastSegment() - segmentAtCheckpoint >= behindMax
             || sequence.entries() - entriesAtCheckpoint >= ENTRIES_MAX;
@@ -123,11 +119,12 @@ final class RoomMaker {
       return;
     }
     int empty = segments.empty().size();
-    boolean urgent = needed || free <= KEPT_FROM_OPERATIONS + 1;
-    if (empty > 0 && (urgent || free + empty >= wanted)) {
+    int gain = Math.max(0, empty - record);
+    boolean urgent = needed || free <= reserve + 1;
+    if ((needed && empty > 0) || (gain > 0 && (urgent || free + gain >= wanted))) {
       checkpoint();
     }
-    if (free + empty < wanted) {
+    if (free + gain < wanted) {
       if (collector.start(urgent)) {
         checkpointsWorthIt = CHECKPOINTS_WORTH_IT;
       } else if (urgent && checkpointsWorthIt > 0 && checkpointer.idle()) {

@@ -54,6 +54,7 @@ final class Segments {
 
   private final ArrayDeque<Integer> free = new ArrayDeque<>();
   private long liveTotal;
+  private long checkpointUnits;
   private boolean nodesLost;
 
   Segments(int count, int segmentPages) {
@@ -243,6 +244,20 @@ final class Segments {
   /** A piece of a checkpoint: it keeps its segment, but nobody has to be promised room for it. */
   void piece(int place, int units) {
     liveUnits[segmentOf(place)] += units;
+  }
+
+  /** Records the size of the durable checkpoint record, which predicts that of the next one. */
+  void checkpointPages(long pages) {
+    checkpointUnits = pages * UNITS_A_PAGE;
+  }
+
+  long checkpointUnits() {
+    return checkpointUnits;
+  }
+
+  /** Segments that a checkpoint record fills completely; 0 unless there are very many snapshots. */
+  int checkpointSegments() {
+    return (int) (checkpointUnits / payloadUnits());
   }
 
   void pin(int place) {

@@ -25,21 +25,34 @@ final class SpaceBudget {
   private static final int UNITS_A_REPLICA = 2 * UNITS_A_PAGE;
 
   private final Segments segments;
-  private final long capacityUnits;
+  private final long unitsPerSegment;
   private long reserved;
   private long queued;
   private long replicas;
 
   SpaceBudget(Segments segments) {
     this.segments = segments;
-    long share = (long) segments.payloadUnits() * FILL_PERCENT / 100;
+    this.unitsPerSegment = (long) segments.payloadUnits() * FILL_PERCENT / 100;
+  }
+
+  private long capacityUnits() {
     int usable = segments.count() - SEGMENTS_KEPT_BACK - segments.count() / 64;
-    capacityUnits = Math.max(0, usable) * share;
+    return Math.max(0, usable) * unitsPerSegment;
+  }
+
+  /**
+   * A large checkpoint record counts four times: the current one, the previous one until it is
+   * freed, and twice in {@link SegmentReserve#FOREGROUND}. The charge starts at half a segment and
+   * is complete when that reserve first rises.
+   */
+  private long checkpointCharge() {
+    long record = segments.checkpointUnits();
+    return 4 * Math.clamp(2 * record - segments.payloadUnits(), 0, record);
   }
 
   /** Blocks of data that the disk can hold, if they are close to each other. */
   long capacityBlocks() {
-    return capacityUnits / UNITS_A_PAGE;
+    return capacityUnits() / UNITS_A_PAGE;
   }
 
   long reservedBlocks() {
@@ -57,7 +70,7 @@ final class SpaceBudget {
             - deadUnits
             + (queued + reserved) * UNITS_A_BLOCK
             + replicas * UNITS_A_REPLICA;
-    return Math.max(0, (capacityUnits - used) / UNITS_A_BLOCK);
+    return Math.max(0, (capacityUnits() - checkpointCharge() - used) / UNITS_A_BLOCK);
   }
 
   boolean reserve(int blocks, long deadUnits) {

@@ -51,6 +51,10 @@ record Superblock(
    */
   record Checkpoint(long lsn, List<NodeLog.Piece> pieces) {
     static final Checkpoint NONE = new Checkpoint(0, List.of());
+
+    long pages() {
+      return pieces.stream().mapToLong(NodeLog.Piece::pages).sum();
+    }
   }
 
   /** "ASHLARDK" read as a little-endian number. */
