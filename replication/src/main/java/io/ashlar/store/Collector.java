@@ -56,6 +56,10 @@ final class Collector {
   private long filling;
 
   private List<PlacedEntry> entries = List.of();
+
+  /** If false, the victim may hold live blocks that are not in {@link #entries}. */
+  private boolean allListed;
+
   private int next;
   private int movedBlocks;
   private boolean stopped;
@@ -110,14 +114,11 @@ final class Collector {
     return true;
   }
 
-  private void summaryRead(List<PlacedEntry> found) {
-    if (found == null) {
-      done(); // without its summary a segment is not touched
-    } else {
-      entries = found;
-      next = 0;
-      chunks.start();
-    }
+  private void summaryRead(List<PlacedEntry> found, boolean exact) {
+    entries = found;
+    allListed = exact;
+    next = 0;
+    chunks.start();
   }
 
   private void done() {
@@ -149,7 +150,7 @@ final class Collector {
       }
     }
     if (some.isEmpty()) {
-      if (segments.sequence(victim) == filling) {
+      if (allListed && segments.sequence(victim) == filling) {
         segments.emptied(victim, sequence.lsn());
       }
       done();

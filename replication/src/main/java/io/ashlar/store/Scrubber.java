@@ -122,10 +122,10 @@ final class Scrubber {
     segments.pin(segments.place(segment, 0));
     summaries.read(
         segment,
-        found -> {
-          entries = found == null ? List.of() : found;
+        (found, exact) -> {
+          entries = found;
           next = 0;
-          if (found == null) {
+          if (!exact) {
             counters.summaryDamaged();
           }
           nextPiece();

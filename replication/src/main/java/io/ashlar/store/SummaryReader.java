@@ -6,14 +6,22 @@ import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
-/** Reads what a closed segment holds, from its summary. Loop thread only. */
+/**
+ * Lists the entries of a closed segment from its summary or, if that is corrupt, by following its
+ * batch headers. Loop thread only.
+ */
 final class SummaryReader {
-  /** Told once, unless the reader is stopped before. */
+  /** Called once, unless the reader is stopped first. */
   interface Done {
-    /** Null if there is no good summary: the segment stays until everything in it is dead. */
-    void done(List<PlacedEntry> entries);
+    /**
+     * @param exact false if the entries come from batch headers: they end at the first corrupt
+     *     header, and may include a torn batch
+     */
+    void done(List<PlacedEntry> entries, boolean exact);
   }
 
   private final Disk disk;
@@ -34,40 +42,101 @@ final class SummaryReader {
   }
 
   void read(int segment, Done done) {
-    readPages(segment, 1, page -> readWhole(segment, page, done));
+    new Listing(segment, done).start();
   }
 
-  private void readWhole(int segment, ByteBuffer lastPage, Done done) {
-    SegmentSummary.Header header =
-        lastPage == null ? null : SegmentSummary.header(lastPage, diskId, segments.segmentPages());
-    if (header == null || header.sequence() != segments.sequence(segment)) {
-      done.done(null);
-      return;
+  private final class Listing {
+    private final int segment;
+    private final long sequence;
+    private final Done done;
+    private final int segmentPages = segments.segmentPages();
+    private final List<LogEntry> entries = new ArrayList<>();
+
+    Listing(int segment, Done done) {
+      this.segment = segment;
+      this.sequence = segments.sequence(segment);
+      this.done = done;
     }
-    readPages(
-        segment,
-        header.pages(),
-        pages -> {
-          List<LogEntry> found = pages == null ? null : SegmentSummary.decode(pages, header);
-          done.done(found == null ? null : PlacedEntry.place(found));
-        });
-  }
 
-  private interface PagesRead {
-    /** The pages during the call; null if they cannot be read. */
-    void done(ByteBuffer pages);
-  }
+    void start() {
+      readPages(segmentPages - 1, 1, this::readSummary);
+    }
 
-  private void readPages(int segment, int lastPages, PagesRead then) {
-    Payload buffer = pool.lease(lastPages * PAGE_BYTES);
-    disk.read(
-        segments.offsetBytes(segment, segments.segmentPages() - lastPages),
-        buffer.view(),
-        errno -> {
-          if (!stopped) {
-            then.done(errno == 0 ? buffer.view() : null);
-          }
-          buffer.release();
-        });
+    private void readSummary(ByteBuffer lastPage) {
+      SegmentSummary.Header header =
+          lastPage == null ? null : SegmentSummary.header(lastPage, diskId, segmentPages);
+      if (header == null || header.sequence() != segments.sequence(segment)) {
+        readBatch(0);
+        return;
+      }
+      readPages(
+          segmentPages - header.pages(),
+          header.pages(),
+          pages -> {
+            List<LogEntry> found = pages == null ? null : SegmentSummary.decode(pages, header);
+            if (found == null) {
+              readBatch(0);
+            } else {
+              done.done(PlacedEntry.place(found), true);
+            }
+          });
+    }
+
+    private void readBatch(int page) {
+      if (segments.sequence(segment) != sequence) {
+        done.done(List.of(), false); // freed meanwhile
+        return;
+      }
+      readPages(
+          page,
+          1,
+          head -> {
+            BatchHeader header =
+                head == null ? null : BatchHeader.decode(head, 0, diskId, page, segmentPages);
+            if (header == null || header.sequence() != sequence) {
+              finish();
+            } else if (header.headerPages() == 1) {
+              addBatch(header, head);
+            } else {
+              readPages(page, header.headerPages(), pages -> addBatch(header, pages));
+            }
+          });
+    }
+
+    private void addBatch(BatchHeader header, ByteBuffer pages) {
+      if (pages == null || !header.sealed(pages, 0)) {
+        finish();
+        return;
+      }
+      List<LogEntry> batch = new ArrayList<>();
+      for (int i = 0; i < header.entryCount(); i++) {
+        batch.add(LogEntry.decode(pages, BatchHeader.entryOffset(i)));
+      }
+      if (batch.contains(null)) {
+        finish();
+        return;
+      }
+      entries.add(LogEntry.batch(header.page(), header.headerPages(), header.lsn()));
+      entries.addAll(batch);
+      readBatch(header.page() + header.pages());
+    }
+
+    private void finish() {
+      done.done(PlacedEntry.place(entries), false);
+    }
+
+    /** The pages are valid during the callback, and null if they cannot be read. */
+    private void readPages(int first, int count, Consumer<ByteBuffer> then) {
+      Payload buffer = pool.lease(count * PAGE_BYTES);
+      disk.read(
+          segments.offsetBytes(segment, first),
+          buffer.view(),
+          errno -> {
+            if (!stopped) {
+              then.accept(errno == 0 ? Format.littleEndian(buffer.view()) : null);
+            }
+            buffer.release();
+          });
+    }
   }
 }
