@@ -84,7 +84,8 @@ node:
     port: 9808
 
 pool:
-  # Size of the file in dataDir that is a node's part of the pool. It is created once, at its full size.
+  # Size of the file in dataDir that is a node's part of the pool. It is allocated in full. Raising the value grows the
+  # file and the pool; they never shrink.
   fileSize: 10G
   # A regular expression for the devices that are used instead of a file, such as /dev/disk/by-id/nvme-.*: every device of a
   # node that matches and is blank or already ours. Nothing else on one is ever overwritten. A node without any is

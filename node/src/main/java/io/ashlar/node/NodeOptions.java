@@ -64,8 +64,9 @@ final class NodeOptions {
 
   @Option(
       names = "--disk-size",
-      defaultValue = "10G",
-      description = "Size of each disk file that is made.")
+      description =
+          "Size of each disk file; smaller files grow to it. Default: new files get 10G, and"
+              + " existing files keep their size.")
   private String diskSize;
 
   @Option(
@@ -282,8 +283,9 @@ final class NodeOptions {
     return new DiskSettings(
         disks.isEmpty() ? List.of(stateDir.resolve("disk")) : disks,
         filter(),
-        ByteSizes.parse(diskSize),
-        store());
+        ByteSizes.parse(diskSize == null ? "10G" : diskSize),
+        store(),
+        diskSize != null);
   }
 
   private StoreOptions store() {

@@ -107,6 +107,15 @@ public final class DataDisk implements AutoCloseable {
         });
   }
 
+  /**
+   * Grows the store that {@link #open} returned whenever the file or device is enlarged.
+   *
+   * @param fileBytesMin a smaller file is extended to this size; 0 for never
+   */
+  public void growOnline(LogStore store, long fileBytesMin, Timers timers) {
+    new GrowthMonitor(path, disk, store, segmentBytes, fileBytesMin, timers).schedule();
+  }
+
   private Disk writeBack(Optional<KeptMemory> memory, Timers timers) throws IOException {
     Optional<ByteBuffer> part = Optional.empty();
     if (memory.isPresent()) {

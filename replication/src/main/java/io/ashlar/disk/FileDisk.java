@@ -51,7 +51,7 @@ public final class FileDisk implements Disk {
   private final Path path;
   private final int fd;
   private final boolean device;
-  private final long sizeBytes;
+  private volatile long sizeBytes;
   private final Executor loop;
   private final Readiness readiness;
   private final boolean direct;
@@ -203,6 +203,25 @@ public final class FileDisk implements Disk {
   @Override
   public long sizeBytes() {
     return sizeBytes;
+  }
+
+  /** Determines the usable size of a file or device. May block. */
+  interface SizeProbe {
+    long usableBytes(int fd, boolean device);
+  }
+
+  /**
+   * Sets the size from a probe that runs on an I/O thread, so the descriptor stays open for it.
+   * Then runs {@code done} on the loop, unless the disk is closed.
+   */
+  void refreshSize(SizeProbe probe, Runnable done) {
+    if (!closed) {
+      submit(
+          () -> {
+            sizeBytes = probe.usableBytes(fd, device);
+            complete(0, _ -> done.run());
+          });
+    }
   }
 
   @Override

@@ -22,6 +22,7 @@ public interface Disk extends AutoCloseable {
   /** Of errno(3). */
   int EIO = 5;
 
+  /** The usable size. It may grow while the disk is open. */
   long sizeBytes();
 
   int alignment();

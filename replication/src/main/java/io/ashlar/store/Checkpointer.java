@@ -9,7 +9,9 @@ import io.ashlar.store.CheckpointRecord.SegmentTable;
 import io.ashlar.store.map.FrozenMaps;
 import io.ashlar.store.map.NodeWord;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Makes everything known of the disk durable at one place of the log, so that what came before need
@@ -78,6 +80,11 @@ final class Checkpointer {
   private CheckpointRecord record;
   private long lastLsn;
 
+  /** The segment count for the next checkpoint; above the current one while the disk grows. */
+  private int segmentCount;
+
+  private Runnable onGrown = () -> {};
+
   /**
    * @param superblock as it is on the disk
    * @param aIsOlder of the two there, A is the one before: if the newest one were torn, the next
@@ -103,6 +110,7 @@ final class Checkpointer {
     this.aIsOlder = aIsOlder;
     this.lastLsn = superblock.checkpoint().lsn();
     this.host = host;
+    this.segmentCount = segments.count();
   }
 
   void stop() {
@@ -132,6 +140,13 @@ final class Checkpointer {
     quiet();
   }
 
+  /** Commits a larger segment count with the next checkpoint. One call at a time. */
+  void growTo(int count, Runnable done) {
+    segmentCount = count;
+    onGrown = done;
+    start();
+  }
+
   /** No batch is in flight in some stream: perhaps in none. */
   void quiet() {
     if (state == State.QUIETING && !stopped && host.quiet()) {
@@ -144,7 +159,7 @@ final class Checkpointer {
     if (!host.reclaiming()) {
       segments.forgetLost(lastLsn);
     }
-    live = segments.liveTable();
+    live = Arrays.copyOf(segments.liveTable(), segmentCount);
     superblock.checkpoint().pieces().forEach(piece -> count(live, piece, -1));
     empty = segments.empty();
     table = tableNow();
@@ -160,11 +175,11 @@ final class Checkpointer {
 
   /** Live units are filled in when all nodes are written; the array is the one they count in. */
   private SegmentTable tableNow() {
-    int count = segments.count();
-    byte[] states = new byte[count];
-    long[] sequences = new long[count];
-    long[] closedAt = new long[count];
-    for (int i = 0; i < count; i++) {
+
+    byte[] states = new byte[segmentCount];
+    long[] sequences = new long[segmentCount];
+    long[] closedAt = new long[segmentCount];
+    for (int i = 0; i < segments.count(); i++) {
       states[i] =
           switch (segments.state(i)) {
             case FREE -> CheckpointRecord.FREE;
@@ -177,6 +192,7 @@ final class Checkpointer {
     empty.forEach(segment -> states[segment] = CheckpointRecord.FREE);
     List<Integer> free = new ArrayList<>(segments.free());
     free.addAll(empty);
+    IntStream.range(segments.count(), segmentCount).forEach(free::add);
     return new SegmentTable(states, sequences, live, closedAt, free);
   }
 
@@ -198,7 +214,9 @@ final class Checkpointer {
     state = State.SEALING;
     pieces.forEach(piece -> segments.piece(piece.place(), unitsOf(piece)));
     Superblock next =
-        superblock.withCheckpoint(new Superblock.Checkpoint(record.lsn(), List.copyOf(pieces)));
+        superblock
+            .withSegmentCount(table.states().length)
+            .withCheckpoint(new Superblock.Checkpoint(record.lsn(), List.copyOf(pieces)));
     sync(() -> write(next, aIsOlder, () -> write(next, !aIsOlder, () -> durable(next))));
   }
 
@@ -238,6 +256,10 @@ final class Checkpointer {
     aIsOlder = !aIsOlder;
     lastLsn = record.lsn();
     segments.release(empty);
+    boolean grown = next.segmentCount() > segments.count();
+    if (grown) {
+      segments.growTo(next.segmentCount());
+    }
     empty = List.of();
     frozen = null;
     record = null;
@@ -249,6 +271,9 @@ final class Checkpointer {
     if (again) {
       again = false;
       start();
+    }
+    if (grown) {
+      onGrown.run();
     }
   }
 }

@@ -48,6 +48,7 @@ final class LogParts {
   final SyncGate gate;
   final LogStream operations;
   final Checkpointer checkpointer;
+  final DiskGrowth growth;
   final Reclaimer reclaimer;
   final SnapshotFolder folder;
   private final LogSequence sequence;
@@ -124,6 +125,7 @@ final class LogParts {
             superblock,
             found.aIsOlder(),
             new CheckpointHost());
+    this.growth = new DiskGrowth(disk, pool, segments, checkpointer, owner::failed);
     this.folder = new SnapshotFolder();
     this.room =
         new RoomMaker(
@@ -160,6 +162,7 @@ final class LogParts {
 
   void stop() {
     room.stop();
+    growth.stop();
     collector.stop();
     scrubber.stop();
     checkpointer.stop();

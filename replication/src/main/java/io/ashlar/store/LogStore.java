@@ -116,6 +116,22 @@ public final class LogStore implements StoreEngine {
     parts.checkpointer.start();
   }
 
+  /** The length of the disk that superblocks and segments cover. */
+  public long formattedBytes() {
+    return parts.growth.formattedBytes();
+  }
+
+  /**
+   * Takes the space between {@link #formattedBytes} and the disk's current size into use, online
+   * and crash-safely. One call at a time.
+   *
+   * @param done runs when the space is usable, possibly inside the call; never if the disk fails or
+   *     is closed
+   */
+  public void grow(Runnable done) {
+    parts.growth.start(done);
+  }
+
   Segments segments() {
     return parts.segments;
   }

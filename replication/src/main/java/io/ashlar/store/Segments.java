@@ -42,15 +42,15 @@ final class Segments {
   private static final long PAGES_MAX = 1L << 32;
 
   private final int segmentPages;
-  private final State[] states;
-  private final long[] sequences;
-  private final int[] liveUnits;
-  private final long[] closedAt;
-  private final int[] pins;
-  private final boolean[] left;
+  private State[] states;
+  private long[] sequences;
+  private int[] liveUnits;
+  private long[] closedAt;
+  private int[] pins;
+  private boolean[] left;
 
   /** Where the log was when everything that lives in a segment had been moved; -1: it was not. */
-  private final long[] emptiedAt;
+  private long[] emptiedAt;
 
   private final ArrayDeque<Integer> free = new ArrayDeque<>();
   private long liveTotal;
@@ -73,6 +73,23 @@ final class Segments {
   /** Segments of this size that a disk can have, however large it is. */
   static int countMax(int segmentPages) {
     return Math.toIntExact((PAGES_MAX - Format.DATA_PAGE) / segmentPages);
+  }
+
+  /** Appends free segments, after a checkpoint that lists them has become durable. */
+  void growTo(int count) {
+    int before = count();
+    states = Arrays.copyOf(states, count);
+    sequences = Arrays.copyOf(sequences, count);
+    liveUnits = Arrays.copyOf(liveUnits, count);
+    closedAt = Arrays.copyOf(closedAt, count);
+    pins = Arrays.copyOf(pins, count);
+    left = Arrays.copyOf(left, count);
+    emptiedAt = Arrays.copyOf(emptiedAt, count);
+    for (int segment = before; segment < count; segment++) {
+      states[segment] = State.FREE;
+      emptiedAt[segment] = -1;
+      free.add(segment);
+    }
   }
 
   int count() {

@@ -78,6 +78,10 @@ record Superblock(
     return new Superblock(identity, generation + 1, segmentBytes, segmentCount, next);
   }
 
+  Superblock withSegmentCount(int count) {
+    return new Superblock(identity, generation, segmentBytes, count, checkpoint);
+  }
+
   int segmentPages() {
     return segmentBytes >>> Format.PAGE_SHIFT;
   }

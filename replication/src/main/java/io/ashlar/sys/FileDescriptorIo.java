@@ -19,6 +19,7 @@ public final class FileDescriptorIo {
 
   private static final int LOCK_EXCLUSIVE_NOW = 2 | 4;
   private static final int SEEK_END = 2;
+  private static final int PUNCH_HOLE_KEEP_SIZE = 2 | 1;
 
   /** _IOR(0x12, 114, size_t) and _IO(0x12, 119) of linux/fs.h. */
   private static final long BLKGETSIZE64 = 0x80081272L;
@@ -73,8 +74,25 @@ public final class FileDescriptorIo {
 
   /** Allocates space so that later writes in the range do not fail for lack of it. */
   public static void allocate(int fd, long lengthBytes, String path) throws SyscallException {
+    allocate(fd, 0, lengthBytes, path);
+  }
+
+  /** Allocates a range, extending the file if needed. A failure may leave part of it allocated. */
+  public static void allocate(int fd, long offsetBytes, long lengthBytes, String path)
+      throws SyscallException {
+    fallocate(fd, 0, offsetBytes, lengthBytes, path);
+  }
+
+  /** Deallocates a range; the file keeps its size. */
+  public static void punchHole(int fd, long offsetBytes, long lengthBytes, String path)
+      throws SyscallException {
+    fallocate(fd, PUNCH_HOLE_KEEP_SIZE, offsetBytes, lengthBytes, path);
+  }
+
+  private static void fallocate(int fd, int mode, long offsetBytes, long lengthBytes, String path)
+      throws SyscallException {
     while (true) {
-      int result = LibC.fallocate(fd, 0, 0, lengthBytes);
+      int result = LibC.fallocate(fd, mode, offsetBytes, lengthBytes);
       int errno = Native.getLastError();
       if (result == 0) {
         return;

@@ -76,6 +76,16 @@ public final class SimMedium {
     return copy;
   }
 
+  /** A disk with the bytes of this one, followed by garbage. */
+  public SimMedium enlarged(long newSizeBytes) {
+    byte[] bytes = new byte[Math.toIntExact(newSizeBytes)];
+    Arrays.fill(bytes, (byte) 0x5a);
+    read(0, ByteBuffer.wrap(bytes, 0, (int) sizeBytes));
+    SimMedium copy = new SimMedium(newSizeBytes);
+    copy.poke(0, bytes);
+    return copy;
+  }
+
   public void read(long offsetBytes, byte[] into) {
     read(offsetBytes, ByteBuffer.wrap(into));
   }

@@ -62,10 +62,24 @@ final class CrashWorkload {
   private SimJournal journal;
   private ReplicaStore replica;
   private long clock = 10;
+  private int growthBegin;
+  private int growthEnd;
 
   CrashWorkload(long seed) {
+    this(seed, 0);
+  }
+
+  /**
+   * @param addedSegments by which the disk grows in the middle of the workload
+   */
+  CrashWorkload(long seed, int addedSegments) {
     kind = Kind.values()[(int) (seed % Kind.values().length)];
     fixture = new StoreFixture(seed, kind.segments).format();
+    if (addedSegments > 0) {
+      fixture.medium =
+          fixture.medium.enlarged(
+              fixture.medium.sizeBytes() + (long) addedSegments * StoreFixture.SEGMENT_BYTES);
+    }
     // Half of them have so much memory that a checkpoint has many nodes to write.
     long mapCacheBytes = seed % 2 == 0 ? 1 : 8 << 20;
     fixture.options =
@@ -84,6 +98,10 @@ final class CrashWorkload {
     journal = fixture.medium.record();
     flushes.add(new Flushed(0, applied.clone(), replica.meta()));
     for (int i = 0; i < kind.operations; i++) {
+      if (i == kind.operations / 3) {
+        growthBegin = journal.size();
+        fixture.store.grow(() -> growthEnd = journal.size());
+      }
       switch (rng.nextInt(10)) {
         case 0 -> flush();
         case 1 -> trim();
@@ -186,6 +204,26 @@ final class CrashWorkload {
     StoreCounters counters = workload.counters();
     return new Outcome(
         workload.kind, points.size(), all, counters.checkpoints(), counters.collectedBlocks());
+  }
+
+  /** Fails the power throughout the growth of the disk, and at points of the workload after it. */
+  static void crashWhileGrowing(long seed, int stride) {
+    CrashWorkload workload = new CrashWorkload(seed, 6);
+    workload.run();
+    assertThat(workload.growthEnd).isGreaterThan(workload.growthBegin);
+    SimRng rng = new SimRng(seed).fork("crashes");
+    int point = workload.growthBegin;
+    while (point <= workload.journal.size()) {
+      SimMedium image = workload.journal.powerLossAt(point, rng);
+      StoreFixture after = new StoreFixture(seed, image.copy()).open();
+      if (point < workload.growthEnd) {
+        after.store.grow(() -> {});
+        after.reopen();
+      }
+      assertThat(after.store.formattedBytes()).as("point %s", point).isEqualTo(image.sizeBytes());
+      workload.check(image, point, seed * 100_000 + point);
+      point += point < workload.growthEnd ? stride : 40 * stride;
+    }
   }
 
   Kind kind() {

@@ -19,6 +19,8 @@ public final class StoreMain {
       case "hunt" -> hunt(first, Long.parseLong(args[2]), StoreMain::one);
       case "hunt-pools" -> hunt(first, Long.parseLong(args[2]), StoreMain::onePool);
       case "hunt-snapshots" -> hunt(first, Long.parseLong(args[2]), StoreMain::oneWithSnapshots);
+      case "hunt-growth" ->
+          hunt(first, Long.parseLong(args[2]), seed -> CrashWorkload.crashWhileGrowing(seed, 1));
       case "damage" -> damage(first, Long.parseLong(args[2]));
       case "crashes" -> crashes(first, Long.parseLong(args[2]), Integer.parseInt(args[3]));
       case "shadow" -> shadow(first, Long.parseLong(args[2]));

@@ -76,6 +76,7 @@ final class DiskOpener {
         return Optional.empty();
       }
       LogStore store = disk.open(ours, settings.storeOfOne(disks), memory, timers);
+      disk.growOnline(store, settings.fileBytesMin(path), timers);
       return Optional.of(new Ready(new NodeDisk(path, store), timers));
     }
   }

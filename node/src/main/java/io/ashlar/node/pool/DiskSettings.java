@@ -16,9 +16,14 @@ import java.util.regex.Pattern;
  * @param filter of the names of block devices: the data disks are those that it matches
  * @param fileBytes size of a data disk's file if it has to be made
  * @param store how the engines of all data disks together are to behave
+ * @param growFiles whether smaller files among {@code paths} are extended to {@code fileBytes}
  */
 public record DiskSettings(
-    List<Path> paths, Optional<Pattern> filter, long fileBytes, StoreOptions store) {
+    List<Path> paths,
+    Optional<Pattern> filter,
+    long fileBytes,
+    StoreOptions store,
+    boolean growFiles) {
   /** Twelve segments of the store's log, and what comes before them. */
   static final long FILE_BYTES_MIN = StoreFormat.diskBytesMin(StoreFormat.SEGMENT_BYTES_DEFAULT);
 
@@ -28,6 +33,17 @@ public record DiskSettings(
   public DiskSettings {
     paths = List.copyOf(paths);
     requireSize("--disk-size", fileBytes);
+  }
+
+  /** Settings that leave the size of existing files alone. */
+  public DiskSettings(
+      List<Path> paths, Optional<Pattern> filter, long fileBytes, StoreOptions store) {
+    this(paths, filter, fileBytes, store, false);
+  }
+
+  /** The size to extend this file to, or 0. Files from "ashlar disk add" keep their own size. */
+  long fileBytesMin(Path disk) {
+    return growFiles && filter.isEmpty() && paths.contains(disk) ? fileBytes : 0;
   }
 
   static void requireSize(String what, long bytes) {

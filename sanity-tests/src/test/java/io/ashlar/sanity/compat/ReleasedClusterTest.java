@@ -94,6 +94,14 @@ final class ReleasedClusterTest {
     assertThat(join.resolve("ca.crt")).hasContent(issued.path("authority").asText());
   }
 
+  /** The release formatted 1G, and this cluster runs with --disk-size 2G. */
+  @Order(1)
+  @Test
+  void releasedDiskGrows() throws Exception {
+    Eventually.await(
+        () -> cluster.disk("list").matches("(?s).* in-use +1\\.2 GiB [^\\n]*/disk\\b.*"));
+  }
+
   static Stream<String> blockVolumes() throws IOException {
     return released("volume")
         .path("items")
