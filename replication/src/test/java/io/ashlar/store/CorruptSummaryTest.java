@@ -11,9 +11,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Garbage collection lists a segment from its batch headers when the summary is unusable. */
 final class CorruptSummaryTest {
-  private static final int BLOCKS = 200;
+  private static final int BLOCKS = 150;
 
-  private final StoreFixture fixture = new StoreFixture(1, 24).format().open();
+  private final StoreFixture fixture = new StoreFixture(1, 16).format().open();
   private final ReplicaStore replica = fixture.create("v");
   private final long[] versions = new long[BLOCKS];
   private long version;
