@@ -6,6 +6,7 @@ import io.ashlar.grpc.GrpcLog;
 import io.ashlar.node.agent.ClusterFeatureLevel;
 import io.ashlar.node.disk.DiskOrdersDamagedException;
 import io.ashlar.node.disk.NoDeviceException;
+import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.disk.RosterDamagedException;
 import io.ashlar.store.StoreOpenException;
 import io.ashlar.tls.Tls;
@@ -47,7 +48,7 @@ public final class NodeMain {
       LOG.error("wrong usage: {} (--help lists the options)", wrong.getMessage());
       return 2;
     } catch (IllegalArgumentException wrong) {
-      LOG.error("wrong configuration: {}", wrong.getMessage());
+      LOG.error("wrong configuration: {} (--help lists the options)", wrong.getMessage());
       return 2;
     } catch (DiskRefusedException
         | DiskInUseException
@@ -59,11 +60,14 @@ public final class NodeMain {
       LOG.error("the node daemon cannot start: {}", refused.getMessage());
       return 1;
     } catch (IOException failed) {
-      LOG.error("the node daemon cannot start: {}", failed.getMessage(), failed);
+      LOG.error("the node daemon cannot start: {}", Remedies.explain(failed), failed);
       return 1;
     } catch (RuntimeException broken) {
       // Threads that were started already would keep a daemon that does nothing alive.
-      LOG.error("the node daemon cannot start", broken);
+      LOG.error(
+          "the node daemon cannot start: {}. If it persists, report it with this log",
+          Remedies.explain(broken),
+          broken);
       return 1;
     }
   }

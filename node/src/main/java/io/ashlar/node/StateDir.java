@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The daemon's folder. Its lock, held for as long as the process lives, proves that an older
@@ -19,6 +20,7 @@ final class StateDir implements AutoCloseable {
   private static final long LOCK_RETRY_MILLIS = 50;
   private static final int LOCK_TRIES = 600;
   private static final String CLUSTER = "cluster";
+  private static final Pattern ID = Pattern.compile("\\p{XDigit}{1,16}");
 
   private final Path path;
   private final FileChannel channel;
@@ -67,7 +69,19 @@ final class StateDir implements AutoCloseable {
       long made = rng.nextLong() | 1;
       SmallFile.replace(file, "%016x".formatted(made).getBytes(StandardCharsets.US_ASCII));
     }
-    return Long.parseUnsignedLong(Files.readString(file).strip(), 16);
+    String id = read(file);
+    if (!ID.matcher(id).matches()) {
+      throw corrupt(file, "Delete it; the node then registers with a new state directory id");
+    }
+    return Long.parseUnsignedLong(id, 16);
+  }
+
+  private static String read(Path file) throws IOException {
+    return Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+  }
+
+  private static IOException corrupt(Path file, String remedy) {
+    return new IOException(file + " is corrupt: expected up to 16 hex digits. " + remedy);
   }
 
   /**
@@ -76,9 +90,11 @@ final class StateDir implements AutoCloseable {
    */
   Optional<String> cluster() throws IOException {
     Path file = path.resolve(CLUSTER);
-    return Files.exists(file)
-        ? Optional.of(Files.readString(file).strip()).filter(id -> !id.isEmpty())
-        : Optional.empty();
+    String cluster = Files.exists(file) ? read(file) : "";
+    if (!cluster.isEmpty() && !ID.matcher(cluster).matches()) {
+      throw corrupt(file, "Delete it; the node then asks a controller for the cluster id");
+    }
+    return Optional.of(cluster).filter(text -> !text.isEmpty());
   }
 
   /** Keeps it durably: what is on the disks is believed by it. */

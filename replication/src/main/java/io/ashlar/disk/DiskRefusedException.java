@@ -9,8 +9,8 @@ public final class DiskRefusedException extends IOException {
 
   DiskRefusedException(Path path, String problem) {
     super(
-        ("%s is refused: %s. It was not formatted. Put the right disk back, or give the node an"
-                + " empty one: its copies are then made anew from the other nodes")
+        ("%s is refused: %s. It was not formatted. To continue without its data, replace it"
+                + " with a blank disk; volumes with replicas on other nodes are then rebuilt")
             .formatted(path, problem));
   }
 

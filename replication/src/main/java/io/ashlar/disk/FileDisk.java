@@ -178,7 +178,8 @@ public final class FileDisk implements Disk {
     }
     int type = (int) Files.getAttribute(path, "unix:mode") & S_IFMT;
     if (type != S_IFBLK) {
-      throw new DiskRefusedException(path, "it is neither a file nor a block device");
+      throw new DiskRefusedException(
+          path, "it is neither a file nor a block device; check the path");
     }
     return true;
   }

@@ -222,8 +222,8 @@ final class Recovery {
 
   private static StoreOpenException damagedRecord(NodeLog.Piece piece) {
     return new StoreOpenException(
-        "the checkpoint at page %s is damaged, and with it the list of what the disk holds; this"
-            + " disk's replicas must be made anew from other copies",
+        "the checkpoint at page %s is corrupt; the disk's replicas must be rebuilt"
+            + " from other nodes",
         Integer.toUnsignedLong(piece.place()));
   }
 
@@ -267,8 +267,8 @@ final class Recovery {
     for (int segment = 0; segment < segments.count(); segment++) {
       if (segments.state(segment) == Segments.State.FREE && segments.liveUnits(segment) != 0) {
         throw new StoreOpenException(
-            "segment %s, which holds a part of the last checkpoint, is damaged; this disk's"
-                + " replicas must be made anew from other copies",
+            "segment %s, which holds part of the last checkpoint, is corrupt; the disk's"
+                + " replicas must be rebuilt from other nodes",
             segment);
       }
     }
@@ -345,7 +345,8 @@ final class Recovery {
     for (int i = 1; i < sorted.size(); i++) {
       if (sorted.get(i).sequence == sorted.get(i - 1).sequence) {
         throw new StoreOpenException(
-            "segments %s and %s both have sequence %s: the disk was changed by something else",
+            "segments %s and %s both have sequence %s, so another program has written to"
+                + " the disk; check that no other machine shares it",
             sorted.get(i - 1).segment, sorted.get(i).segment, sorted.get(i).sequence);
       }
     }
@@ -481,8 +482,8 @@ final class Recovery {
     ReplicaMeta meta = intact ? MetaCodec.decode(bytes) : null;
     if (meta == null) {
       throw new StoreOpenException(
-          "segment %s: the state of replica number %s is damaged; this disk's replicas must be made"
-              + " anew from other copies",
+          "segment %s: the metadata of replica number %s is corrupt; the disk's"
+              + " replicas must be rebuilt from other nodes",
           found.segment, entry.replica());
     }
     return meta;

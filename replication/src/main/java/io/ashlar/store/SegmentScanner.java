@@ -75,8 +75,8 @@ final class SegmentScanner {
     }
     if (header == null && durableBeyond(page, untouched() ? SOON_PAGES : segmentPages)) {
       throw new StoreOpenException(
-          "segment %s, page %s: a batch that was durable is damaged, and with it the list of what"
-              + " it held; this disk's replicas must be made anew from other copies",
+          "segment %s, page %s: the header of a durable batch is corrupt; the disk's"
+              + " replicas must be rebuilt from other nodes",
           segment, page);
     }
     return first == null
@@ -128,7 +128,9 @@ final class SegmentScanner {
     boolean whole = read(header, pages, found, foundMetas);
     if (found.size() < header.entryCount()) {
       throw new StoreOpenException(
-          "segment %s, page %s: an entry of a kind that this build does not know", segment, page);
+          "segment %s, page %s: unknown log entry type; run the release that last wrote"
+              + " this disk",
+          segment, page);
     }
     if (!whole) {
       BatchHeader before = first;

@@ -60,9 +60,16 @@ public final class StoreFormat {
       segmentCount(disk, segmentBytes);
       checkNothingElse(disk, pool);
     } else if (!found.get().serves(wanted)) {
-      throw new StoreOpenException("the disk is %s's, wanted was %s", found.get(), wanted);
+      throw new StoreOpenException(
+          "the disk belongs to %s, but this is %s; if it is this node's disk, restore"
+              + " the original --node-id and state directory",
+          owner(found.get()), owner(wanted));
     }
     return found;
+  }
+
+  private static String owner(DiskIdentity disk) {
+    return "node %s (cluster %s, pool %s)".formatted(disk.node(), disk.cluster(), disk.pool());
   }
 
   /**
@@ -105,7 +112,7 @@ public final class StoreFormat {
     long count = (disk.sizeBytes() - Format.DATA_OFFSET) / segmentBytes;
     if (count < Format.SEGMENTS_MIN) {
       throw new StoreOpenException(
-          "the disk has %s bytes, which is too small: want at least %s",
+          "the disk is too small (%s bytes); enlarge it to at least %s bytes",
           disk.sizeBytes(), diskBytesMin(segmentBytes));
     }
     return (int) Math.min(count, Segments.countMax(segmentBytes >>> Format.PAGE_SHIFT));
@@ -151,7 +158,9 @@ public final class StoreFormat {
   private static void checkZero(boolean zero, long offset) throws StoreOpenException {
     if (!zero) {
       throw new StoreOpenException(
-          "the disk holds data of something else near offset %s; it was not touched", offset);
+          "the disk holds foreign data near offset %s; if that data may be lost, zero"
+              + " the first and last MiB or use \"ashlar disk add --erase\"",
+          offset);
     }
   }
 

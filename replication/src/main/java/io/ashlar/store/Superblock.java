@@ -139,7 +139,9 @@ record Superblock(
     ByteBuffer page = Format.littleEndian(source);
     if (page.getInt(8) != Format.VERSION) {
       throw new StoreOpenException(
-          "the disk has format version %s, this build reads %s", page.getInt(8), Format.VERSION);
+          "the disk has format version %s, but this release reads version %s; run the"
+              + " release that last wrote this disk",
+          page.getInt(8), Format.VERSION);
     }
     DiskIdentity identity =
         new DiskIdentity(

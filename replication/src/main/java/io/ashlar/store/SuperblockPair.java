@@ -46,7 +46,9 @@ final class SuperblockPair {
   static SuperblockPair look(Disk disk, PayloadPool pool) throws IOException {
     if (disk.sizeBytes() < Format.DATA_OFFSET) {
       throw new StoreOpenException(
-          "the disk has %s bytes, which is too small for any store", disk.sizeBytes());
+          "the disk is too small (%s bytes); enlarge it, or delete the file to have it"
+              + " created again",
+          disk.sizeBytes());
     }
     Payload a = pool.lease(PAGE_BYTES);
     Payload b = pool.lease(PAGE_BYTES);
@@ -83,11 +85,14 @@ final class SuperblockPair {
   static SuperblockPair read(Disk disk, PayloadPool pool) throws IOException {
     SuperblockPair pair = look(disk, pool);
     switch (pair.state) {
-      case BLANK -> throw new StoreOpenException("the disk is not formatted");
+      case BLANK -> throw new StoreOpenException("the disk is not formatted; check the path");
       case FOREIGN ->
           throw new StoreOpenException(
-              "the disk begins with data of something else; it was not touched");
-      case DAMAGED -> throw new StoreOpenException("both superblocks of the disk are damaged");
+              "the disk starts with foreign data; if that data may be lost, zero the first"
+                  + " and last MiB or use \"ashlar disk add --erase\"");
+      case DAMAGED ->
+          throw new StoreOpenException(
+              "both superblocks are corrupt; the disk's replicas must be rebuilt from other nodes");
       case FORMATTED -> pair.checkGeometry();
     }
     return pair;
@@ -118,18 +123,20 @@ final class SuperblockPair {
         || current.segmentBytes() % PAGE_BYTES != 0
         || current.segmentCount() < Format.SEGMENTS_MIN) {
       throw new StoreOpenException(
-          "the superblock tells of %s segments of %s bytes, which cannot be",
+          "invalid superblock geometry: segmentCount=%s segmentBytes=%s; the disk's"
+              + " replicas must be rebuilt from other nodes",
           current.segmentCount(), current.segmentBytes());
     }
     if (current.segmentCount() > Segments.countMax(pages)) {
       throw new StoreOpenException(
-          "the disk was formatted with %s segments of %s bytes, more than can be addressed: its"
-              + " replicas must be made anew from other copies, and the disk formatted anew",
+          "the superblock geometry exceeds 16 TiB: segmentCount=%s segmentBytes=%s; the"
+              + " disk's replicas must be rebuilt from other nodes",
           current.segmentCount(), current.segmentBytes());
     }
     if (current.usedBytes() > disk.sizeBytes()) {
       throw new StoreOpenException(
-          "the disk has %s bytes but was formatted with %s: it was truncated",
+          "the disk has %s bytes but was formatted with %s, so it was truncated; if a"
+              + " partition was shrunk, restore its size",
           disk.sizeBytes(), current.usedBytes());
     }
   }

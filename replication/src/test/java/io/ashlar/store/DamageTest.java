@@ -79,7 +79,7 @@ final class DamageTest {
     fixture.medium.flipBit(DATA_OFFSET + 2 * PAGE + 80, 0);
     assertThatThrownBy(fixture::tryOpen)
         .isInstanceOf(StoreOpenException.class)
-        .hasMessageContaining("segment 0, page 2: a batch that was durable is damaged");
+        .hasMessageContaining("segment 0, page 2: the header of a durable batch is corrupt");
   }
 
   @Test
@@ -118,7 +118,7 @@ final class DamageTest {
     writeDurably();
     endProcess();
     fixture.medium.flipBit(DATA_OFFSET + PAGE + 5, 0);
-    assertThatThrownBy(fixture::tryOpen).hasMessageContaining("state of replica number 1");
+    assertThatThrownBy(fixture::tryOpen).hasMessageContaining("metadata of replica number 1");
   }
 
   /** It is the last thing in the log, where damage looks like a write that was torn in flight. */
@@ -129,7 +129,7 @@ final class DamageTest {
     fixture.settle();
     endProcess();
     fixture.medium.flipBit(DATA_OFFSET + offset, 0);
-    assertThatThrownBy(fixture::tryOpen).hasMessageContaining("must be made anew");
+    assertThatThrownBy(fixture::tryOpen).hasMessageContaining("must be rebuilt");
   }
 
   private static boolean isInFirstSegment(ReplicaStore replica, long block) {
@@ -191,7 +191,7 @@ final class DamageTest {
     SimMedium medium = new SimMedium(3 << 20);
     medium.poke(offset, "something else".getBytes(StandardCharsets.UTF_8));
     assertThatThrownBy(() -> format(medium, StoreFixture.IDENTITY))
-        .hasMessageContaining("something else");
+        .hasMessageContaining("foreign data");
     byte[] found = new byte[14];
     medium.read(offset, found);
     assertThat(new String(found, StandardCharsets.UTF_8)).isEqualTo("something else");

@@ -99,7 +99,7 @@ final class DiskInspectionTest {
     fixture.medium = new SimMedium(8 << 20);
     assertThatThrownBy(() -> inspect(true)).hasMessageContaining("not formatted");
     fixture.medium.poke(0, "something".getBytes(java.nio.charset.StandardCharsets.UTF_8));
-    assertThatThrownBy(() -> inspect(true)).hasMessageContaining("something else");
+    assertThatThrownBy(() -> inspect(true)).hasMessageContaining("foreign data");
     fixture.medium = new SimMedium(4096);
     assertThatThrownBy(() -> inspect(true)).hasMessageContaining("too small");
   }

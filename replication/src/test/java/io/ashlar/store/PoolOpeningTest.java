@@ -60,7 +60,7 @@ final class PoolOpeningTest {
     fixture.known = Optional.empty();
     assertThatThrownBy(() -> fixture.tryOpen(fixture.mediumsWithout(1)))
         .isInstanceOf(StoreOpenException.class)
-        .hasMessageContaining("ids 00000000000003ea are not here");
+        .hasMessageContaining("disks 00000000000003ea are missing");
     fixture.open();
     assertThat(on.read(fixture.replica("a"), 0, 1).versions()).containsExactly(10);
   }

@@ -60,7 +60,7 @@ final class SegmentScannerTest {
 
     assertThatThrownBy(this::scan)
         .isInstanceOf(StoreOpenException.class)
-        .hasMessageContaining("segment 0, page 0: a batch that was durable is damaged");
+        .hasMessageContaining("segment 0, page 0: the header of a durable batch is corrupt");
   }
 
   @Test

@@ -9,10 +9,9 @@ public final class DiskOrdersDamagedException extends IOException {
 
   DiskOrdersDamagedException(Path file, String problem) {
     super(
-        ("%s, which says which disks operators have added to this node, taken out or are draining,"
-                + " is damaged: %s. Remove it, start again, and repeat these orders with \"ashlar"
-                + " disk\"; until then disks that were added are missing, and a node does not serve"
-                + " alone what they have")
+        ("%s, the list of added, removed and draining disks, is corrupt: %s. Remove"
+                + " it, start again, and repeat those \"ashlar disk\" commands; until then the"
+                + " data on added disks is unavailable")
             .formatted(file, problem));
   }
 }

@@ -9,9 +9,8 @@ public final class RosterDamagedException extends IOException {
 
   RosterDamagedException(Path file, String problem) {
     super(
-        ("%s, which says which disks of this node were in use last, is damaged: %s. Put all disks"
-             + " of the node in place, remove this file and start again: what it said is then found"
-             + " on the disks, or the start is refused if one of them is missing")
+        ("%s, the disk roster, is corrupt: %s. Attach all disks of the node, remove"
+                + " this file and start again; the roster is then rebuilt from the disks")
             .formatted(file, problem));
   }
 }

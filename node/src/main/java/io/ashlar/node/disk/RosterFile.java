@@ -92,7 +92,11 @@ public final class RosterFile implements Roster, AutoCloseable {
   }
 
   private void refuse(Exception failed) {
-    throw new IllegalStateException("cannot keep in " + file + " which disks are in use", failed);
+    throw new IllegalStateException(
+        "cannot write the disk roster "
+            + file
+            + ": make the state directory writable and free space in it",
+        failed);
   }
 
   /** Waits for what is being written; its {@code done} may still come. */

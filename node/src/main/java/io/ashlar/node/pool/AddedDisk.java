@@ -2,6 +2,7 @@ package io.ashlar.node.pool;
 
 import io.ashlar.disk.FileDisk;
 import io.ashlar.node.disk.DiskOrders;
+import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.pool.DiskOpener.Ready;
 import io.ashlar.store.DiskIdentity;
 import java.io.IOException;
@@ -40,7 +41,7 @@ final class AddedDisk {
     if (!Files.exists(path)) {
       throw new DiskRefusal(
           DiskRefusal.Kind.INVALID,
-          "%s does not exist: name a device or a file, or give the size of a file to make",
+          "%s does not exist: name an existing device or file, or pass --size to create a file",
           path);
     }
     return opener
@@ -61,9 +62,7 @@ final class AddedDisk {
       FileDisk.createFile(path, bytes);
     } catch (IOException cannot) {
       throw new DiskRefusal(
-          DiskRefusal.Kind.INVALID,
-          "the file cannot be made: %s; name one that can",
-          cannot.getMessage());
+          DiskRefusal.Kind.INVALID, "cannot create the file: %s", Remedies.explain(cannot));
     }
   }
 

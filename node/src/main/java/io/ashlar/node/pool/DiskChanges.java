@@ -4,6 +4,7 @@ import io.ashlar.disk.DiskInUseException;
 import io.ashlar.disk.DiskRefusedException;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.DiskOrders;
+import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.pool.DiskRefusal.Kind;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.StoreEngine.Space;
@@ -137,9 +138,7 @@ public final class DiskChanges {
           int count = onLoop(() -> disks.pool().size());
           if (count >= DiskPool.DISKS_MAX) {
             throw new DiskRefusal(
-                Kind.WRONG_STATE,
-                "the node has %s disks, and takes no more: remove one first",
-                count);
+                Kind.WRONG_STATE, "the node has the maximum of %s disks: remove one first", count);
           }
           DiskOpener.Ready ready = opened(new AddedDisk.Wanted(path, fileBytes, erase), count + 1);
           return takeIn(ready);
@@ -148,12 +147,15 @@ public final class DiskChanges {
 
   private static void requirePath(Path path) throws DiskRefusal {
     if (path.toString().length() > PATH_CHARS_MAX) {
-      throw new DiskRefusal(Kind.INVALID, "the path is longer than any can be");
+      throw new DiskRefusal(
+          Kind.INVALID, "the path is longer than 4095 characters: use a shorter one");
     }
     boolean odd = path.toString().chars().anyMatch(Character::isISOControl);
     if (!path.isAbsolute() || odd || !path.equals(path.normalize())) {
       throw new DiskRefusal(
-          Kind.INVALID, "'%s' is no path that can be kept: give an absolute, plain one", path);
+          Kind.INVALID,
+          "invalid path '%s': use an absolute path without '..' or control characters",
+          path);
     }
   }
 
@@ -164,7 +166,7 @@ public final class DiskChanges {
       throw new DiskRefusal(Kind.WRONG_STATE, "%s", refused.getMessage());
     } catch (IOException failed) {
       throw new DiskRefusal(
-          Kind.WRONG_STATE, "%s cannot be used: %s", wanted.path(), failed.getMessage());
+          Kind.WRONG_STATE, "%s cannot be used: %s", wanted.path(), Remedies.explain(failed));
     }
   }
 
@@ -174,8 +176,8 @@ public final class DiskChanges {
     if (holds) {
       throw new DiskRefusal(
           Kind.WRONG_STATE,
-          "%s is this node's disk %s and holds parts of volumes: start the daemon again to take it"
-              + " back as it is, or add it with --erase to lose them",
+          "%s is this node's disk %s and holds replicas: start the daemon again to"
+              + " recover them, or add it with --erase to discard them",
           disk.path(),
           disk.name());
     }
@@ -189,7 +191,10 @@ public final class DiskChanges {
             });
     if (result != Result.OK) {
       order(now -> now.forgetting(disk.id()));
-      throw new DiskRefusal(Kind.DISK, "%s fails: it is not used", disk.path());
+      throw new DiskRefusal(
+          Kind.DISK,
+          "%s failed while being added: check the kernel log, and replace the disk",
+          disk.path());
     }
     LOG.info("event=disk_added disk={} path={}", disk.name(), disk.path());
     return onLoop(
@@ -232,7 +237,7 @@ public final class DiskChanges {
     if (drain && onLoop(() -> disks.pool().size()) == 1) {
       throw new DiskRefusal(
           Kind.WRONG_STATE,
-          "the disk %s is the only one of this node that works: add another one first",
+          "disk %s is the only one of this node that works: add another one first",
           NodeDisk.name(id));
     }
     order(now -> now.draining(id, drain));
@@ -259,7 +264,7 @@ public final class DiskChanges {
         () ->
             new DiskRefusal(
                 Kind.UNKNOWN_DISK,
-                "this node uses no disk %s: \"ashlar disk list\" shows those that it does",
+                "this node has no disk %s: see \"ashlar disk list\"",
                 NodeDisk.name(id)));
   }
 
@@ -291,7 +296,7 @@ public final class DiskChanges {
       onLoop(() -> used(id));
       throw new DiskRefusal(
           Kind.WRONG_STATE,
-          "the disk %s got something just now, or has failed: try again",
+          "disk %s has just received a shard or failed: check \"ashlar disk list\" and retry",
           NodeDisk.name(id));
     }
     halfRemoved.put(id, disk);
@@ -315,14 +320,19 @@ public final class DiskChanges {
   private Optional<String> whyNotRemoved(NodeDisk disk) {
     DiskPool pool = disks.pool();
     if (disk.store().failed()) {
-      return pool.failed() ? Optional.of("no disk of this node works any more") : Optional.empty();
+      return pool.failed()
+          ? Optional.of("all disks of this node have failed: add a working one first")
+          : Optional.empty();
     }
     if (pool.size() == 1) {
-      return Optional.of("the disk " + disk.name() + " is the only one of this node that works");
+      return Optional.of(
+          "the disk "
+              + disk.name()
+              + " is the only one of this node that works: add another one first");
     }
     if (pool.isNeeded(disk.id())) {
       return Optional.of(
-          "the disk %s has %s shards of volumes: drain it first"
+          "disk %s holds %s shards: drain it first"
               .formatted(disk.name(), pool.shardsOn(disk.id())));
     }
     return Optional.empty();
@@ -360,8 +370,8 @@ public final class DiskChanges {
     } catch (IOException failed) {
       throw new DiskRefusal(
           Kind.DISK,
-          "the order is not kept for the next start, since the node's state directory cannot be"
-              + " written: %s; mend that and repeat it",
+          "cannot save the change in the state directory: %s; make the directory"
+              + " writable and repeat it",
           failed.getMessage());
     }
   }

@@ -51,8 +51,8 @@ final class DiskDrains {
     underWay.put(
         id,
         result == Result.NO_SPACE
-            ? "the other disks have no room for what it has"
-            : "a part of it could not be moved");
+            ? "the other disks lack the free space: grow or add a disk"
+            : "a shard could not be moved; retrying");
     timers.after(RETRY_NANOS, () -> again(id));
   }
 

@@ -12,6 +12,7 @@ import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.DeviceSelection;
 import io.ashlar.node.disk.DiskOrders;
 import io.ashlar.node.disk.NoDeviceException;
+import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.disk.RosterFile;
 import io.ashlar.node.pool.DiskOpener.Ready;
 import io.ashlar.store.DiskIdentity;
@@ -271,30 +272,36 @@ public final class DiskOpening {
     }
     if (opened.isEmpty()) {
       throw leftOut.isEmpty()
-          ? new NoDeviceException("all disks of this node were taken out of use: add one")
+          ? new NoDeviceException(
+              "all disks of this node were removed: configure a blank one with --disk or"
+                  + " --device-filter")
           : leftOut.values().iterator().next();
     }
     leftOut.forEach(
         (disk, failed) ->
             LOG.error(
-                "event=disk_left_out path={} reason=\"{}\": the node goes on without it, and what"
-                    + " it had is made anew from other nodes; put it right, or a blank one in its"
-                    + " place, and start the daemon again",
+                "event=disk_left_out path={} reason=\"{}\": its replicas are rebuilt from"
+                    + " other nodes; repair or replace the disk and restart the daemon",
                 disk,
-                failed.getMessage()));
+                Remedies.explain(failed)));
   }
 
   /** Not one that was taken out, nor another one where one was added. */
   private static boolean isWanted(Path path, DataDisk disk, DiskOrders orders) throws IOException {
     Optional<Long> id = disk.found().map(DiskIdentity::diskId);
     if (id.isPresent() && orders.removed().containsKey(id.get())) {
-      LOG.info("event=disk_not_used disk={} path={}: taken out", NodeDisk.name(id.get()), path);
+      LOG.info(
+          "event=disk_not_used disk={} path={}: it was removed; \"ashlar disk add\" reuses it",
+          NodeDisk.name(id.get()),
+          path);
       return false;
     }
     Optional<Long> added = orders.addedAt(path);
     if (added.isPresent() && !added.equals(id)) {
       throw new IOException(
-          "%s was added with the disk %s, and there is %s: \"ashlar disk add\" takes it"
+          ("%s was added as disk %s, but is now %s: reattach the original, or accept"
+                  + " this one with \"ashlar disk add\". If the daemon cannot start, delete"
+                  + " \"disk-orders\" in its state directory first")
               .formatted(
                   path,
                   NodeDisk.name(added.get()),

@@ -1,6 +1,7 @@
 package io.ashlar.node.pool;
 
 import io.ashlar.net.DataLoop;
+import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.disk.RosterFile;
 import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.store.LogStore;
@@ -43,7 +44,7 @@ public final class NodeDisks implements AutoCloseable {
       DataLoop loop) {
     this.pool = pool;
     this.disks = new ArrayList<>(disks);
-    leftOut.forEach((path, failed) -> this.leftOut.put(path, failed.getMessage()));
+    leftOut.forEach((path, failed) -> this.leftOut.put(path, Remedies.explain(failed)));
     this.roster = roster;
     this.changes = new DiskChanges(this, orders, adding, loop);
   }
@@ -117,9 +118,9 @@ public final class NodeDisks implements AutoCloseable {
   private void tellOfFailure(NodeDisk disk) {
     if (disk.store().failed() && failuresTold.add(disk)) {
       LOG.error(
-          "event=disk_failed disk={} path={} reason=\"{}\": what it had is made anew from other"
-              + " nodes; put a blank one in its place and start the daemon again, or take it out"
-              + " with \"ashlar disk remove\"",
+          "event=disk_failed disk={} path={} reason=\"{}\": its replicas are rebuilt"
+              + " from other nodes; replace it with \"ashlar disk add\" and \"ashlar disk"
+              + " remove\"",
           disk.name(),
           disk.path(),
           disk.store().failure());
@@ -131,8 +132,8 @@ public final class NodeDisks implements AutoCloseable {
     if (lost > lossesTold.getOrDefault(disk, 0L)) {
       lossesTold.put(disk, lost);
       LOG.warn(
-          "event=map_damaged disk={} path={} nodes={} last=\"{}\": what it told of is repaired from"
-              + " other copies",
+          "event=map_damaged disk={} path={} nodes={} last=\"{}\": the affected blocks"
+              + " are repaired from other replicas",
           disk.name(),
           disk.path(),
           lost,

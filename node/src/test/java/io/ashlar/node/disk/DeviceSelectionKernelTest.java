@@ -105,7 +105,7 @@ final class DeviceSelectionKernelTest {
     assertThat(select("n2", first, second)).containsExactly(first);
     assertThatThrownBy(() -> select("n2", second))
         .isInstanceOf(NoDeviceException.class)
-        .hasMessageContaining(second + ": the disk is DiskIdentity[cluster=c, node=n1");
+        .hasMessageContaining(second + ": the disk belongs to node n1 (cluster c");
   }
 
   @Test

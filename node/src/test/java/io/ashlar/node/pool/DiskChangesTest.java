@@ -233,8 +233,8 @@ final class DiskChangesTest {
       more.setLength(DiskSettings.FILE_BYTES_MIN);
     }
     try (Life life = new Life(file("first"))) {
-      assertRefused(Kind.WRONG_STATE, "something else", () -> life.changes.add(foreign, 0, false));
-      assertThat(firstBytes(foreign)).isEqualTo("something else");
+      assertRefused(Kind.WRONG_STATE, "foreign data", () -> life.changes.add(foreign, 0, false));
+      assertThat(firstBytes(foreign)).isEqualTo("foreign data");
       life.changes.add(foreign, 0, true);
       assertThat(life.used()).contains(foreign);
     }
@@ -267,7 +267,7 @@ final class DiskChangesTest {
       Path longest = Path.of("/" + "p".repeat(5_000));
       assertRefused(Kind.INVALID, "longer", () -> life.changes.add(longest, 1 << 30, false));
       Path nowhere = file("none").resolve("disk");
-      assertRefused(Kind.INVALID, "made", () -> life.changes.add(nowhere, 1 << 30, false));
+      assertRefused(Kind.INVALID, "cannot create", () -> life.changes.add(nowhere, 1 << 30, false));
     }
   }
 
@@ -409,7 +409,7 @@ final class DiskChangesTest {
     }
     Path orders = folder.resolve("disk-orders");
     Files.writeString(orders, Files.readString(orders).replace("second", "secund"));
-    assertThatThrownBy(() -> new Life(first)).hasMessageContaining("is damaged");
+    assertThatThrownBy(() -> new Life(first)).hasMessageContaining("is corrupt");
     assertThat(orders).content().contains("secund");
   }
 }

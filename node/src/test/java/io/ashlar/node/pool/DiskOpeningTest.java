@@ -126,7 +126,7 @@ final class DiskOpeningTest {
     FileDisk other = FileDisk.open(Path.of(used), 1, loop, loop);
     assertThatThrownBy(() -> use(free, used))
         .isInstanceOf(DiskInUseException.class)
-        .hasMessageContaining(used);
+        .hasMessageContainingAll(used, "stop or unmount");
     other.close();
     assertThat(use(free, used)).hasSize(2);
   }

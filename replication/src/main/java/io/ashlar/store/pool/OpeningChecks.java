@@ -19,12 +19,14 @@ final class OpeningChecks {
   static void refuseOddPools(List<Long> present) throws StoreOpenException {
     if (present.size() > Spread.DISKS_MAX) {
       throw new StoreOpenException(
-          "%s disks, and a pool takes %s: name fewer", present.size(), Spread.DISKS_MAX);
+          "found %s disks, but a pool takes at most %s: pass fewer --disk flags or"
+              + " narrow --device-filter",
+          present.size(), Spread.DISKS_MAX);
     }
     if (new TreeSet<>(present).size() < present.size()) {
       throw new StoreOpenException(
-          "two disks have the same id: one is a copy of the other, or is named twice; take one"
-              + " out");
+          "two disks have the same id, so one is a clone of the other or a second path"
+              + " to it: detach the clone, or name only one of them");
     }
   }
 
@@ -36,9 +38,9 @@ final class OpeningChecks {
       missing.removeAll(present);
       if (!missing.isEmpty()) {
         throw new StoreOpenException(
-            "the disks with the ids %s are not here, and what this node knew of its disks is lost"
-                + " with its state: they may have newer data of %s and others; bring them back, or"
-                + " the node's state, or take all of the disks away to begin with blank ones",
+            "disks %s are missing, and so is the disk roster in the state directory. They"
+                + " may hold newer data of %s and other volumes. Reattach them, restore the"
+                + " state directory, or replace all disks with blank ones",
             names(missing), meta.volume());
       }
     }
@@ -51,9 +53,9 @@ final class OpeningChecks {
   static void refuseToBeginAnew(Known known) throws StoreOpenException {
     if (!known.disks().isEmpty() && !known.failed()) {
       throw new StoreOpenException(
-          "none of the disks that this node had in use is here (ids %s), only blank ones: bring"
-              + " them back, or, if they are lost for good, remove the file \"disks\" from the"
-              + " node's state directory to begin anew",
+          "this node's disks %s are missing, and only blank ones were found. Check that"
+              + " they are attached and mounted. If they are lost for good, delete the file"
+              + " \"disks\" in the state directory to start empty",
           names(known.disks()));
     }
   }
