@@ -7,6 +7,7 @@ import io.ashlar.control.v1.DrainDiskRequest;
 import io.ashlar.control.v1.ListDisksRequest;
 import io.ashlar.control.v1.RemoveDiskRequest;
 import io.ashlar.model.ByteSizes;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -144,9 +145,22 @@ abstract class DiskVerb implements Callable<Integer> {
           told = now;
         }
         Thread.sleep(POLL_MILLIS);
-        disk = again(node, disk);
+        disk = again(node);
+      }
+      if (disk.getState() == Disk.State.FAILED) {
+        throw aborted(
+            "disk %s has failed (%s). Its data is rebuilt from other replicas; keep the disk if a"
+                + " volume has none, otherwise run \"ashlar disk remove\"",
+            id, disk.getDetail());
+      }
+      if (!cancel && disk.getState() == Disk.State.IN_USE) {
+        throw aborted("the drain of disk %s was cancelled; repeat the command to resume it", id);
       }
       out.println("disk " + id + " is " + state(disk));
+    }
+
+    private static StatusRuntimeException aborted(String format, Object... arguments) {
+      return Status.ABORTED.withDescription(format.formatted(arguments)).asRuntimeException();
     }
 
     private static String left(Disk disk) {
@@ -154,8 +168,7 @@ abstract class DiskVerb implements Callable<Integer> {
       return disk.getDetail().isEmpty() ? left : left + ": " + disk.getDetail();
     }
 
-    /** The disk as it is now; FAILED if it is not there any more. */
-    private Disk again(DisksBlockingStub node, Disk last) {
+    private Disk again(DisksBlockingStub node) {
       return node
           .withDeadlineAfter(java.time.Duration.ofMinutes(1))
           .list(ListDisksRequest.getDefaultInstance())
@@ -163,7 +176,8 @@ abstract class DiskVerb implements Callable<Integer> {
           .stream()
           .filter(disk -> disk.getDiskId().equals(id))
           .findFirst()
-          .orElse(last.toBuilder().setState(Disk.State.FAILED).build());
+          .orElseThrow(
+              () -> aborted("disk %s is no longer in the pool: see \"ashlar disk list\"", id));
     }
   }
 
