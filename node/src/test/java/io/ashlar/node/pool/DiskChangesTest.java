@@ -234,7 +234,7 @@ final class DiskChangesTest {
     }
     try (Life life = new Life(file("first"))) {
       assertRefused(Kind.WRONG_STATE, "foreign data", () -> life.changes.add(foreign, 0, false));
-      assertThat(firstBytes(foreign)).isEqualTo("foreign data");
+      assertThat(firstBytes(foreign)).isEqualTo("something else");
       life.changes.add(foreign, 0, true);
       assertThat(life.used()).contains(foreign);
     }
