@@ -2,7 +2,7 @@
 <!--
   picocli as its authors publish it, but compiled for our Java: the classes in its jar are of a version (Java 5) that
   no AOT cache takes, and reading a node daemon's options would be a quarter of a restart
-  (docs/decisions/aot-in-the-image.md).
+  (docs/internals/node-daemon.md#aot-cache).
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"

@@ -18,7 +18,7 @@ import javax.net.ssl.SSLSession;
  * replaces another is used by every connection from then on; those that are open stay. Thread-safe.
  *
  * <p>BoringSSL does the work where Netty brings it for the platform, else the JDK
- * (docs/decisions/certificates.md).
+ * (docs/internals/security.md).
  */
 public final class Tls {
   private static final String PROTOCOL = "TLSv1.3";
