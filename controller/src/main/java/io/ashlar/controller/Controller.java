@@ -28,6 +28,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.VolumeReconciler;
 import io.ashlar.controller.state.ControllerRecord;
 import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.StoreClock;
 import io.ashlar.controller.telemetry.ControllerReports;
 import io.ashlar.controller.telemetry.NodeStats;
@@ -152,7 +153,8 @@ public final class Controller implements AutoCloseable {
             new ClusterIdentity(store, rng::nextLong),
             controllers,
             Optional.of(features),
-            supervision.rollouts()::notReadyReason);
+            supervision.rollouts()::notReadyReason,
+            key -> metadata.volumes.cached().get(key).map(Versioned::value));
     Leadership leadership = leadership(config, cluster, supervision, metrics);
     part(backend.election().stand(leadership));
     WrappingKeys keys =

@@ -10,6 +10,7 @@ import io.ashlar.disk.KeptMemory;
 import io.ashlar.env.Clock;
 import io.ashlar.env.Rng;
 import io.ashlar.http.HttpEndpoint;
+import io.ashlar.http.VolumeLabels;
 import io.ashlar.keys.KeySources;
 import io.ashlar.net.DataLoop;
 import io.ashlar.net.NettyTransport;
@@ -23,6 +24,7 @@ import io.ashlar.node.agent.NodeAgentService;
 import io.ashlar.node.agent.NodeStatsService;
 import io.ashlar.node.agent.NodeStatus;
 import io.ashlar.node.agent.SeenStoreAge;
+import io.ashlar.node.agent.VolumeClaims;
 import io.ashlar.node.agent.VolumeProblems;
 import io.ashlar.node.attach.AttachmentKeys;
 import io.ashlar.node.attach.AttachmentNotes;
@@ -133,6 +135,7 @@ final class NodeDaemon implements AutoCloseable {
     this.stateDir = StateDir.open(config.stateDir(), rng);
     ClusterFeatureLevel level = new ClusterFeatureLevel(stateDir.path().resolve("feature-level"));
     NodeStatus status = new NodeStatus(level, problems);
+    VolumeClaims claims = new VolumeClaims(metrics::volumeIds, clock);
     this.memory = memory();
     Optional<String> cluster = stateDir.cluster();
     Optional<Opening<NodeDisks>> opening = cluster.map(this::beginToOpenDisks);
@@ -148,7 +151,7 @@ final class NodeDaemon implements AutoCloseable {
             sampler::pools,
             new PeerAddresses(loop, transport)::update,
             new SeenStoreAge(stateDir.path().resolve("store-age")),
-            status);
+            status.and(claims));
     controller.start();
     String clusterId = cluster.isPresent() ? cluster.get() : learnedCluster();
     this.disks = opening.isPresent() ? opening.get().result() : openDisks(clusterId);
@@ -201,7 +204,10 @@ final class NodeDaemon implements AutoCloseable {
     metrics.node(level::current);
     this.http =
         new HttpEndpoint(
-            config.httpListen().address(), metrics::scrape, () -> ready, status::notReadyReason);
+            config.httpListen().address(),
+            () -> VolumeLabels.add(metrics.scrape(), claims::of),
+            () -> ready,
+            status::notReadyReason);
     ready = true;
     this.kubelet = config.kubelet().map(KubeletRegistration::new);
     kubelet.ifPresent(KubeletRegistration::start);

@@ -4,8 +4,11 @@ import io.ashlar.controller.failover.FenceObserver;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.nodes.VolumeHealthView;
+import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.csi.server.CallObserver;
+import io.ashlar.http.VolumeLabels;
+import io.ashlar.http.VolumeLabels.Claim;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
@@ -14,7 +17,10 @@ import io.micrometer.core.instrument.Timer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -23,36 +29,23 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final Timer fences =
-      Timer.builder("ashlar.fence")
-          .description("Fences that hold, and how long they took")
+      Timer.builder("ashlar.fence").description("Duration of completed fences").register(registry);
+  private final MultiGauge nodeReachable =
+      MultiGauge.builder("ashlar.node.reachable")
+          .description("1 if this controller has a recent heartbeat of the node")
           .register(registry);
-  private final MultiGauge inSync =
-      MultiGauge.builder("ashlar.volume.copies.in.sync")
-          .description("In-sync replicas of a volume on reachable nodes")
-          .register(registry);
-  private final MultiGauge wanted =
-      MultiGauge.builder("ashlar.volume.copies.wanted")
-          .description("Copies that a volume should have")
-          .register(registry);
-  private final MultiGauge size =
-      MultiGauge.builder("ashlar.volume.size.bytes")
-          .description("Size of a volume")
-          .register(registry);
-
-  private final MultiGauge healthy =
-      MultiGauge.builder("ashlar.volume.healthy")
-          .description("1 unless a volume is degraded, blocked or has a fault")
-          .register(registry);
-  private final VolumeHealthView health;
+  private final NodeDirectory nodes;
+  private final VolumeGauges volumeGauges;
   private volatile List<VolumeRecord> volumes = List.of();
 
   public ControllerMetrics(NodeDirectory nodes) {
-    health = new VolumeHealthView(nodes);
+    this.nodes = nodes;
+    volumeGauges = new VolumeGauges(registry, new VolumeHealthView(nodes));
     Gauge.builder("ashlar.nodes", nodes, directory -> directory.all().size())
         .description("Registered nodes")
         .register(registry);
     Gauge.builder("ashlar.nodes.reachable", nodes, ControllerMetrics::reachable)
-        .description("Nodes that were heard of lately")
+        .description("Nodes with a recent heartbeat")
         .register(registry);
   }
 
@@ -73,7 +66,7 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
   /** Whether this controller does the work that one of them does; asked with every scrape. */
   public void showLeadership(BooleanSupplier leads) {
     Gauge.builder("ashlar.leader", leads, asked -> asked.getAsBoolean() ? 1 : 0)
-        .description("1 at the controller that leads")
+        .description("1 on the leading controller")
         .strongReference(true) // nobody else keeps it
         .register(registry);
   }
@@ -81,7 +74,7 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
   @Override
   public void finished(String method, String code, Duration took) {
     Timer.builder("ashlar.csi.call")
-        .description("CSI calls by method and code")
+        .description("CSI call latency")
         .tags("method", method, "code", code)
         .publishPercentileHistogram()
         .register(registry)
@@ -98,28 +91,20 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
     volumes = current;
   }
 
-  private void register(List<VolumeRecord> volumes) {
-    inSync.register(rows(volumes, record -> health.of(record).available()), true);
-    healthy.register(rows(volumes, record -> health.of(record).abnormal() ? 0 : 1), true);
-    wanted.register(rows(volumes, record -> record.spec().copies()), true);
-    size.register(rows(volumes, record -> record.spec().sizeBytes()), true);
-  }
-
-  /** One figure of a volume. */
-  @FunctionalInterface
-  private interface Figure {
-    long of(VolumeRecord record);
-  }
-
-  private static List<Row<?>> rows(List<VolumeRecord> volumes, Figure figure) {
-    return volumes.stream()
-        .<Row<?>>map(record -> Row.of(Tags.of("volume", record.id().value()), figure.of(record)))
-        .toList();
+  private static Row<?> reachability(NodeStatus node) {
+    return Row.of(Tags.of("node", node.id().value()), node.reachable() ? 1 : 0);
   }
 
   /** In Prometheus' text format. */
   public synchronized String scrape() {
-    register(volumes);
-    return registry.scrape();
+    List<VolumeRecord> current = volumes;
+    volumeGauges.update(current);
+    nodeReachable.register(
+        nodes.all().stream().map(ControllerMetrics::reachability).toList(), true);
+    Map<String, ClaimState> claims = new HashMap<>();
+    current.forEach(it -> it.spec().claim().ifPresent(claim -> claims.put(it.id().value(), claim)));
+    return VolumeLabels.add(
+        registry.scrape(),
+        id -> Optional.ofNullable(claims.get(id)).map(it -> new Claim(it.namespace(), it.name())));
   }
 }

@@ -1,11 +1,14 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.control.v1.ClaimName;
 import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.NodesGrpc;
 import io.ashlar.control.v1.RegisterReply;
 import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.controller.state.NodeRecord;
+import io.ashlar.controller.state.VolumeKeys;
+import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.StoreClock;
 import io.ashlar.controller.upgrade.FeatureGate;
 import io.ashlar.model.FeatureLevel;
@@ -24,6 +27,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
   private final Supplier<List<String>> controllers;
   private final Optional<FeatureGate> features;
   private final Function<NodeId, Optional<String>> notReadyReason;
+  private final Function<String, Optional<VolumeRecord>> volumes;
 
   /**
    * @param controllers where all of them listen; empty if there is only this one
@@ -33,12 +37,20 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
       StoreClock clock,
       ClusterIdentity cluster,
       Supplier<List<String>> controllers) {
-    this(nodes, clock, cluster, controllers, Optional.empty(), _ -> Optional.empty());
+    this(
+        nodes,
+        clock,
+        cluster,
+        controllers,
+        Optional.empty(),
+        _ -> Optional.empty(),
+        _ -> Optional.empty());
   }
 
   /**
    * @param features empty to stay at the first feature level
    * @param notReadyReason why a rollout must wait for a node; must not block
+   * @param volumes finds a record by key; must not block
    */
   public NodesService(
       NodeDirectory nodes,
@@ -46,7 +58,9 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
       ClusterIdentity cluster,
       Supplier<List<String>> controllers,
       Optional<FeatureGate> features,
-      Function<NodeId, Optional<String>> notReadyReason) {
+      Function<NodeId, Optional<String>> notReadyReason,
+      Function<String, Optional<VolumeRecord>> volumes) {
+    this.volumes = volumes;
     this.features = features;
     this.notReadyReason = notReadyReason;
     this.nodes = nodes;
@@ -88,6 +102,9 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
             .addAllControllers(controllers.get());
     features.ifPresent(gate -> reply.setFeatureLevel(gate.level()));
     notReadyReason.apply(caller).ifPresent(reply::setNotReadyReason);
+    for (String id : request.getClaimsWantedList()) {
+      claimOf(id).ifPresent(claim -> reply.putClaims(id, claim));
+    }
     reply.getStoreAgeBuilder().setEra(clock.age().era()).setTicks(clock.age().ticks());
     for (NodeStatus node : nodes.all()) {
       reply
@@ -97,6 +114,14 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     }
     observer.onNext(reply.build());
     observer.onCompleted();
+  }
+
+  private Optional<ClaimName> claimOf(String volumeId) {
+    return VolumeKeys.ofId(volumeId)
+        .flatMap(volumes)
+        .filter(record -> record.id().value().equals(volumeId))
+        .flatMap(record -> record.spec().claim())
+        .map(it -> ClaimName.newBuilder().setNamespace(it.namespace()).setName(it.name()).build());
   }
 
   /** Supported levels are not stored, so a restarted controller has the node register again. */

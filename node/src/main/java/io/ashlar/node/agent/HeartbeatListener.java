@@ -14,4 +14,8 @@ public interface HeartbeatListener {
    * @return receives the reply to this heartbeat, unless the controller does not know the node
    */
   Consumer<HeartbeatReply> sending(HeartbeatRequest.Builder request);
+
+  default HeartbeatListener and(HeartbeatListener other) {
+    return request -> sending(request).andThen(other.sending(request));
+  }
 }

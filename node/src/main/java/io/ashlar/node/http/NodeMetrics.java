@@ -74,28 +74,31 @@ public final class NodeMetrics {
             kind,
             Timer.builder("ashlar_volume_io")
                 .tags(withKind)
-                .description("Time from a front-end's request to its answer.")
+                .description("Request latency. The rate of _count is IOPS.")
                 .publishPercentileHistogram()
                 .minimumExpectedValue(Duration.ofNanos(20_000))
                 .maximumExpectedValue(Duration.ofSeconds(30))
                 .register(registry));
-        bytes.put(kind, counter("ashlar_volume_bytes", "Bytes asked for.", withKind));
+        bytes.put(
+            kind,
+            counter("ashlar_volume_bytes", "Bytes requested. Its rate is throughput.", withKind));
       }
-      errors = counter("ashlar_volume_errors", "Requests answered with an error.", tags);
+      errors = counter("ashlar_volume_errors", "Failed requests.", tags);
       meters.addAll(latency.values());
       meters.addAll(bytes.values());
       meters.add(errors);
-      meters.add(gauge("ashlar_volume_in_sync_copies", "Copies in sync.", tags, inSync::get));
+      meters.add(
+          gauge("ashlar_volume_in_sync_copies", "Size of the in-sync set.", tags, inSync::get));
       meters.add(
           gauge(
               "ashlar_volume_resync_done_bytes",
-              "Moved by the resync under way.",
+              "Bytes that the current resync has copied.",
               tags,
               resyncDone::get));
       meters.add(
           gauge(
               "ashlar_volume_resync_left_bytes",
-              "Left for the resync under way.",
+              "Bytes that the current resync has left to copy.",
               tags,
               resyncLeft::get));
       meters.add(
@@ -103,7 +106,7 @@ public final class NodeMetrics {
       meters.add(
           gauge(
               "ashlar_volume_member_removals",
-              "Members removed from the set.",
+              "Replicas that the coordinator removed from the in-sync set.",
               tags,
               removals::get));
     }
@@ -251,17 +254,19 @@ public final class NodeMetrics {
 
     DiskMeters(String id) {
       tags = Tags.of("disk", id);
-      gauge("ashlar_disk_bytes", "Size of the disk, for data.", tags, bytes::get);
-      gauge("ashlar_disk_free_bytes", "Free on the disk.", tags, freeBytes::get);
-      gauge("ashlar_disk_failed", "1 if the disk has failed since the start.", tags, failed::get);
-      corruptBlocks = counted("corrupt_blocks", "Blocks found damaged, each time they were read.");
-      repairedBlocks =
-          counted("repaired_blocks", "Damaged blocks that another copy has made good.");
-      lostNodes =
-          counted("lost_map_nodes", "Damaged parts of maps; what they told of is repaired.");
-      scrubbedBytes = counted("scrubbed_bytes", "Bytes of the log looked through for damage.");
+      gauge("ashlar_disk_bytes", "Usable space of the disk.", tags, bytes::get);
+      gauge("ashlar_disk_free_bytes", "Free space of the disk.", tags, freeBytes::get);
+      gauge(
+          "ashlar_disk_failed",
+          "1 if the disk has failed since the daemon started.",
+          tags,
+          failed::get);
+      corruptBlocks = counted("corrupt_blocks", "Corrupt blocks, counted on each read.");
+      repairedBlocks = counted("repaired_blocks", "Blocks repaired from another replica.");
+      lostNodes = counted("lost_map_nodes", "Corrupt index pages.");
+      scrubbedBytes = counted("scrubbed_bytes", "Bytes scrubbed.");
       checkpoints = counted("checkpoints", "Checkpoints written.");
-      collectedBlocks = counted("collected_blocks", "Blocks that collection has moved.");
+      collectedBlocks = counted("collected_blocks", "Blocks moved by garbage collection.");
     }
 
     private AtomicLong counted(String name, String help) {
@@ -311,17 +316,17 @@ public final class NodeMetrics {
           List.of(
               gauge(
                   "ashlar_replica_mapped_bytes",
-                  "Data of the volume that the copy on this node holds.",
+                  "Data in this node's replica, before compression.",
                   tags,
                   mappedBytes::get),
               gauge(
                   "ashlar_replica_stored_bytes",
-                  "What that takes on the disks, compressed.",
+                  "Data in this node's replica, after compression.",
                   tags,
                   storedBytes::get),
               gauge(
                   "ashlar_replica_snapshot_bytes",
-                  "Data that the copy on this node holds for snapshots only.",
+                  "Data kept only for snapshots, before compression.",
                   tags,
                   snapshotBytes::get));
     }
@@ -329,17 +334,25 @@ public final class NodeMetrics {
 
   /** A pool's space, asked for at every scrape. */
   public void pool(String name, Supplier<Number> totalBytes, Supplier<Number> freeBytes) {
-    gauge("ashlar_pool_bytes", "Size of the pool.", Tags.of("pool", name), totalBytes);
-    gauge("ashlar_pool_free_bytes", "Free in the pool.", Tags.of("pool", name), freeBytes);
+    gauge("ashlar_pool_bytes", "Usable space of the pool.", Tags.of("pool", name), totalBytes);
+    gauge("ashlar_pool_free_bytes", "Free space of the pool.", Tags.of("pool", name), freeBytes);
   }
 
   /** Counts a CSI call. */
   public void csiCall(String method, String code, Duration duration) {
     Timer.builder("ashlar_csi_call")
         .tags("method", method, "code", code)
-        .description("CSI calls.")
+        .description("CSI call latency.")
         .register(registry)
         .record(duration);
+  }
+
+  /** The volumes that have series. */
+  public Set<String> volumeIds() {
+    Set<String> ids = new HashSet<>();
+    volumes.keySet().forEach(id -> ids.add(id.value()));
+    replicas.keySet().forEach(id -> ids.add(id.value()));
+    return ids;
   }
 
   public String scrape() {
