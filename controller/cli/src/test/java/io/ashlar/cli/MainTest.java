@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -116,5 +117,24 @@ final class MainTest {
         .doesNotContain("encryption");
     assertThat(run("volume", "create", "--help")).isZero();
     assertThat(out.toString()).contains("encryption");
+  }
+
+  @Test
+  void completesCommandsOptionsAndValues() {
+    CommandLine root = Main.commandLine();
+    assertThat(CompletionCommand.candidates(root, List.of("volume", "unm")))
+        .containsExactly("unmount");
+    assertThat(CompletionCommand.candidates(root, List.of("top", "--so")))
+        .containsExactly("--sort");
+    assertThat(CompletionCommand.candidates(root, List.of("top", "--sort", "")))
+        .containsExactly("iops", "latency", "throughput");
+  }
+
+  @Test
+  void namesCannotControlTheTerminal() throws Exception {
+    try (CannedServer _ = answers("200 {\"items\":[{\"name\":\"a\\u001b[2J\"}]}")) {
+      assertThat(run("volume", "list", "--timeout=1h", server())).isZero();
+    }
+    assertThat(out.toString()).contains("a?[2J");
   }
 }

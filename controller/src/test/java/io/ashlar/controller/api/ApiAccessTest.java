@@ -3,6 +3,8 @@ package io.ashlar.controller.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.controller.TestCluster;
 import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.tls.Pem;
@@ -20,6 +22,8 @@ import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -30,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The API over the network: with TLS, and for those who have the token. */
 final class ApiAccessTest {
   private static final String TOKEN = "0123456789abcdef0123456789abcdef";
+
+  private static final String VIEWER = "v".repeat(32);
 
   @TempDir Path folder;
   private final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
@@ -45,6 +51,7 @@ final class ApiAccessTest {
         Pem.of(List.of(authority.issue(keys.getPublic(), "localhost", Instant.now()))));
     Files.writeString(folder.resolve("tls.key"), Pem.of(keys.getPrivate()));
     tokenFile = Files.writeString(folder.resolve("token"), TOKEN + "\n");
+    Files.writeString(folder.resolve("users"), "ops viewer " + VIEWER);
     cluster = new TestCluster(folder, 0, Duration.ofSeconds(5));
     cluster.stopController();
     cluster.serveApi(remote());
@@ -53,7 +60,12 @@ final class ApiAccessTest {
   }
 
   private ApiServer.Remote remote() {
-    return new ApiServer.Remote(new InetSocketAddress("localhost", 0), folder, tokenFile);
+    return new ApiServer.Remote(
+        new InetSocketAddress("localhost", 0),
+        folder,
+        tokenFile,
+        folder.resolve("users"),
+        "localhost");
   }
 
   private SSLContext trusting() throws Exception {
@@ -118,5 +130,56 @@ final class ApiAccessTest {
         .hasMessageContaining("has 6 characters");
     Files.writeString(tokenFile, TOKEN);
     cluster.startController();
+  }
+
+  private HttpResponse<String> send(String method, String path, String... headers)
+      throws Exception {
+    return client.send(
+        HttpRequest.newBuilder(
+                URI.create(
+                    "https://localhost:" + cluster.controller().apiPort() + "/api/v1" + path))
+            .method(method, HttpRequest.BodyPublishers.noBody())
+            .headers(headers)
+            .build(),
+        BodyHandlers.ofString());
+  }
+
+  @Test
+  void everyRouteNeedsATokenAndEveryChangeAnAdmin() throws Exception {
+    JsonNode paths =
+        new ObjectMapper()
+            .readTree(send("GET", "/openapi.json", "X-Ashlar-Token", VIEWER).body())
+            .path("paths");
+    assertThat(paths).isNotEmpty();
+    for (Map.Entry<String, JsonNode> route : paths.properties()) {
+      String path = route.getKey().replaceAll("[{}]", "");
+      for (String method : List.of("GET", "POST", "PUT", "PATCH", "DELETE")) {
+        if (route.getValue().has(method.toLowerCase(Locale.ROOT))) {
+          assertThat(send(method, path, "Accept", "*/*").statusCode()).as(path).isEqualTo(401);
+          if (!method.equals("GET") && !path.equals("/session")) {
+            assertThat(send(method, path, "X-Ashlar-Token", VIEWER).statusCode())
+                .as(path)
+                .isEqualTo(403);
+          }
+        }
+      }
+    }
+  }
+
+  @Test
+  void crossSiteRequestsAreRefusedEvenWithAToken() throws Exception {
+    assertThat(
+            send("GET", "/nodes", "X-Ashlar-Token", TOKEN, "Origin", "https://other.invalid")
+                .statusCode())
+        .isEqualTo(403);
+    assertThat(
+            send("GET", "/nodes", "X-Ashlar-Token", TOKEN, "Sec-Fetch-Site", "same-site")
+                .statusCode())
+        .isEqualTo(403);
+    HttpResponse<String> own =
+        send("GET", "/whoami", "X-Ashlar-Token", VIEWER, "Sec-Fetch-Site", "same-origin");
+    assertThat(own.body()).contains("ops", "viewer");
+    assertThat(own.headers().firstValue("Content-Security-Policy").orElseThrow())
+        .contains("default-src");
   }
 }

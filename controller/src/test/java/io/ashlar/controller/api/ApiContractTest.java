@@ -617,4 +617,20 @@ final class ApiContractTest {
     assertThat(api.get("/volumes/modified").body().path("compression").asText()).isEqualTo("lz4");
     api.ask("DELETE", "/volumes/modified", null);
   }
+
+  @Test
+  void reportsWorkWithNodesThatSendNoStatistics() throws Exception {
+    assertThat(create("reported").body().has("usedBytes")).isFalse();
+    assertThat(api.ask("PUT", "/volumes/reported/attachments/node-1", "{}").status())
+        .isEqualTo(200);
+    assertThat(api.get("/io").body().path("items")).isEmpty();
+    assertThat(api.get("/disks?node=node-1").body().path("missingNodes")).hasSize(1);
+    assertThat(api.ask("POST", "/nodes/node-1/disks", "{\"path\":\"/absent\"}").text("detail"))
+        .contains("older release");
+    assertThat(api.get("/status").body().at("/volumes/total").asInt()).isPositive();
+    assertThat(api.get("/events?volume=reported").body().findValuesAsText("user"))
+        .containsOnly(api.get("/whoami").text("user"));
+    assertThat(api.ask("DELETE", "/volumes/reported/attachments/node-1", null).status())
+        .isEqualTo(204);
+  }
 }

@@ -101,7 +101,9 @@ public final class LocalVolumeMain {
         return exit(0, node);
       } catch (StatusRuntimeException failed) {
         String reason = String.valueOf(failed.getStatus().getDescription());
-        if (!RETRYABLE.contains(failed.getStatus().getCode())) {
+        // The kubelet retries an unmount while files are open; a user wants to know at once.
+        if (!RETRYABLE.contains(failed.getStatus().getCode())
+            || reason.contains("target is busy")) {
           return exit(1, reason);
         }
         if (!reason.equals(waitingFor)) {

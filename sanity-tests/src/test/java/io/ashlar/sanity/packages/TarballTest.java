@@ -118,6 +118,8 @@ final class TarballTest {
     csi(second, "Unmount", second);
     csi(controller, "Detach", second);
     assertThat(second.run("findmnt -l")).doesNotContain("/mnt/data", "/mnt/staging");
+    assertThat(controller.run(guide("Mount a volume")).lines()).contains("file");
+    assertThat(controller.run("/opt/ashlar/bin/kubectl-ashlar --version")).matches("ashlar \\d.*");
   }
 
   private void mount(Host node) throws Exception {

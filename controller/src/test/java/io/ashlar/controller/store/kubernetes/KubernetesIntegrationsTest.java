@@ -3,15 +3,21 @@ package io.ashlar.controller.store.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.control.HostPort;
+import io.ashlar.controller.access.Authenticator;
+import io.ashlar.controller.access.Caller;
+import io.ashlar.controller.access.Role;
 import io.ashlar.controller.admission.PluginNodes;
 import io.ashlar.controller.kubernetes.ClusterKeySecret;
+import io.ashlar.controller.kubernetes.KubernetesAuthenticator;
 import io.ashlar.controller.kubernetes.NamedSecrets;
 import io.ashlar.controller.kubernetes.PodPlacement;
+import io.ashlar.controller.state.Sha256;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.tls.CertificateAuthority;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -183,5 +189,22 @@ final class KubernetesIntegrationsTest {
         """
             .formatted(name, owner, node, claim));
     return client.pods().inNamespace(NAMESPACE).withName(name).require().getSpec().getAffinity();
+  }
+
+  @Test
+  void aSessionNamesItsCreatorUntilItExpiresOrEnds() throws Exception {
+    String token = "ashlar-session-test";
+    String name = "ashlar-session-" + Sha256.hex(token);
+    create(
+        Files.readString(Path.of("cli/src/main/resources/io/ashlar/cli/session.yaml"))
+            .replace("metadata:", "metadata:\n  name: " + name)
+            .replace("\nspec:", "\nspec:\n  username: someone-else"));
+    Authenticator now = new KubernetesAuthenticator(client, Instant::now);
+    Authenticator later = new KubernetesAuthenticator(client, () -> Instant.now().plusSeconds(601));
+    assertThat(now.authenticate(token)).contains(new Caller("admin", Role.ADMIN));
+    assertThat(now.authenticate(name)).isEmpty();
+    assertThat(later.authenticate(token)).isEmpty();
+    now.signOut(token);
+    assertThat(now.authenticate(token)).isEmpty();
   }
 }

@@ -1,0 +1,128 @@
+package io.ashlar.sanity.operator;
+
+import static io.ashlar.testing.Eventually.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.sanity.cluster.DevCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The CLI on a cluster without Kubernetes: mounts, telemetry, disks, and the loss of a node. */
+@Tag("kernel")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class OperatorCommandsTest {
+  private static final Path TOP = Path.of(System.getProperty("ashlar.top", ".."));
+
+  @TempDir private static Path work;
+  private static DevCluster cluster;
+  private static Shell node1;
+  private static Shell node2;
+
+  @BeforeAll
+  static void start() throws Exception {
+    Files.createSymbolicLink(work.resolve("ashlar"), TOP.resolve("deploy/launch"));
+    cluster = DevCluster.up(TOP, work.resolve("c"), 2, "--tls");
+    node1 = shell("node1");
+    node2 = shell("node2");
+  }
+
+  private static Shell shell(String node) {
+    return new Shell(
+        cluster.execCommand(
+            node,
+            List.of(
+                "env",
+                "--chdir=" + cluster.folder(node),
+                "PATH=" + work + ":" + System.getenv("PATH"),
+                "ASHLAR_API=unix://" + cluster.apiSocket(),
+                "CSI_ENDPOINT=unix://" + cluster.socket(node))));
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    if (cluster != null) {
+      cluster.keepLogs(TOP.resolve("target/operator-logs"));
+      cluster.close();
+    }
+  }
+
+  @Test
+  void aMountedVolumeReportsItsUsageAndIo() throws Exception {
+    node1.run("ashlar volume create files --size 128M replicas=1 compression=lz4");
+    assertThat(node1.run("ashlar volume mount files mnt --options noatime; findmnt mnt"))
+        .contains("ext4", "noatime");
+    node1.run("seq -f %0100g 100000 >mnt/file; sync -f mnt");
+    assertThat(
+            node1.run(
+                "(while :; do dd if=mnt/file of=/dev/null iflag=direct bs=64K status=none; [ ! -e"
+                    + " done ] || break; sleep 0.2; done) & ashlar top; touch done; wait"))
+        .containsPattern("files +node1 +[1-9]");
+    node1.run(
+        "ashlar volume get files -o json | jq -e '.usedBytes > 1e7 and .storedBytes > 0 and"
+            + " .storedBytes < .usedBytes / 2'");
+    assertThat(node2.fails(1, "ashlar volume mount files mnt")).contains("attached to node node1");
+    assertThat(node2.fails(1, "ashlar volume detach files")).contains("may still be using it");
+    assertThat(node1.fails(1, "ashlar volume unmount files 3<mnt/file")).contains("busy");
+    node1.run("ashlar volume unmount files");
+    assertThat(node2.run("ashlar volume mount files mnt --read-only; wc -l mnt/file"))
+        .contains("100000");
+    assertThat(node2.fails(1, "touch mnt/other")).contains("Read-only");
+    node2.run("ashlar volume unmount files");
+  }
+
+  @Test
+  void aNodeWithoutApiAccessMountsARawVolume() throws Exception {
+    String id =
+        node1.run(
+            "ashlar volume create raw --size 16M --file-system none replicas=1 -o json | jq -r"
+                + " .id");
+    String mount =
+        node1.run("ashlar volume attach raw node2 | tail -n 1").replace("PATH", "device");
+    node2.run(
+        "ASHLAR_API=unix://$PWD/absent.sock; %s; test -b device; ashlar volume unmount --local %s; test ! -e device"
+            .formatted(mount, id));
+    assertThat(node1.run("ashlar volume detach raw")).contains("is detached");
+  }
+
+  @Test
+  void aDiskIsReplacedFromAnotherMachine() throws Exception {
+    String old = node1.run("ashlar disk list --node node2 -o json | jq -r '.items[0].id'");
+    assertThat(node1.fails(1, "ashlar disk remove --node node2 " + old)).contains("node node2");
+    String add =
+        "ashlar disk add --node node2 --size 1G " + cluster.folder("node2").resolve("disk2");
+    assertThat(node1.run(add)).contains("in-use");
+    assertThat(node1.run("ashlar disk drain --node node2 " + old)).contains("drained");
+    node1.run("ashlar disk remove --node node2 " + old);
+    assertThat(node1.run("ashlar disk list -A"))
+        .contains("node1", "disk2")
+        .doesNotContainPattern("node2 +" + old);
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void aVolumeIsTakenFromALostNode() throws Exception {
+    node2.run(
+        "ashlar volume create moved --size 64M replicas=1; ashlar volume mount moved moved; echo"
+            + " kept >moved/file; sync -f moved");
+    await(() -> node1.run("ashlar status").contains("Data is safe"));
+    cluster.act("poweroff", "node2");
+    await(() -> node1.run("ashlar status").contains("Node node2 is unreachable"));
+    assertThat(node1.fails(1, "ashlar status --check"))
+        .contains("redundancy is reduced", "moved", "$ ashlar node drain node2");
+    assertThat(
+            node1.run(
+                "ashlar volume detach moved --force; ashlar volume mount moved moved; cat"
+                    + " moved/file"))
+        .endsWith("kept");
+    assertThat(node1.run("ashlar events --volume moved")).contains("VolumeDegraded", "force=true");
+  }
+}
