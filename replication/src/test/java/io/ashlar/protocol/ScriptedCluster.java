@@ -64,6 +64,10 @@ final class ScriptedCluster implements CoordinatorEffects {
    *     coordinator is on the first
    */
   ScriptedCluster(ReplicaState... states) {
+    this(BLOCKS, states);
+  }
+
+  ScriptedCluster(int blocks, ReplicaState... states) {
     List<Member> all = new ArrayList<>();
     for (int i = 1; i <= states.length; i++) {
       members.add(new ScriptedMember(this));
@@ -74,7 +78,7 @@ final class ScriptedCluster implements CoordinatorEffects {
         new VolumeView(
             new VolumeId("v"),
             1,
-            (long) BLOCKS * Blocks.BLOCK_BYTES,
+            (long) blocks * Blocks.BLOCK_BYTES,
             states.length - 1,
             mode,
             Compression.LZ4,
@@ -274,6 +278,10 @@ final class ScriptedCluster implements CoordinatorEffects {
 
   CompletableFuture<Status> trim(int block) {
     return submit(Kind.TRIM, block, null);
+  }
+
+  CompletableFuture<Status> trim(int block, int blocks) {
+    return submit(Kind.TRIM, block, blocks, null);
   }
 
   CompletableFuture<Status> read(int block) {

@@ -53,6 +53,7 @@ public final class RequestDispatcher {
   /** Writes being compressed on the offload thread. */
   private final Set<WriteOp> compressing = new HashSet<>();
 
+  private final TrimThrottle trims = new TrimThrottle();
   private boolean ended;
 
   private record Edge(Payload bytes, int offsetInBlock) {}
@@ -93,6 +94,9 @@ public final class RequestDispatcher {
   }
 
   public void endSession(long session) {
+    trims
+        .cancel(client -> client.session == session)
+        .forEach(client -> partDone(client, Status.SHUT_DOWN));
     writes.dropSession(session);
     for (ClientRequest client : List.copyOf(deferred)) {
       if (client.session == session) {
@@ -161,6 +165,7 @@ public final class RequestDispatcher {
     while (!deferred.isEmpty() && mayStart(deferred.peek())) {
       start(deferred.poll());
     }
+    submitTrims();
     for (WriteOp op : writes.lockAvailable()) {
       Edge edge = edges.remove(op);
       if (edge == null) {
@@ -300,7 +305,23 @@ public final class RequestDispatcher {
 
   private void submitAll(ClientRequest client, List<WriteOp> ops) {
     client.partsAdded(ops.size());
-    ops.forEach(writes::submit);
+    for (WriteOp op : ops) {
+      if (op.isRange()) {
+        trims.add(op);
+        submitTrims();
+      } else {
+        writes.submit(op);
+      }
+    }
+  }
+
+  private void submitTrims() {
+    if (!trims.isEmpty()) {
+      boolean hasSnapshots = !context.record().membership().snapshots().isEmpty();
+      for (WriteOp op = trims.poll(hasSnapshots); op != null; op = trims.poll(hasSnapshots)) {
+        writes.submit(op);
+      }
+    }
   }
 
   private void readModifyWrite(WriteOp op, Edge edge) {
@@ -381,7 +402,13 @@ public final class RequestDispatcher {
     if (edge != null) {
       edge.bytes.release();
     }
-    ClientRequest client = op.client;
+    if (op.isRange()) {
+      trims.completed(op);
+    }
+    partDone(op.client, status);
+  }
+
+  private void partDone(ClientRequest client, Status status) {
     if (!client.partDone(status)) {
       return;
     }
@@ -405,6 +432,7 @@ public final class RequestDispatcher {
   /** Fails all waiting and future requests with SHUT_DOWN. */
   public void failAll() {
     ended = true;
+    trims.cancel(_ -> true).forEach(client -> partDone(client, Status.SHUT_DOWN));
     List<WriteOp> abandoned = List.copyOf(compressing);
     compressing.clear();
     abandoned.forEach(op -> writes.abandon(op, Status.SHUT_DOWN));
