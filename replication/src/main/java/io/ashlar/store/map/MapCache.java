@@ -6,7 +6,6 @@ import io.ashlar.model.Address;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -59,7 +58,7 @@ public final class MapCache {
   private final int leavesMax;
   private final long leafBytesMax;
   private final int midsMax;
-  private final Map<LoadKey, Loading> loading = new HashMap<>();
+  private final Map<LoadKey, Loading> loading = new LinkedHashMap<>();
   private final ArrayDeque<Acquire> waiting = new ArrayDeque<>();
   private Optional<FrozenMaps> checkpoint = Optional.empty();
   private int leavesCleaned;
