@@ -22,11 +22,11 @@ final class Lz4 implements Compressor {
   }
 
   /**
-   * The native code, unpacked into java.io.tmpdir at first use; where it cannot be loaded the same
-   * in Java, several times slower. Either restores what the other one made.
+   * The native code, unpacked into java.io.tmpdir at first use; where it cannot run the same in
+   * Java, several times slower. Either restores what the other one made.
    */
   static Lz4 fastest() {
-    return new Lz4(LZ4Factory.fastestInstance());
+    return new Lz4(NativeCodecs.LZ4);
   }
 
   @Override
