@@ -35,18 +35,8 @@ public final class AsyncIo implements AutoCloseable {
   private static final int TELL_EVENTFD = 1;
   private static final int EVENTFD_CLOEXEC_NONBLOCK = 0x80000 | 0x800;
 
-  /** Numbers of the system calls, which differ between architectures. */
-  private record Calls(long setup, long destroy, long getEvents, long submit) {
-    static Optional<Calls> here() {
-      return switch (System.getProperty("os.arch")) {
-        case "amd64" -> Optional.of(new Calls(206, 207, 208, 209));
-        case "aarch64" -> Optional.of(new Calls(0, 1, 4, 2));
-        default -> Optional.empty();
-      };
-    }
-  }
+  private static final Architecture CALLS = Architecture.CURRENT;
 
-  private final Calls calls;
   private final long context;
   private final int eventFd;
   private final ByteBuffer blocks = memory(AT_ONCE * IOCB_BYTES);
@@ -58,8 +48,8 @@ public final class AsyncIo implements AutoCloseable {
   private final long noTimeAddress = DirectMemory.addressOf(noTime);
   private int prepared;
 
-  private AsyncIo(Calls calls, long context, int eventFd) {
-    this.calls = calls;
+  private AsyncIo(long context, int eventFd) {
+
     this.context = context;
     this.eventFd = eventFd;
     long address = DirectMemory.addressOf(blocks);
@@ -74,22 +64,17 @@ public final class AsyncIo implements AutoCloseable {
 
   /** Makes a queue; empty if this kernel, or what it allows this process, has none. */
   public static Optional<AsyncIo> open() {
-    Optional<Calls> calls = Calls.here();
-    if (calls.isEmpty()) {
-      return Optional.empty();
-    }
     ByteBuffer context = memory(Long.BYTES);
-    long made =
-        AioNative.syscall(calls.get().setup, DEPTH, DirectMemory.addressOf(context), 0, 0, 0);
+    long made = AioNative.syscall(CALLS.ioSetup, DEPTH, DirectMemory.addressOf(context), 0, 0, 0);
     if (made != 0) {
       return Optional.empty();
     }
     int eventFd = AioNative.eventfd(0, EVENTFD_CLOEXEC_NONBLOCK);
     if (eventFd < 0) {
-      AioNative.syscall(calls.get().destroy, context.getLong(0), 0, 0, 0, 0);
+      AioNative.syscall(CALLS.ioDestroy, context.getLong(0), 0, 0, 0, 0);
       return Optional.empty();
     }
-    return Optional.of(new AsyncIo(calls.get(), context.getLong(0), eventFd));
+    return Optional.of(new AsyncIo(context.getLong(0), eventFd));
   }
 
   /** Becomes readable, again and again, when transfers are done; nobody needs to read it. */
@@ -154,7 +139,7 @@ public final class AsyncIo implements AutoCloseable {
     while (true) {
       long taken =
           AioNative.syscall(
-              calls.submit, context, prepared - from, pointersAddress + from * 8L, 0, 0);
+              CALLS.ioSubmit, context, prepared - from, pointersAddress + from * 8L, 0, 0);
       int errno = Native.getLastError();
       if (taken >= 0 || errno != Errno.EINTR) {
         return (int) Math.max(taken, 0);
@@ -175,7 +160,7 @@ public final class AsyncIo implements AutoCloseable {
   public int fetch() {
     while (true) {
       long count =
-          AioNative.syscall(calls.getEvents, context, 0, AT_ONCE, eventsAddress, noTimeAddress);
+          AioNative.syscall(CALLS.ioGetEvents, context, 0, AT_ONCE, eventsAddress, noTimeAddress);
       int errno = Native.getLastError();
       if (count >= 0 || errno != Errno.EINTR) {
         return (int) Math.max(count, 0);
@@ -195,7 +180,7 @@ public final class AsyncIo implements AutoCloseable {
   /** Waits for what is under way; its results are lost. */
   @Override
   public void close() {
-    AioNative.syscall(calls.destroy, context, 0, 0, 0, 0);
+    AioNative.syscall(CALLS.ioDestroy, context, 0, 0, 0, 0);
     LibC.close(eventFd);
   }
 }

@@ -2,8 +2,8 @@ package io.ashlar.sys;
 
 import com.sun.jna.Native;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 
 /**
@@ -12,12 +12,13 @@ import java.nio.file.Path;
  */
 public final class DeviceNodes {
   private static final String LOOP_CONTROL = "/dev/loop-control";
-  private static final int LOOP_MAJOR = 7;
+  private static final Path SYS_BLOCK = Path.of("/sys/block");
   private static final int LOOP_CTL_GET_FREE = 0x4C82;
   private static final int O_RDWR = 2;
   private static final int O_CLOEXEC = 02000000;
   private static final int S_IFMT = 0170000;
   private static final int S_IFBLK = 0060000;
+  private static final int S_IFCHR = 0020000;
 
   /** Major and minor number of a device. */
   public record DeviceNumber(int major, int minor) {
@@ -42,7 +43,11 @@ public final class DeviceNodes {
 
   /** Makes a block device node that only root may open. Fails if the path exists. */
   public static void createBlock(Path path, DeviceNumber number) throws IOException {
-    if (FuseNative.mknod(path.toString(), S_IFBLK | 0600, number.raw()) < 0) {
+    create(path, S_IFBLK, number);
+  }
+
+  private static void create(Path path, int type, DeviceNumber number) throws IOException {
+    if (FuseNative.mknod(path.toString(), type | 0600, number.raw()) < 0) {
       throw new SyscallException("mknod", path.toString(), Native.getLastError());
     }
   }
@@ -75,22 +80,53 @@ public final class DeviceNodes {
       if (index < 0) {
         throw new SyscallException("LOOP_CTL_GET_FREE", LOOP_CONTROL, Native.getLastError());
       }
-      ensureNode(index);
+      ensureBlock(Path.of("/dev/loop" + index), diskNumber("loop" + index));
       return index;
     } finally {
       var _ = LibC.close(fd);
     }
   }
 
-  /** Containers have a /dev of their own, where new loop devices do not appear by themselves. */
-  private static void ensureNode(int index) throws IOException {
-    Path node = Path.of("/dev/loop" + index);
-    if (!Files.exists(node, LinkOption.NOFOLLOW_LINKS)) {
-      createBlock(node, loopNumber(index));
+  /** Creates the node, or replaces one with another number. */
+  public static void ensureBlock(Path node, DeviceNumber number) throws IOException {
+    ensure(node, S_IFBLK, number);
+  }
+
+  /**
+   * The node in /dev of the character device with this sysfs directory. It is created if necessary,
+   * because new devices do not appear in a container's private /dev.
+   */
+  public static Path characterDevice(Path sysfs) throws IOException {
+    Path node = Path.of("/dev").resolve(sysfs.getFileName());
+    ensure(node, S_IFCHR, numberIn(sysfs));
+    return node;
+  }
+
+  private static synchronized void ensure(Path node, int type, DeviceNumber number)
+      throws IOException {
+    if (!Files.exists(node) || !numberOf(node).equals(number)) {
+      Files.deleteIfExists(node);
+      create(node, type, number);
     }
   }
 
+  /** The number of a disk such as "loop3". Its minor depends on module parameters like max_part. */
+  public static DeviceNumber diskNumber(String name) throws IOException {
+    return numberIn(SYS_BLOCK.resolve(name));
+  }
+
+  /** The number of the device with this sysfs directory. */
+  public static DeviceNumber numberIn(Path sysfs) throws IOException {
+    String[] parts = Files.readString(sysfs.resolve("dev")).strip().split(":", 2);
+    return new DeviceNumber(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]));
+  }
+
+  /** The number of an existing loop device. */
   public static DeviceNumber loopNumber(int index) {
-    return new DeviceNumber(LOOP_MAJOR, index);
+    try {
+      return diskNumber("loop" + index);
+    } catch (IOException missing) {
+      throw new UncheckedIOException(missing);
+    }
   }
 }

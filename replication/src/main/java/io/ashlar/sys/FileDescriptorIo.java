@@ -14,7 +14,7 @@ public final class FileDescriptorIo {
   public static final int O_RDWR = 2;
   public static final int O_CREAT = 0x40;
   public static final int O_EXCL = 0x80;
-  public static final int O_DIRECT = 0x4000;
+  public static final int O_DIRECT = Architecture.CURRENT.openDirect;
   public static final int O_CLOEXEC = 0x80000;
 
   private static final int LOCK_EXCLUSIVE_NOW = 2 | 4;

@@ -40,4 +40,11 @@ final class LibC {
   static native int memfd_create(String name, int flags);
 
   static native String strerror(int errno);
+
+  static native int capget(long header, long data);
+
+  static native int capset(long header, long data);
+
+  static native long syscall(
+      long number, long first, long second, long third, long fourth, long fifth, long sixth);
 }

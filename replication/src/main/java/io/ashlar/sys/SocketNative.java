@@ -2,7 +2,7 @@ package io.ashlar.sys;
 
 import com.sun.jna.Native;
 
-/** Unix sockets of the C library, as far as passing descriptors needs them. */
+/** The socket calls of the C library. */
 final class SocketNative {
   static {
     Native.register(SocketNative.class, "c");
@@ -25,4 +25,12 @@ final class SocketNative {
   static native long recvmsg(int fd, long message, int flags);
 
   static native int shutdown(int fd, int how);
+
+  static native int socketpair(int domain, int type, int protocol, int[] fds);
+
+  static native int setsockopt(int fd, int level, int name, int[] value, int lengthBytes);
+
+  static native long send(int fd, byte[] data, long lengthBytes, int flags);
+
+  static native long recv(int fd, byte[] data, long lengthBytes, int flags);
 }

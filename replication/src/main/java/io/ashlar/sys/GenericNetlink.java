@@ -1,0 +1,104 @@
+package io.ashlar.sys;
+
+import com.sun.jna.Native;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
+/**
+ * A generic netlink family of the kernel. The kernel runs each request on the calling thread.
+ *
+ * <pre>
+ * nlmsghdr, 16 bytes: 0 length, 4 type (u16), 6 flags (u16), 8 sequence, 12 port
+ * then genlmsghdr (command u8, version u8, padding) and attributes, or an acknowledgement's -errno
+ * </pre>
+ */
+public final class GenericNetlink {
+  private static final int AF_NETLINK = 16;
+  private static final int RAW_CLOEXEC = 3 | 0x80000;
+  private static final int NETLINK_GENERIC = 16;
+  private static final short REQUEST_WITH_ACK = 1 | 4;
+  private static final short ACKNOWLEDGEMENT = 2;
+  private static final byte VERSION = 1;
+  private static final int BODY_OFFSET = 16;
+  private static final int ATTRIBUTES_OFFSET = 20;
+  private static final int RESPONSE_BYTES_MAX = 8192;
+
+  private static final short CONTROL_FAMILY = 16;
+  private static final int GET_FAMILY = 3;
+  private static final int FAMILY_ID = 1;
+  private static final int FAMILY_NAME = 2;
+
+  private final String name;
+  private final short id;
+
+  private GenericNetlink(String name, short id) {
+    this.name = name;
+    this.id = id;
+  }
+
+  /**
+   * Looks a family up.
+   *
+   * @throws SyscallException ENOENT if it does not exist in this network namespace
+   */
+  public static GenericNetlink family(String name) throws IOException {
+    byte[] response =
+        new GenericNetlink(name, CONTROL_FAMILY)
+            .exchange(GET_FAMILY, new NetlinkAttributes().string(FAMILY_NAME, name));
+    return NetlinkAttributes.find(response, FAMILY_ID)
+        .map(id -> new GenericNetlink(name, id.getShort()))
+        .orElseThrow(() -> new IOException("netlink family " + name + " has no id"));
+  }
+
+  /** Runs a command and waits for its acknowledgement. */
+  public void request(int command, NetlinkAttributes attributes) throws SyscallException {
+    var _ = exchange(command, attributes);
+  }
+
+  private byte[] exchange(int command, NetlinkAttributes attributes) throws SyscallException {
+    byte[] body = attributes.bytes();
+    ByteBuffer request = ByteBuffer.allocate(ATTRIBUTES_OFFSET + body.length);
+    request.order(ByteOrder.nativeOrder());
+    request.putInt(request.capacity()).putShort(id).putShort(REQUEST_WITH_ACK);
+    request.position(BODY_OFFSET).put((byte) command).put(VERSION).put(ATTRIBUTES_OFFSET, body);
+    int fd = SocketNative.socket(AF_NETLINK, RAW_CLOEXEC, NETLINK_GENERIC);
+    if (fd < 0) {
+      throw new SyscallException("socket", "AF_NETLINK", Native.getLastError());
+    }
+    try {
+      if (SocketNative.send(fd, request.array(), request.capacity(), 0) < 0) {
+        throw failure(command, Native.getLastError());
+      }
+      return receive(fd, command);
+    } finally {
+      LibC.close(fd);
+    }
+  }
+
+  private byte[] receive(int fd, int command) throws SyscallException {
+    ByteBuffer message = ByteBuffer.allocate(RESPONSE_BYTES_MAX);
+    message.order(ByteOrder.nativeOrder());
+    byte[] response = {};
+    while (true) {
+      int length = (int) SocketNative.recv(fd, message.array(), message.capacity(), 0);
+      int errno = Native.getLastError();
+      if (length < 0) {
+        if (errno != Errno.EINTR) {
+          throw failure(command, errno);
+        }
+      } else if (message.getShort(Integer.BYTES) != ACKNOWLEDGEMENT) {
+        response = Arrays.copyOfRange(message.array(), ATTRIBUTES_OFFSET, length);
+      } else if (message.getInt(BODY_OFFSET) == 0) {
+        return response;
+      } else {
+        throw failure(command, -message.getInt(BODY_OFFSET));
+      }
+    }
+  }
+
+  private SyscallException failure(int command, int errno) {
+    return new SyscallException("netlink", name + " command " + command, errno);
+  }
+}
