@@ -5,6 +5,7 @@ import static io.ashlar.model.Invariants.require;
 import io.ashlar.control.HostPort;
 import io.ashlar.csi.server.CsiEndpoint;
 import io.ashlar.model.NodeId;
+import io.ashlar.node.frontend.FrontEndKind;
 import io.ashlar.node.kubelet.RegistrationOptions;
 import io.ashlar.node.pool.DiskSettings;
 import io.ashlar.protocol.Timing;
@@ -28,6 +29,7 @@ import java.util.Optional;
  * @param kubelet how to register with it; without, somebody else does, or there is none
  * @param keyFile wrapping keys of encrypted volumes, for calls that bring no secrets
  * @param vaultLoginDir settings and token for Vault's Kubernetes auth method
+ * @param frontEnd for new devices; empty selects it automatically
  */
 public record NodeConfig(
     NodeId node,
@@ -51,7 +53,8 @@ public record NodeConfig(
     Timing timing,
     Optional<RegistrationOptions> kubelet,
     Optional<Path> keyFile,
-    Optional<Path> vaultLoginDir) {
+    Optional<Path> vaultLoginDir,
+    Optional<FrontEndKind> frontEnd) {
 
   /** Without Vault login. */
   public NodeConfig(
@@ -98,6 +101,7 @@ public record NodeConfig(
         timing,
         kubelet,
         keyFile,
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -35,8 +35,6 @@ import io.ashlar.node.attach.NodeExports;
 import io.ashlar.node.csi.CsiNodeOptions;
 import io.ashlar.node.csi.NodeService;
 import io.ashlar.node.csi.StatusMapper;
-import io.ashlar.node.frontend.fuse.FuseFrontend;
-import io.ashlar.node.frontend.fuse.FuseOptions;
 import io.ashlar.node.frontend.fuse.holder.HolderClient;
 import io.ashlar.node.frontend.nbd.NbdServer;
 import io.ashlar.node.http.NodeMetrics;
@@ -163,7 +161,8 @@ final class NodeDaemon implements AutoCloseable {
     onLoop(disks::start);
     this.holder = new HolderClient(config.holderSocket(), HOLDER_TIMEOUT);
     this.keySources = new KeySources(config.keyFile(), config.vaultLoginDir());
-    this.attachments = attachments();
+    FrontEndSetup frontEnds = new FrontEndSetup(config, level::current);
+    this.attachments = attachments(frontEnds);
     var _ = transport.listen(config.replicationListen().address(), replicas::incoming);
     LOG.info("event=codecs_loaded {}", codecs.result());
     attachments.resume(RESUME_TIMEOUT);
@@ -218,6 +217,7 @@ final class NodeDaemon implements AutoCloseable {
                 new CallInterceptor(new StatusMapper(), CallObserver.NONE))
             .start();
     status.started(nodeService::deadMounts);
+    frontEnds.report();
     LOG.info("event=ready node={}", config.node());
   }
 
@@ -252,15 +252,13 @@ final class NodeDaemon implements AutoCloseable {
     }
   }
 
-  private Attachments attachments() throws IOException {
-    FuseOptions options =
-        FuseOptions.of(config.tag(), stateDir.path().resolve("fuse"), config.deviceDir());
+  private Attachments attachments(FrontEndSetup frontEnds) throws IOException {
     return new Attachments(
         config.node(),
         loop,
         coordinators,
         controller,
-        new FuseFrontend(options, holder),
+        frontEnds.frontEnds(loop, payloads, holder),
         new AttachmentNotes(stateDir.path().resolve("attachments")),
         new AttachmentKeys(
             holder, controller::recordKey, keySources, Optional.of(controller::dataKey)),

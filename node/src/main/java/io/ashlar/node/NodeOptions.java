@@ -7,6 +7,7 @@ import io.ashlar.csi.server.CsiEndpoint;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.ByteSizes;
 import io.ashlar.model.NodeId;
+import io.ashlar.node.frontend.FrontEndKind;
 import io.ashlar.node.kubelet.RegistrationOptions;
 import io.ashlar.node.pool.DiskSettings;
 import io.ashlar.protocol.Timing;
@@ -230,6 +231,15 @@ final class NodeOptions {
               + " and ca.crt.")
   private Path vaultLoginDir;
 
+  @Option(
+      names = "--front-end",
+      paramLabel = "NAME",
+      defaultValue = "${env:ASHLAR_FRONT_END:-auto}",
+      description =
+          "Kernel interface of new volume devices: auto, ublk, nbd or fuse. Default:"
+              + " ASHLAR_FRONT_END, or auto.")
+  private String frontEnd;
+
   NodeConfig config() {
     CsiEndpoint csi = CsiEndpoint.parse(csiEndpoint);
     return new NodeConfig(
@@ -254,7 +264,8 @@ final class NodeOptions {
         timing(),
         kubelet(csi),
         Optional.ofNullable(keyFile),
-        Optional.ofNullable(vaultLoginDir));
+        Optional.ofNullable(vaultLoginDir),
+        FrontEndKind.parseOverride(frontEnd));
   }
 
   private Timing timing() {

@@ -6,10 +6,13 @@ import io.ashlar.control.v1.VolumeView;
 import io.ashlar.model.VolumeId;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.agent.ControllerClient;
+import io.ashlar.node.frontend.DeviceStalledException;
+import io.ashlar.node.frontend.ExposedDevice;
 import io.ashlar.node.frontend.fuse.DeviceBusyException;
-import io.ashlar.node.frontend.fuse.FuseVolume;
 import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.protocol.CoordinatorState;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +47,7 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
   @Override
   public AttachedVolume attach(VolumeId volume, Map<String, String> secrets) throws IOException {
     try {
-      return described(attachments.attach(volume, secrets));
+      return described(attachments.attach(volume, secrets, false));
     } catch (DeviceBusyException busy) {
       throw new DeviceInUseException(busy);
     }
@@ -56,13 +59,13 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
     return described(attachments.attach(volume, Map.of(), true));
   }
 
-  private static AttachedVolume described(FuseVolume device) {
+  private static AttachedVolume described(ExposedDevice device) {
     return new AttachedVolume(device.devicePath(), device.sizeBytes(), device.generation());
   }
 
   @Override
   public Optional<AttachedVolume> find(VolumeId volume) {
-    return attachments.find(volume).map(LocalAttacher::described);
+    return attachments.findDevice(volume).map(LocalAttacher::described);
   }
 
   @Override
@@ -84,6 +87,8 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
   public void detach(VolumeId volume) throws IOException {
     try {
       attachments.detach(volume);
+    } catch (DeviceStalledException stalled) {
+      throw unavailable(stalled);
     } catch (DeviceBusyException busy) {
       throw new DeviceInUseException(busy);
     }
@@ -91,7 +96,15 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
 
   @Override
   public AttachedVolume resize(VolumeId volume) throws IOException {
-    return described(attachments.grow(volume, view(volume).getSizeBytes()));
+    try {
+      return described(attachments.growDevice(volume, view(volume).getSizeBytes()));
+    } catch (DeviceStalledException stalled) {
+      throw unavailable(stalled);
+    }
+  }
+
+  private static StatusRuntimeException unavailable(DeviceStalledException stalled) {
+    return Status.UNAVAILABLE.withDescription(stalled.getMessage()).asRuntimeException();
   }
 
   @Override

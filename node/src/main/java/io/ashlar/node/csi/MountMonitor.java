@@ -140,8 +140,7 @@ final class MountMonitor implements AutoCloseable {
   private boolean usesFormerDevice(VolumeId volume, MountEntry target) throws IOException {
     return records.formerDevices(volume, target.mountPoint()).stream()
         .filter(device -> !mounts.number(volume).equals(Optional.of(device)))
-        .flatMap(device -> DeviceUsers.backingFile(device).stream())
-        .anyMatch(file -> file.contains("@" + volume + "@"));
+        .anyMatch(device -> DeviceUsers.mayBeOpen(device, "@" + volume + "@"));
   }
 
   @Override

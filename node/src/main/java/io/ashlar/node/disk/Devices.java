@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /** The machine's block devices, partitions among them, as the kernel and udev name them. */
 final class Devices {
-  /** What lies behind a volume's loop device: TAG@VOLUME@GENERATION. */
+  /** What lies behind a volume's loop or NBD device: TAG@VOLUME@GENERATION. */
   private static final Pattern VOLUME_FILE = Pattern.compile("(.*/)?[A-Za-z0-9-]+@vol-[^/]*");
 
   private final Path sysBlock;
@@ -49,10 +49,18 @@ final class Devices {
 
   /** A raw volume reads as blank, and a disk that it is put on would wait for itself. */
   private static boolean isVolume(Path entry) throws IOException {
+    Path disk = Files.exists(entry.resolve("partition")) ? entry.toRealPath().getParent() : entry;
+    // sysfs does not tell who serves a ublk device.
+    return disk.getFileName().toString().startsWith("ublkb")
+        || namesVolume(disk.resolve("loop/backing_file"))
+        || namesVolume(disk.resolve("backend"));
+  }
+
+  private static boolean namesVolume(Path attribute) throws IOException {
     try {
-      String file = Files.readString(entry.resolve("loop/backing_file")).strip();
+      String file = Files.readString(attribute).strip();
       return VOLUME_FILE.matcher(file).matches();
-    } catch (NoSuchFileException noLoop) {
+    } catch (NoSuchFileException otherDriver) {
       return false;
     }
   }

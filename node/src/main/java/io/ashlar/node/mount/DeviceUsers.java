@@ -3,6 +3,7 @@ package io.ashlar.node.mount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -10,6 +11,10 @@ import java.util.stream.Stream;
 public final class DeviceUsers {
   private static final Path BY_NUMBER = Path.of("/sys/dev/block");
   private static final Path FILE_SYSTEMS = Path.of("/sys/fs");
+
+  /** By the majors of loop and NBD devices. */
+  private static final Map<String, String> NAME_FILES =
+      Map.of("7:", "loop/backing_file", "43:", "backend");
 
   private DeviceUsers() {}
 
@@ -25,13 +30,18 @@ public final class DeviceUsers {
     return Files.readString(BY_NUMBER.resolve(majorMinor).resolve("ro")).strip().equals("1");
   }
 
-  /** The file behind a loop device; empty once it is unbound. */
-  public static Optional<String> backingFile(String majorMinor) {
+  /**
+   * Whether a dead device whose name contains {@code marker} may still be open. Loop and NBD
+   * devices show their name until the last close. A deleted ublk device leaves no trace, so it
+   * counts as open.
+   */
+  public static boolean mayBeOpen(String majorMinor, String marker) {
+    String nameFile = NAME_FILES.get(majorMinor.substring(0, majorMinor.indexOf(':') + 1));
     try {
-      return Optional.of(
-          Files.readString(BY_NUMBER.resolve(majorMinor).resolve("loop/backing_file")).strip());
-    } catch (IOException unbound) {
-      return Optional.empty();
+      return nameFile == null
+          || Files.readString(BY_NUMBER.resolve(majorMinor).resolve(nameFile)).contains(marker);
+    } catch (IOException gone) {
+      return false;
     }
   }
 }

@@ -51,7 +51,7 @@ public final class DeviceCleaner {
   }
 
   private static void cleanLoop(Mounter mounter, LoopDevices.Loop loop) throws IOException {
-    for (MountEntry entry : MountTable.read().ofDevice("7:" + loop.index()).reversed()) {
+    for (MountEntry entry : MountTable.read().ofDevice(loop.number().toString()).reversed()) {
       mounter.unmountDead(Path.of(entry.mountPoint()));
     }
     ChildProcess.run(LIMIT, List.of("losetup", "-d", loop.node().toString()));

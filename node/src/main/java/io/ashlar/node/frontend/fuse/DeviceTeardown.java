@@ -1,6 +1,7 @@
 package io.ashlar.node.frontend.fuse;
 
 import io.ashlar.model.VolumeId;
+import io.ashlar.node.frontend.DeviceFlush;
 import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.HeldKey;
 import io.ashlar.node.mount.ChildProcess;
 import io.ashlar.node.mount.MountEntry;
@@ -12,8 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes loop device and FUSE mount down, in the order that works: unbind the loop device, wait
@@ -21,14 +20,13 @@ import org.slf4j.LoggerFactory;
  * for its answers.
  */
 final class DeviceTeardown {
-  private static final Logger log = LoggerFactory.getLogger(DeviceTeardown.class);
+
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final long RELEASE_MILLIS = 10_000;
 
   /** Long enough for a transient opener such as udev. */
   private static final long CLOSE_MILLIS = 3_000;
 
-  private static final Duration FLUSH_LIMIT = Duration.ofSeconds(90);
   private static final long POLL_MILLIS = 10;
 
   private final FuseOptions options;
@@ -96,25 +94,9 @@ final class DeviceTeardown {
     }
   }
 
-  /**
-   * Writes back the page cache of the device and of a file system on it, in whichever namespace
-   * that is mounted, and makes it durable. As with an unmount, write errors do not stop the
-   * teardown: the kernel does not retry those pages.
-   *
-   * @throws IOException on a timeout, when data may still be on its way
-   */
+  /** A device that is no longer bound was flushed by its last close. */
   void flush(HeldKey key, LoopDevices.Loop loop) throws IOException {
-    String node = loop.node().toString();
-    for (List<String> command :
-        List.of(List.of("blockdev", "--flushbufs", node), List.of("sync", node))) {
-      if (!LoopDevices.isBound(loop, fileName(key))) {
-        return; // the last close has flushed it
-      }
-      ChildProcess.Result result = ChildProcess.run(FLUSH_LIMIT, command);
-      if (!result.isOk()) {
-        log.warn("event=device_flush_failed volume={} reason=\"{}\"", key.volume(), result.said());
-      }
-    }
+    DeviceFlush.flush(key.volume(), loop.node(), () -> LoopDevices.isBound(loop, fileName(key)));
   }
 
   /** Takes a device down whose users, if there are any, shall get errors. */

@@ -4,6 +4,10 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.block.BlockDevice;
 import io.ashlar.model.VolumeId;
+import io.ashlar.node.frontend.DeviceSpec;
+import io.ashlar.node.frontend.FrontEnd;
+import io.ashlar.node.frontend.KernelSupport;
+import io.ashlar.node.frontend.KernelVersion;
 import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper;
 import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.Held;
 import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.HeldKey;
@@ -16,8 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>Everything here blocks and runs children: platform threads only. Calls for one volume come one
  * after the other (the caller's per-volume order); different volumes may go in parallel.
  */
-public final class FuseFrontend {
+public final class FuseFrontend implements FrontEnd {
   /**
    * What to expose.
    *
@@ -91,8 +97,39 @@ public final class FuseFrontend {
     return keeper.list().stream().map(Held::key).toList();
   }
 
+  /** FUSE_NOTIFY_RESEND, which a takeover needs, came with Linux 6.9. */
+  public static KernelSupport probe() {
+    return KernelVersion.running().isAtLeast(6, 9)
+        ? KernelSupport.FULL
+        : new KernelSupport(
+            KernelSupport.Level.NO_RESTART,
+            "below Linux 6.9, a restart of the node daemon breaks this node's mounts");
+  }
+
+  @Override
+  public Set<Long> generations(VolumeId volume) throws IOException {
+    return held().stream()
+        .filter(key -> key.volume().equals(volume))
+        .map(HeldKey::generation)
+        .collect(Collectors.toSet());
+  }
+
+  @Override
   public Optional<FuseVolume> find(VolumeId volume) {
     return Optional.ofNullable(volumes.get(volume));
+  }
+
+  @Override
+  public FuseVolume attach(DeviceSpec spec) throws IOException {
+    return attach(
+        new Exposure(
+            spec.volume(),
+            spec.generation(),
+            spec.sizeBytes(),
+            spec.readOnly(),
+            spec.device(),
+            spec.loop(),
+            spec.sectorBytes()));
   }
 
   /**
@@ -278,13 +315,7 @@ public final class FuseFrontend {
   }
 
   private void expose(FuseVolume volume) throws IOException {
-    Path node = volume.devicePath();
-    DeviceNodes.DeviceNumber number = DeviceNodes.loopNumber(volume.loop().index());
-    boolean right = DeviceNodes.isBlock(node) && DeviceNodes.numberOf(node).equals(number);
-    if (!right) {
-      Files.deleteIfExists(node);
-      DeviceNodes.createBlock(node, number);
-    }
+    DeviceNodes.ensureBlock(volume.devicePath(), volume.loop().number());
   }
 
   // ---- growing
@@ -295,6 +326,7 @@ public final class FuseFrontend {
    *
    * @throws IOException if the device does not have the new size, or its end cannot be read
    */
+  @Override
   public void resize(VolumeId volume, long newSizeBytes) throws IOException {
     FuseVolume present = volumes.get(volume);
     if (present != null
@@ -322,6 +354,7 @@ public final class FuseFrontend {
    * @throws DeviceBusyException if it is still open somewhere; it stays then, and a later call goes
    *     on
    */
+  @Override
   public void detach(VolumeId volume) throws IOException {
     FuseVolume present = volumes.get(volume);
     if (present == null) {
@@ -353,6 +386,7 @@ public final class FuseFrontend {
   }
 
   /** As {@link #abandon}, after flushing what its users have written. The volume must serve I/O. */
+  @Override
   public void revoke(VolumeId volume) throws IOException {
     FuseVolume present = volumes.get(volume);
     if (present != null) {
@@ -362,6 +396,7 @@ public final class FuseFrontend {
   }
 
   /** Takes a device down while somebody may still use it: they get errors. */
+  @Override
   public void abandon(VolumeId volume) throws IOException {
     FuseVolume present = volumes.get(volume);
     if (present != null) {

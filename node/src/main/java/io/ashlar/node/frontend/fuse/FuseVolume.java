@@ -1,13 +1,14 @@
 package io.ashlar.node.frontend.fuse;
 
 import io.ashlar.model.VolumeId;
+import io.ashlar.node.frontend.ExposedDevice;
 import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.HeldKey;
 import io.ashlar.sys.FuseChannel;
 import java.nio.file.Path;
 import java.util.List;
 
 /** A volume's device while this process serves it. Changed under its {@link FuseFrontend} only. */
-public final class FuseVolume {
+public final class FuseVolume implements ExposedDevice {
   private final HeldKey key;
   private final Path deviceNode;
   private final FuseFile file;
@@ -30,20 +31,24 @@ public final class FuseVolume {
   }
 
   /** Of the attachment that the device stands for. */
+  @Override
   public long generation() {
     return key.generation();
   }
 
   /** The block device node. */
+  @Override
   public Path devicePath() {
     return deviceNode;
   }
 
+  @Override
   public long sizeBytes() {
     return file.sizeBytes();
   }
 
   /** False once the FUSE connection was aborted: the device returns only errors from then on. */
+  @Override
   public boolean isConnected() {
     return server.isConnected();
   }

@@ -33,6 +33,10 @@ final class LoopDevices {
       return Path.of("/dev/loop" + index);
     }
 
+    DeviceNodes.DeviceNumber number() throws IOException {
+      return DeviceNodes.diskNumber(PREFIX + index);
+    }
+
     /** No Path: what others have bound may have a name that our locale cannot spell. */
     String fileName() {
       return backingFile.substring(backingFile.lastIndexOf('/') + 1);

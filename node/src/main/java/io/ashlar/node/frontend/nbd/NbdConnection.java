@@ -3,6 +3,7 @@ package io.ashlar.node.frontend.nbd;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.guard.RareLog;
 import io.ashlar.net.IncomingPayload;
+import io.ashlar.node.frontend.MemoryBudget;
 import io.ashlar.node.frontend.nbd.Exports.Export;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -74,18 +75,31 @@ final class NbdConnection extends ChannelInboundHandlerAdapter {
       MemoryBudget budget,
       Exports exports,
       BooleanSupplier introduced) {
+    this(channel, pool, budget, introduced);
+    this.phase = new Negotiation(this, channel, exports);
+  }
+
+  /** A connection of the kernel's driver, which starts after the handshake. */
+  NbdConnection(Channel channel, PayloadPool pool, MemoryBudget budget, Export export) {
+    this(channel, pool, budget, () -> true);
+    transmit(export, false, false);
+  }
+
+  private NbdConnection(
+      Channel channel, PayloadPool pool, MemoryBudget budget, BooleanSupplier introduced) {
     this.introduced = introduced;
     this.channel = channel;
     this.peer = channel.remoteAddress();
     this.budget = budget;
     this.pool = pool;
-    this.phase = new Negotiation(this, channel, exports);
     incoming.readFrom(channel, held::isEmpty);
   }
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    Negotiation.greet(channel);
+    if (phase instanceof Negotiation) {
+      Negotiation.greet(channel);
+    }
   }
 
   /** From here on the bytes are requests for this export. */
@@ -187,6 +201,11 @@ final class NbdConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
+    lost();
+  }
+
+  /** Ends the session of a closed connection. Idempotent. */
+  void lost() {
     closed = true;
     held.forEach(ByteBuf::release);
     held.clear();

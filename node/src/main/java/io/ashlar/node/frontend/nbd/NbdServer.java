@@ -3,6 +3,7 @@ package io.ashlar.node.frontend.nbd;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.net.DataLoop;
 import io.ashlar.net.NewcomerWatch;
+import io.ashlar.node.frontend.MemoryBudget;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -35,7 +36,7 @@ public final class NbdServer {
   private static final int NEWCOMERS_CROWD = 64;
 
   /** Payloads of requests under way, of all connections together; with the reserve 128 MiB. */
-  private static final long BYTES_MAX = 96L << 20;
+  static final long BYTES_MAX = 96L << 20;
 
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -43,9 +44,9 @@ public final class NbdServer {
    * Disks complete many requests at once. The client is to take the first replies while the rest
    * are made: with 32 it stood still for as long as the loop worked, and then the loop did.
    */
-  private static final int FLUSH_AFTER_REPLIES = 8;
+  static final int FLUSH_AFTER_REPLIES = 8;
 
-  private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(4 << 20, 8 << 20);
+  static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(4 << 20, 8 << 20);
   private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final DataLoop loop;

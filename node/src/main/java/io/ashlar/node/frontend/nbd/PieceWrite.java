@@ -6,6 +6,7 @@ import io.ashlar.block.BlockRequest.Kind;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
+import io.ashlar.node.frontend.MemoryBudget;
 import java.util.function.Consumer;
 
 /**

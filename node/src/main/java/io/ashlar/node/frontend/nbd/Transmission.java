@@ -8,6 +8,7 @@ import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.net.IncomingPayload;
+import io.ashlar.node.frontend.MemoryBudget;
 import io.ashlar.node.frontend.nbd.Exports.Export;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -1,4 +1,4 @@
-package io.ashlar.node.frontend.nbd;
+package io.ashlar.node.frontend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,10 +1,10 @@
-package io.ashlar.node.frontend.nbd;
+package io.ashlar.node.frontend;
 
 /**
  * Bytes that all connections of a server may hold at once. Whoever is below it may take one request
  * more, so it is exceeded by one request a connection at most. Loop thread only.
  */
-final class MemoryBudget {
+public final class MemoryBudget {
   private final long bytesMax;
   private final Runnable freed;
   private long bytes;
@@ -12,12 +12,12 @@ final class MemoryBudget {
   /**
    * @param freed run when there is room again after there was none
    */
-  MemoryBudget(long bytesMax, Runnable freed) {
+  public MemoryBudget(long bytesMax, Runnable freed) {
     this.bytesMax = bytesMax;
     this.freed = freed;
   }
 
-  boolean hasRoom() {
+  public boolean hasRoom() {
     return bytes < bytesMax;
   }
 
@@ -25,15 +25,15 @@ final class MemoryBudget {
    * For one who holds nothing yet: clients of a volume that stands still give nothing back, and
    * must not stop those of others.
    */
-  boolean hasReserve() {
+  public boolean hasReserve() {
     return bytes < bytesMax + bytesMax / 3;
   }
 
-  void take(long count) {
+  public void take(long count) {
     bytes += count;
   }
 
-  void giveBack(long count) {
+  public void giveBack(long count) {
     boolean full = !hasRoom();
     boolean exhausted = !hasReserve();
     bytes -= count;

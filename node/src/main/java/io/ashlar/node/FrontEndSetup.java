@@ -1,0 +1,114 @@
+package io.ashlar.node;
+
+import io.ashlar.block.PayloadPool;
+import io.ashlar.net.DataLoop;
+import io.ashlar.node.frontend.FrontEnd;
+import io.ashlar.node.frontend.FrontEndChoice;
+import io.ashlar.node.frontend.FrontEndKind;
+import io.ashlar.node.frontend.FrontEndRouter;
+import io.ashlar.node.frontend.KernelSupport;
+import io.ashlar.node.frontend.driver.BlockDriver;
+import io.ashlar.node.frontend.driver.DriverFrontEnd;
+import io.ashlar.node.frontend.fuse.FuseFrontend;
+import io.ashlar.node.frontend.fuse.FuseOptions;
+import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper;
+import io.ashlar.node.frontend.nbd.NbdDriver;
+import io.ashlar.node.frontend.ublk.UblkDriver;
+import io.ashlar.sys.IoFlusher;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wires the front-ends together, and probes which of them this node can use. Thread-safe. */
+final class FrontEndSetup {
+  private static final Logger LOG = LoggerFactory.getLogger(FrontEndSetup.class);
+
+  private final NodeConfig config;
+  private final IntSupplier featureLevel;
+  private final Map<FrontEndKind, KernelSupport> probed = new ConcurrentHashMap<>();
+  private volatile KernelSupport ublkRefusal;
+  private FrontEndChoice logged;
+
+  FrontEndSetup(NodeConfig config, IntSupplier featureLevel) {
+    this.config = config;
+    this.featureLevel = featureLevel;
+  }
+
+  /** All front-ends, whichever is chosen: each takes over its own devices. Probes nothing yet. */
+  FrontEnd frontEnds(DataLoop loop, PayloadPool pool, DescriptorKeeper holder) {
+    FuseOptions fuse =
+        FuseOptions.of(config.tag(), config.stateDir().resolve("fuse"), config.deviceDir());
+    return new FrontEndRouter(
+        Map.of(
+            FrontEndKind.UBLK,
+                withDriver(
+                    "ublk", new UblkDriver(loop, pool, refusal -> ublkRefusal = refusal), loop),
+            FrontEndKind.NBD, withDriver("nbd", new NbdDriver(loop, pool), loop),
+            FrontEndKind.FUSE, new FuseFrontend(fuse, holder)),
+        this::choiceForNewDevice);
+  }
+
+  private FrontEnd withDriver(String name, BlockDriver driver, DataLoop loop) {
+    return new DriverFrontEnd(
+        driver,
+        config.stateDir().resolve("devices").resolve(name),
+        config.deviceDir(),
+        loop,
+        Host.rng()::nextLong);
+  }
+
+  /** The operator may have acted on a warning, for example by loading a module. */
+  private FrontEndChoice choiceForNewDevice() {
+    if (!choice().warning().isEmpty()) {
+      probed.clear();
+    }
+    return choice();
+  }
+
+  /** Blocks while a front-end is probed for the first time. */
+  synchronized FrontEndChoice choice() {
+    FrontEndChoice choice =
+        FrontEndChoice.select(config.frontEnd(), featureLevel.getAsInt(), this::support);
+    if (!choice.equals(logged)) {
+      logged = choice;
+      LOG.info("event=front_end_selected front_end={}", choice.kind());
+      if (!choice.warning().isEmpty()) {
+        LOG.warn("event=front_end_limited reason=\"{}\"", choice.warning());
+      }
+    }
+    return choice;
+  }
+
+  private KernelSupport support(FrontEndKind kind) {
+    return kind == FrontEndKind.UBLK && ublkRefusal != null
+        ? ublkRefusal
+        : probed.computeIfAbsent(kind, FrontEndSetup::probe);
+  }
+
+  private static KernelSupport probe(FrontEndKind kind) {
+    KernelSupport support =
+        switch (kind) {
+          case UBLK -> UblkDriver.probe();
+          case NBD -> NbdDriver.probe();
+          case FUSE -> FuseFrontend.probe();
+        };
+    LOG.info(
+        "event=front_end_probed front_end={} support={} reason=\"{}\"",
+        kind,
+        support.level(),
+        support.problem());
+    return support;
+  }
+
+  /** Logs the choice and what limits it. */
+  void report() {
+    var _ = choice();
+    if (!IoFlusher.isSet()) {
+      LOG.warn(
+          "event=no_io_flusher: memory reclaim can deadlock on this daemon. Start it through its"
+              + " launcher, with CAP_SYS_RESOURCE.");
+    }
+  }
+}

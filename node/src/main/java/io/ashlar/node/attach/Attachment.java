@@ -1,0 +1,265 @@
+package io.ashlar.node.attach;
+
+import io.ashlar.block.BlockRequest;
+import io.ashlar.control.v1.VolumeView;
+import io.ashlar.env.Clock;
+import io.ashlar.model.Blocks;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import io.ashlar.net.DataLoop;
+import io.ashlar.node.agent.ControllerClient;
+import io.ashlar.node.frontend.DeviceSpec;
+import io.ashlar.node.http.NodeMetrics;
+import io.ashlar.runtime.VolumeCoordinator;
+import io.ashlar.seal.VolumeKey;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One attachment generation: a device that stays, and a coordinator that is reopened for as long as
+ * the volume's record attaches it here in this generation. Methods block unless they say otherwise.
+ */
+final class Attachment {
+  private static final Logger LOG = LoggerFactory.getLogger(Attachment.class);
+  private static final long SERVE_TIMEOUT_SECONDS = 100;
+  private static final long FLUSH_TIMEOUT_SECONDS = 10;
+  private static final long RETRY_MILLIS = 200;
+
+  /** What all attachments of a node share. */
+  record Context(
+      NodeId node,
+      DataLoop loop,
+      Coordinators coordinators,
+      ControllerClient controller,
+      NodeMetrics metrics,
+      Clock clock,
+      ExecutorService workers) {
+    /** The volume's record; FAILED_PRECONDITION unless it attaches the volume to this node. */
+    VolumeView attachedView(VolumeId volume) {
+      VolumeView view = controller.volume(volume.value());
+      if (!view.getMembership().getAttachment().getNodeId().equals(node.value())) {
+        throw Status.FAILED_PRECONDITION
+            .withDescription(
+                "volume %s is not attached to %s: call ControllerPublishVolume first"
+                    .formatted(volume, node))
+            .asRuntimeException();
+      }
+      return view;
+    }
+
+    /** Why the volume does not serve I/O. */
+    String waitingFor(VolumeId volume) {
+      return CompletableFuture.supplyAsync(
+              () ->
+                  coordinators
+                      .find(volume)
+                      .map(it -> it.machine().waitingFor())
+                      .orElse("no coordinator"),
+              loop)
+          .join();
+    }
+
+    /** Does not block. The loop outlives the workers; the next process does what is left. */
+    void inBackground(Runnable task) {
+      try {
+        workers.execute(task);
+      } catch (RejectedExecutionException stopping) {
+        LOG.info("event=left_to_the_next_process");
+      }
+    }
+  }
+
+  final VolumeId volume;
+  final long generation;
+  final AttachedDevice device;
+
+  /** An earlier process created the kernel device, which may be in use. */
+  final boolean deviceWaits;
+
+  private final Context context;
+  private final int sectorBytes;
+  private final Optional<VolumeKey> key;
+  private final Consumer<Attachment> whenFenced;
+  private final CompletableFuture<Long> servingBytes = new CompletableFuture<>();
+  private volatile boolean leaving;
+
+  Attachment(
+      Context context,
+      VolumeView view,
+      Optional<VolumeKey> key,
+      boolean deviceWaits,
+      Consumer<Attachment> whenFenced) {
+    this.context = context;
+    this.volume = new VolumeId(view.getVolumeId());
+    this.generation = view.getMembership().getGeneration();
+    this.sectorBytes = view.getSectorBytes() == 0 ? Blocks.BLOCK_BYTES : view.getSectorBytes();
+    this.device = new AttachedDevice(view.getReadOnly(), sectorBytes);
+    this.key = key;
+    this.deviceWaits = deviceWaits;
+    this.whenFenced = whenFenced;
+  }
+
+  /** Whether a failure means that the volume is no longer attached here. */
+  static boolean isOver(Exception failure) {
+    return failure instanceof StatusRuntimeException call
+        && (call.getStatus().getCode() == Status.Code.FAILED_PRECONDITION
+            || call.getStatus().getCode() == Status.Code.NOT_FOUND);
+  }
+
+  static void pauseBeforeRetry() {
+    try {
+      Thread.sleep(RETRY_MILLIS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Starts a coordinator. Does not block. */
+  void open() {
+    context.loop.execute(
+        () -> {
+          if (!leaving) {
+            context.coordinators.openForAttachment(
+                volume,
+                generation,
+                key,
+                deviceWaits || servingBytes.isDone(),
+                new CoordinatorEvents());
+          }
+        });
+  }
+
+  private final class CoordinatorEvents implements VolumeCoordinator.Listener {
+    @Override
+    public void serving(io.ashlar.model.VolumeView view) {
+      context
+          .coordinators
+          .find(volume)
+          .ifPresent(
+              it ->
+                  device.serve(
+                      new MeteredDevice(it, context.metrics.volume(volume), context.clock)));
+      servingBytes.complete(view.sizeBytes());
+    }
+
+    @Override
+    public void closed(String reason) {
+      device.interrupt();
+      if (!leaving) {
+        context.inBackground(() -> reopenOrFence(reason));
+      }
+    }
+  }
+
+  /** The coordinator closed unasked: the record says whether the attachment is over. */
+  private void reopenOrFence(String reason) {
+    while (!leaving && !context.workers.isShutdown()) {
+      try {
+        if (context.attachedView(volume).getMembership().getGeneration() != generation) {
+          fence("a newer attachment is recorded");
+          return;
+        }
+        LOG.info("event=reopen volume={} reason=\"{}\"", volume, reason);
+        pauseBeforeRetry();
+        open();
+        return;
+      } catch (StatusRuntimeException e) {
+        if (isOver(e)) {
+          fence(e.getStatus().getDescription());
+          return;
+        }
+        pauseBeforeRetry();
+      }
+    }
+  }
+
+  private void fence(String reason) {
+    LOG.warn("event=fenced volume={} generation={} reason=\"{}\"", volume, generation, reason);
+    context.metrics.volume(volume).fenced();
+    // The callback needs the volume's lock, whose holder may be waiting for either of these.
+    servingBytes.completeExceptionally(new IOException("the attachment is over: " + reason));
+    context.loop.execute(device::end);
+    leaving = true;
+    whenFenced.accept(this);
+  }
+
+  /** Waits until the volume has come to serve, and describes a device of its current size. */
+  DeviceSpec awaitServing(boolean readOnly) {
+    long firstBytes = await(servingBytes, "does not serve yet");
+    long nowBytes =
+        CompletableFuture.supplyAsync(() -> device.geometry().sizeBytes(), context.loop).join();
+    return new DeviceSpec(
+        volume,
+        generation,
+        Math.max(firstBytes, nowBytes),
+        sectorBytes,
+        readOnly,
+        device,
+        context.loop);
+  }
+
+  /** The status of a flush; empty on a timeout. */
+  Optional<BlockRequest.Status> flush() {
+    CompletableFuture<BlockRequest.Status> flushed = new CompletableFuture<>();
+    context.loop.execute(() -> submitFlush(flushed));
+    return Optional.ofNullable(
+        flushed.completeOnTimeout(null, FLUSH_TIMEOUT_SECONDS, TimeUnit.SECONDS).join());
+  }
+
+  private void submitFlush(CompletableFuture<BlockRequest.Status> flushed) {
+    long session = device.openSession();
+    var _ =
+        flushed.whenComplete(
+            (status, failure) -> context.loop.execute(() -> device.endSession(session)));
+    device.submit(
+        session,
+        new BlockRequest(
+            BlockRequest.Kind.FLUSH,
+            0,
+            0,
+            false,
+            null,
+            (status, data) -> flushed.complete(status)));
+  }
+
+  /** Fails all further requests and closes the coordinator. */
+  void leave() {
+    leaving = true;
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    context.loop.execute(
+        () -> {
+          device.end();
+          context.coordinators.close(volume, () -> closed.complete(null));
+        });
+    await(closed, "does not close");
+  }
+
+  private <T> T await(CompletableFuture<T> event, String timeoutProblem) {
+    try {
+      return event.get(SERVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      throw Status.FAILED_PRECONDITION
+          .withDescription(e.getCause().getMessage())
+          .asRuntimeException();
+    } catch (TimeoutException e) {
+      throw Status.UNAVAILABLE
+          .withDescription(
+              "volume %s %s: %s".formatted(volume, timeoutProblem, context.waitingFor(volume)))
+          .asRuntimeException();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Status.UNAVAILABLE.withDescription("interrupted").asRuntimeException();
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.ashlar.node.frontend;
+
+import io.ashlar.node.frontend.KernelSupport.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The front-end for new devices.
+ *
+ * @param warning what the operator should know; empty if the front-end has no limitation
+ */
+public record FrontEndChoice(FrontEndKind kind, boolean usable, String warning) {
+  /** The release before this level cannot take over an NBD or ublk device after a rollback. */
+  private static final int DRIVER_FEATURE_LEVEL = 2;
+
+  /**
+   * Chooses the best supported front-end, and among equals the preferred one.
+   *
+   * @param probe called only as far as necessary, because it loads kernel modules
+   */
+  public static FrontEndChoice select(
+      Optional<FrontEndKind> override,
+      int featureLevel,
+      Function<FrontEndKind, KernelSupport> probe) {
+    if (featureLevel < DRIVER_FEATURE_LEVEL) {
+      return whileRollbackIsPossible(override, probe.apply(FrontEndKind.FUSE));
+    }
+    List<FrontEndKind> candidates = override.map(List::of).orElse(List.of(FrontEndKind.values()));
+    FrontEndKind best = candidates.getLast();
+    Level bestLevel = Level.UNUSABLE;
+    List<String> problems = new ArrayList<>();
+    for (FrontEndKind kind : candidates) {
+      KernelSupport support = probe.apply(kind);
+      if (support.level() == Level.FULL) {
+        return new FrontEndChoice(kind, true, "");
+      }
+      problems.addFirst(kind + ": " + support.problem());
+      if (support.level().compareTo(bestLevel) < 0) {
+        best = kind;
+        bestLevel = support.level();
+      }
+    }
+    return new FrontEndChoice(best, bestLevel != Level.UNUSABLE, String.join("; ", problems));
+  }
+
+  private static FrontEndChoice whileRollbackIsPossible(
+      Optional<FrontEndKind> override, KernelSupport fuse) {
+    List<String> problems = new ArrayList<>();
+    if (fuse.level() != Level.FULL) {
+      problems.add("fuse: " + fuse.problem());
+    }
+    if (override.map(kind -> kind != FrontEndKind.FUSE).orElse(!problems.isEmpty())) {
+      problems.add("nbd and ublk need cluster feature level 2: finish the upgrade");
+    }
+    return new FrontEndChoice(
+        FrontEndKind.FUSE, fuse.level() != Level.UNUSABLE, String.join("; ", problems));
+  }
+}

@@ -1,0 +1,229 @@
+package io.ashlar.node.frontend.nbd;
+
+import io.ashlar.block.BlockDevice;
+import io.ashlar.block.PayloadPool;
+import io.ashlar.net.DataLoop;
+import io.ashlar.node.frontend.DeviceSpec;
+import io.ashlar.node.frontend.KernelSupport;
+import io.ashlar.node.frontend.KernelVersion;
+import io.ashlar.node.frontend.driver.BlockDriver;
+import io.ashlar.node.frontend.driver.DeviceId;
+import io.ashlar.node.frontend.driver.KernelModules;
+import io.ashlar.node.frontend.driver.SysfsDisk;
+import io.ashlar.sys.Errno;
+import io.ashlar.sys.SyscallException;
+import io.grpc.Server;
+import io.netty.channel.epoll.Epoll;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The kernel's NBD driver. One lock covers all commands, which the kernel serializes anyway. */
+public final class NbdDriver implements BlockDriver {
+  private static final Logger LOG = LoggerFactory.getLogger(NbdDriver.class);
+  private static final String BACKEND_PREFIX = "ashlar@";
+
+  /** Leaves /dev/nbd0 and its neighbours to tools that expect them. */
+  private static final int FIRST_INDEX = 1000;
+
+  private static final int CONNECT_ATTEMPTS = 32;
+
+  /** CONNECT's errors for an index that is in use, being created, or being destroyed. */
+  private static final Set<Integer> INDEX_TAKEN = Set.of(Errno.EBUSY, Errno.EEXIST, Errno.EINVAL);
+
+  private static final Executor RECONNECTOR =
+      CompletableFuture.delayedExecutor(
+          200,
+          TimeUnit.MILLISECONDS,
+          task -> Thread.ofPlatform().name("nbd-reconnect").daemon().start(task));
+
+  private final KernelSockets sockets;
+  private boolean stopped;
+
+  public NbdDriver(DataLoop loop, PayloadPool pool) {
+    this.sockets = new KernelSockets(loop, pool);
+  }
+
+  /** Loads the module if necessary. */
+  public static KernelSupport probe() {
+    if (!KernelVersion.running().isAtLeast(6, 1)) {
+      return KernelSupport.unusable("needs Linux 6.1 or newer");
+    }
+    if (!Epoll.isAvailable()) {
+      return KernelSupport.unusable(
+          "cannot load the epoll library: " + Epoll.unavailabilityCause());
+    }
+    try {
+      KernelModules.load("nbd");
+      var _ = NbdNetlink.family();
+      return KernelSupport.FULL;
+    } catch (SyscallException failed) {
+      return KernelSupport.unusable(
+          "needs the host's network namespace (" + failed.getMessage() + ")");
+    } catch (IOException failed) {
+      return KernelSupport.unusable(failed.getMessage());
+    }
+  }
+
+  @Override
+  public Map<Long, Integer> list() throws IOException {
+    Map<Long, Integer> found = new HashMap<>();
+    for (int index : SysfsDisk.indexes(Path.of("/sys/block"), "nbd")) {
+      idAt(index).ifPresent(id -> found.put(id.token(), index));
+    }
+    return found;
+  }
+
+  private Optional<DeviceId> idAt(int index) throws IOException {
+    try {
+      String backend = Files.readString(backendFile(index), StandardCharsets.ISO_8859_1).strip();
+      return backend.startsWith(BACKEND_PREFIX)
+          ? DeviceId.parse(backend.substring(BACKEND_PREFIX.length()))
+          : Optional.empty();
+    } catch (IOException failed) {
+      if (Files.exists(backendFile(index))) {
+        throw failed;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private Path backendFile(int index) {
+    return disk(index).directory().resolve("backend");
+  }
+
+  @Override
+  public SysfsDisk disk(int index) {
+    return SysfsDisk.named("nbd" + index);
+  }
+
+  @Override
+  public synchronized Server create(DeviceId id, DeviceSpec spec, BlockDevice target)
+      throws IOException {
+    int attempts = 0;
+    for (int index = FIRST_INDEX; ; index++) {
+      if (Files.exists(backendFile(index))) {
+        continue;
+      }
+      ReconnectingServer server = new ReconnectingServer(id, index, target);
+      try {
+        server.open(socket -> NbdNetlink.connect(server.index, BACKEND_PREFIX + id, spec, socket));
+        return server;
+      } catch (SyscallException failed) {
+        if (!INDEX_TAKEN.contains(failed.errno()) || ++attempts == CONNECT_ATTEMPTS) {
+          throw failed;
+        }
+      }
+    }
+  }
+
+  @Override
+  public synchronized Optional<Server> resume(DeviceId id, int index, BlockDevice target)
+      throws IOException {
+    ReconnectingServer server = new ReconnectingServer(id, index, target);
+    server.reconnect();
+    return server.connected ? Optional.of(server) : Optional.empty();
+  }
+
+  @Override
+  public synchronized void remove(DeviceId id, int index) throws IOException {
+    if (idAt(index).equals(Optional.of(id))) {
+      NbdNetlink.disconnect(index);
+    }
+  }
+
+  @Override
+  public synchronized void stop() {
+    stopped = true;
+  }
+
+  /** Replaces the device's socket whenever it closes. */
+  private final class ReconnectingServer implements Server {
+    private final DeviceId id;
+    private final int index;
+    private final BlockDevice target;
+    private KernelSockets.Link link;
+    private volatile boolean connected = true;
+
+    ReconnectingServer(DeviceId id, int index, BlockDevice target) {
+      this.id = id;
+      this.index = index;
+      this.target = target;
+    }
+
+    void open(KernelSockets.Handover handover) throws IOException {
+      link = sockets.open(target, handover);
+      var _ = link.ended().thenRunAsync(this::linkEnded, RECONNECTOR);
+    }
+
+    void reconnect() throws IOException {
+      try {
+        open(socket -> NbdNetlink.reconnect(index, BACKEND_PREFIX + id, socket));
+      } catch (SyscallException failed) {
+        if (failed.errno() != Errno.EINVAL) {
+          throw failed;
+        }
+        LOG.warn(
+            "event=device_lost volume={} reason=\"nbd{} was disconnected\"", id.volume(), index);
+        connected = false;
+      }
+    }
+
+    private void linkEnded() {
+      synchronized (NbdDriver.this) {
+        if (!connected || stopped) {
+          return;
+        }
+        try {
+          LOG.info("event=nbd_reconnect volume={} index={}", id.volume(), index);
+          reconnect();
+        } catch (IOException | RuntimeException failed) {
+          LOG.warn(
+              "event=nbd_reconnect_failed volume={} reason=\"{}\"", id.volume(), failed.toString());
+          RECONNECTOR.execute(this::linkEnded);
+        }
+      }
+    }
+
+    @Override
+    public int index() {
+      return index;
+    }
+
+    @Override
+    public boolean isConnected() {
+      return connected;
+    }
+
+    @Override
+    public void resize(long sizeBytes) throws IOException {
+      synchronized (NbdDriver.this) {
+        if (stopped || !link.channel().isActive()) {
+          throw new IOException(
+              "Cannot resize the device of volume %s while it reconnects. Retry."
+                  .formatted(id.volume()));
+        }
+        NbdNetlink.resize(index, BACKEND_PREFIX + id, sizeBytes);
+      }
+    }
+
+    @Override
+    public void remove() throws IOException {
+      synchronized (NbdDriver.this) {
+        connected = false;
+        link.close(); // first, or DISCONNECT could wait for space in the socket
+        NbdDriver.this.remove(id, index);
+      }
+    }
+  }
+}
