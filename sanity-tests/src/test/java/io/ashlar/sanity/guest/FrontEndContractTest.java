@@ -1,0 +1,302 @@
+package io.ashlar.sanity.guest;
+
+import static io.ashlar.sanity.cluster.CsiVolume.BLOCK;
+import static io.ashlar.sanity.cluster.CsiVolume.EXT4;
+import static io.ashlar.sanity.cluster.CsiVolume.XFS;
+import static io.ashlar.sanity.cluster.Report.say;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.sanity.cluster.DevCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * What every front-end must do, on the kernel that the system properties guest.* choose
+ * (docs/internals/front-ends.md).
+ */
+@Tag("server")
+final class FrontEndContractTest {
+  private static final String KERNEL = System.getProperty("guest.kernel", "6.1");
+  private static final String ARCHITECTURE = System.getProperty("guest.arch", "amd64");
+  private static final String OVERRIDE = System.getProperty("guest.frontEnd");
+  private static final int KILLS = Integer.getInteger("guest.kills", 10);
+
+  private static final boolean UBLK_RESIZES = !List.of("6.1", "6.12").contains(KERNEL);
+  private static final String FRONT_END =
+      OVERRIDE != null ? OVERRIDE : UBLK_RESIZES ? "ublk" : "nbd";
+  private static final String FLAGS = OVERRIDE == null ? "" : "--front-end=" + OVERRIDE;
+  private static final Map<String, String> DISK_NAMES =
+      Map.of("ublk", "ublkb", "nbd", "nbd", "fuse", "loop");
+
+  private static final String NODE = "node1";
+  private static final long MIB = 1 << 20;
+  private static final String WRITE = "dd if=/run/pattern of=$1 bs=2M oflag=direct status=none";
+  private static final String VERIFY =
+      "dd if=$1 bs=2M count=1 iflag=direct status=none | cmp - /run/pattern";
+
+  @TempDir static Path folder;
+  private static Path logs;
+  private static DevCluster cluster;
+  private static GuestNode node;
+  private static Guest guest;
+
+  @BeforeAll
+  static void boot() throws Exception {
+    Path top = Path.of(System.getProperty("ashlar.top", "..")).toRealPath();
+    logs = top.resolve("target/guest-logs/" + KERNEL + "-" + ARCHITECTURE + "-" + FRONT_END);
+    GuestImage image = GuestImage.of(top, KERNEL, ARCHITECTURE);
+    cluster = DevCluster.up(top, folder.resolve("c"), 0);
+    node = GuestNode.boot(top, cluster, NODE, image, "loop.max_part=15");
+    guest = node.guest();
+    node.start(FLAGS);
+    say(guest.run("head -c 2M /dev/urandom >/run/pattern; uname -srm") + " with " + FRONT_END);
+  }
+
+  @AfterEach
+  void leavesNoDeviceAndNoKernelWarning() throws Exception {
+    guest.await(
+        "! compgen -G '/sys/block/*/backend' && ! compgen -G '/sys/block/*/loop' && ! compgen -G"
+            + " '/sys/class/ublk-char/*'");
+    assertThat(guest.console()).doesNotContain("Call Trace", "Call trace");
+  }
+
+  @AfterAll
+  static void powerOff() throws Exception {
+    try (DevCluster ending = cluster;
+        GuestNode stopping = node) {
+      if (stopping != null) {
+        ending.keepLogs(logs);
+        Files.writeString(logs.resolve("console"), guest.console());
+        Files.writeString(logs.resolve("node-log"), stopping.log());
+      }
+    }
+  }
+
+  private static GuestVolume volume(String use, long mebibytes) throws Exception {
+    return new GuestVolume(cluster, guest, NODE, use, mebibytes * MIB, Map.of());
+  }
+
+  private static void assertFrontEnd(GuestVolume volume, String frontEnd) throws Exception {
+    assertThat(volume.sysfs().getFileName().toString()).startsWith(DISK_NAMES.get(frontEnd));
+  }
+
+  private static double requests(GuestVolume volume, String kind) throws Exception {
+    return node.metrics()
+        .lines()
+        .filter(
+            it ->
+                it.startsWith("ashlar_volume_io_seconds_count{")
+                    && it.contains(volume.id())
+                    && it.contains('"' + kind + '"'))
+        .mapToDouble(it -> Double.parseDouble(it.substring(it.lastIndexOf(' '))))
+        .sum();
+  }
+
+  @Test
+  void flushDiscardAndReadOnly() throws Exception {
+    try (GuestVolume volume = volume(BLOCK, 64)) {
+      assertFrontEnd(volume, FRONT_END);
+      assertThat(volume.run("blockdev --getss --getsize64 $1")).isEqualTo("4096\n" + 64 * MIB);
+      volume.run(WRITE + ";" + VERIFY);
+
+      double flushes = requests(volume, "flush");
+      volume.run("sync $1");
+      assertThat(requests(volume, "flush")).isGreaterThan(flushes);
+
+      volume.run(
+          """
+          blkdiscard -f -l 512K $1
+          blkdiscard -f -z -o 512K -l 512K $1
+          cmp -n 1M $1 /dev/zero
+          cmp -i 1M -n 1M $1 /run/pattern
+          """);
+      assertThat(requests(volume, "trim")).isPositive();
+
+      volume.run(WRITE + " conv=fsync");
+      volume.unpublish();
+      volume.publishReadOnly();
+      assertThat(volume.run("blockdev --getro $1")).isEqualTo("1");
+      assertThatThrownBy(() -> volume.run("dd if=/dev/zero of=$1 bs=4k count=1 oflag=direct"))
+          .hasMessageFindingMatch("not permitted|Read-only");
+      volume.run(VERIFY);
+    }
+  }
+
+  /** The second device is also the first whose loop minor differs from its index. */
+  @Test
+  void smallSectorsBesideAnotherVolume() throws Exception {
+    try (GuestVolume other = volume(BLOCK, 64);
+        GuestVolume small =
+            new GuestVolume(
+                cluster, guest, NODE, BLOCK, 64 * MIB, Map.of("ashlar.io/sector-size", "512"))) {
+      assertThat(guest.run("cat /sys/module/loop/parameters/max_part")).isEqualTo("15");
+      assertThat(small.run("blockdev --getss $1")).isEqualTo("512");
+      other.run(WRITE);
+      small.run(
+          """
+          dd if=/run/pattern of=$1 bs=512 seek=7 count=3 oflag=direct,dsync
+          cmp -n 3584 $1 /dev/zero
+          cmp -i 3584:0 -n 1536 $1 /run/pattern
+          cmp -i 5120:0 -n 4096 $1 /dev/zero
+          """);
+      other.run(VERIFY);
+    }
+  }
+
+  @Test
+  void ext4Grows() throws Exception {
+    try (GuestVolume volume = volume(EXT4, 128)) {
+      volume.run("cp /run/pattern $1/file");
+      try (var _ = new VerifiedLoad(guest, volume.path().resolve("load"))) {
+        guest.run(VerifiedLoad.untilInFlight(volume.sysfs()));
+        volume.expandAtController(256 * MIB);
+        if (FRONT_END.equals("ublk") && !UBLK_RESIZES) {
+          assertThatThrownBy(volume::expandAtNode).hasMessageContaining("when it is next staged");
+        } else {
+          volume.expandAtNode();
+          volume.run("fallocate -l 160M $1/large");
+        }
+      }
+      volume.unpublish();
+      volume.expandAtController(512 * MIB);
+      volume.publish();
+      volume.run("fallocate -l 384M $1/large; cmp /run/pattern $1/file");
+    }
+  }
+
+  @Test
+  void daemonKillsCauseNoIoError() throws Exception {
+    try (GuestVolume loaded = volume(BLOCK, 64);
+        GuestVolume unflushed = volume(BLOCK, 64);
+        GuestVolume files = volume(EXT4, 64)) {
+      String busy = VerifiedLoad.untilInFlight(loaded.sysfs());
+      try (var _ = new VerifiedLoad(guest, loaded.path())) {
+        for (int kill = 0; kill < KILLS; kill++) {
+          files.run("head -c 16k /dev/urandom | tee /run/last >$1/last");
+          String write = "dd if=/run/last bs=4k oflag=direct of=" + unflushed.path();
+          // Every other daemon first hangs for longer than the kernel's request timer.
+          node.killAfter(
+              kill % 2 == 0 ? write + "; kill -STOP $1;" + busy + "; sleep 4" : write + ";" + busy);
+          unflushed.run("dd if=$1 bs=16k count=1 iflag=direct | cmp - /run/last");
+          files.run("sync $1/last; dd if=$1/last bs=16k iflag=direct | cmp - /run/last");
+        }
+      }
+    }
+  }
+
+  @Test
+  void devicesKeepTheirFrontEndUntilRestaged() throws Exception {
+    String other = FRONT_END.equals("fuse") ? "nbd" : "fuse";
+    try (GuestVolume volume = volume(BLOCK, 64)) {
+      try (var _ = new VerifiedLoad(guest, volume.path())) {
+        guest.run(VerifiedLoad.untilInFlight(volume.sysfs()));
+        node.replaceContainer("--front-end=" + other);
+      }
+      volume.publish();
+      assertFrontEnd(volume, FRONT_END);
+      volume.run(WRITE);
+      volume.unpublish();
+      volume.publish();
+      assertFrontEnd(volume, other);
+      volume.run(VERIFY);
+    } finally {
+      node.replaceContainer(FLAGS);
+    }
+  }
+
+  @Test
+  void fencedDeviceFailsAndKeepsItsNumber() throws Exception {
+    try (GuestVolume fenced = volume(BLOCK, 64)) {
+      fenced.run(WRITE);
+      fenced.fence();
+      assertIoFails(fenced);
+      node.killAfter("true");
+      try (GuestVolume next = volume(BLOCK, 64)) {
+        assertThat(next.run("mountpoint -x $1")).isNotEqualTo(fenced.run("mountpoint -x $1"));
+        assertIoFails(fenced);
+      }
+      fenced.publish();
+      fenced.run(VERIFY);
+    }
+  }
+
+  private static void assertIoFails(GuestVolume volume) {
+    for (String operands :
+        List.of("if=$1 of=/dev/null iflag=direct", "if=/dev/zero of=$1 oflag=direct")) {
+      assertThatThrownBy(() -> volume.run("dd bs=4k count=1 " + operands))
+          .hasMessageContaining("Input/output error");
+    }
+  }
+
+  @Test
+  void deadMountIsRepaired() throws Exception {
+    try (GuestVolume volume = volume(XFS, 320)) {
+      volume.run("cp /run/pattern $1/file; sync $1/file; xfs_io -x -c shutdown $1");
+      Path dead = volume.sysfs();
+      volume.publish();
+      assertThat(volume.sysfs().toString()).isNotEqualTo(dead.toString());
+      volume.run("cmp /run/pattern $1/file; touch $1/new; sync -f $1");
+    }
+  }
+
+  @Test
+  void leakedMountIsFlushedAndCutOff() throws Exception {
+    try (GuestVolume volume = volume(EXT4, 64)) {
+      String pid =
+          volume.run(
+              "unshare --mount sh -c \"exec 3>$1/file; cat /run/pattern >&3; exec sleep 1h\""
+                  + " &>/dev/null & echo $!");
+      try {
+        guest.await("grep -qx sleep /proc/$1/comm", pid);
+        volume.unpublish();
+        volume.publish();
+        assertThatThrownBy(
+                () -> guest.run("dd if=/dev/zero of=/proc/$1/fd/3 count=8 conv=notrunc,fsync", pid))
+            .hasMessageFindingMatch("Input/output error|Read-only");
+        volume.run("cmp /run/pattern $1/file");
+      } finally {
+        guest.run("kill $1", pid);
+      }
+    }
+  }
+
+  /** The hog is a tmpfs file: without swap, its memory cannot be reclaimed. */
+  @Test
+  void bufferedWritesCompleteBesideAMemoryHog() throws Exception {
+    long ioFlusher = 0x80000 | 0x100000; // PF_MEMALLOC_NOIO, PF_LOCAL_THROTTLE
+    String threadFlags =
+        guest.run(
+            "{ cat /proc/$1/task/*/stat 2>/dev/null || true; } | sed 's/.*) //' | cut -d' ' -f7",
+            node.daemonPid());
+    assertThat(threadFlags.lines().map(flags -> Long.parseLong(flags) & ioFlusher))
+        .containsOnly(ioFlusher);
+
+    try (GuestVolume volume = volume(EXT4, 512)) {
+      String reclaimedPages =
+          volume.run(
+              """
+              reclaimed() { echo $(($(sed -n 's/^pgsteal_file //p' /proc/vmstat))); }
+              copies() { cat $(printf '/run/pattern %.0s' {1..96}); }
+              mount --mkdir -t tmpfs -o size=100% hog /run/hog
+              trap 'umount /run/hog' EXIT
+              read -r _ available _ < <(grep MemAvailable /proc/meminfo)
+              fallocate -l $((available - 128 * 1024))K /run/hog/memory
+              before=$(reclaimed)
+              copies >$1/file
+              sync $1/file
+              copies | cmp - $1/file
+              echo $(($(reclaimed) - before))
+              """);
+      assertThat(Long.parseLong(reclaimedPages)).isPositive();
+    }
+  }
+}

@@ -1,0 +1,190 @@
+package io.ashlar.sanity.guest;
+
+import io.ashlar.sanity.cluster.Commands;
+import io.ashlar.sanity.cluster.DevCluster;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * An emulated machine on a {@link DevCluster}'s network, beside its machines and other guests. It
+ * has all file system modules, including the NFS client, and a disk at /var/lib/ashlar. Closing it
+ * cuts its power; a guest of the same name boots with the same disk.
+ */
+public final class Guest implements AutoCloseable {
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
+  private static final int COMMAND_PORT = 7000;
+  private static final String HOST_ADDRESS = "10.77.0.254/24";
+
+  private final String name;
+  private final Path folder;
+  private final List<String> enterNetwork;
+  private final List<Process> processes = new ArrayList<>();
+
+  private Guest(DevCluster cluster, String name) throws IOException {
+    this.name = name;
+    this.folder = Files.createDirectories(cluster.folder(name));
+    String switchPid = Files.readString(folder.resolveSibling("switch.pid")).split(" ", 2)[0];
+    this.enterNetwork = List.of("nsenter", "-t", switchPid, "-n");
+  }
+
+  /**
+   * Boots a guest and waits until it runs commands.
+   *
+   * @param name nodeN, with a number that the cluster does not use
+   * @param shared host directories that appear at the same paths; changes stay in the guest
+   */
+  public static Guest boot(
+      DevCluster cluster, String name, GuestImage image, List<Path> shared, String kernelArguments)
+      throws IOException, InterruptedException {
+    Guest guest = new Guest(cluster, name);
+    try {
+      guest.createHardware();
+      guest.spawn(guest.emulator(image, shared, kernelArguments));
+      guest.awaitBoot();
+      return guest;
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      guest.close();
+      throw failed;
+    }
+  }
+
+  public String address() {
+    return DevCluster.address(name);
+  }
+
+  private void createHardware() throws IOException, InterruptedException {
+    var _ =
+        onHost(
+            """
+            ip address replace "$3" dev br0
+            ip link show "$1" || ip tuntap add "$1" mode tap
+            ip link set "$1" master br0 up
+            [ -e "$2" ] || mkfs.ext4 -q -E lazy_itable_init=0 "$2" 6G
+            """,
+            name,
+            folder + "/disk",
+            HOST_ADDRESS);
+  }
+
+  private List<String> emulator(GuestImage image, List<Path> shared, String kernelArguments) {
+    Map<Path, Path> shares = image.shares();
+    shared.forEach(path -> shares.put(path, path));
+    String mountPoints =
+        shares.keySet().stream().map(Path::toString).collect(Collectors.joining(","));
+    List<String> command =
+        new ArrayList<>(
+            image.emulator(
+                "address=%s shares=%s %s".formatted(address(), mountPoints, kernelArguments)));
+    command.addAll(List.of("-accel", "tcg", "-smp", "1", "-m", "1280", "-no-reboot"));
+    command.addAll(List.of("-nodefaults", "-display", "none", "-serial", "stdio"));
+    command.addAll(List.of("-device", "virtio-rng-pci"));
+    command.addAll(List.of("-drive", "if=virtio,format=raw,cache=unsafe,file=" + folder + "/disk"));
+    command.addAll(List.of("-netdev", "tap,id=net,script=no,downscript=no,ifname=" + name));
+    String mac = "02:00:0a:4d:00:%02x".formatted(Integer.parseInt(name.replace("node", "")));
+    command.addAll(List.of("-device", "virtio-net-pci,netdev=net,romfile=,mac=" + mac));
+    int number = 0;
+    for (Path path : shares.values()) {
+      command.add("-virtfs");
+      command.add(
+          "local,security_model=none,readonly=on,multidevs=remap,mount_tag=share%s,path=%s"
+              .formatted(number++, path));
+    }
+    return command;
+  }
+
+  private void awaitBoot() throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (true) {
+      try {
+        run("true");
+        return;
+      } catch (IOException booting) {
+        if (!processes.getFirst().isAlive() || System.nanoTime() > deadline) {
+          throw new IOException(name + " did not boot:\n" + console(), booting);
+        }
+        Thread.sleep(1000);
+      }
+    }
+  }
+
+  /** The kernel's warnings and errors. */
+  public String console() throws IOException {
+    return Files.readString(folder.resolve("console"), StandardCharsets.ISO_8859_1);
+  }
+
+  /**
+   * Runs a bash script with errexit and pipefail, and returns its output.
+   *
+   * @param arguments $1, $2 and so on
+   * @throws IOException if it fails
+   */
+  public String run(String script, Object... arguments) throws IOException, InterruptedException {
+    String quoted =
+        Stream.of(arguments)
+            .map(each -> "'" + each.toString().replace("'", "'\\''") + "'")
+            .collect(Collectors.joining(" "));
+    String output =
+        onHost(
+            "exec socat -t 3600 - \"TCP:$1,keepalive,keepidle=5,keepintvl=5\" <<<\"$2\"",
+            address() + ":" + COMMAND_PORT,
+            "set -- " + quoted + "\n" + script);
+    if (!output.endsWith("exit=0")) {
+      throw new IOException("%s failed on %s: %s".formatted(script, name, output));
+    }
+    return output.substring(0, output.lastIndexOf("exit=")).strip();
+  }
+
+  /** Repeats a command until it succeeds. */
+  public void await(String condition, Object... arguments)
+      throws IOException, InterruptedException {
+    run("until " + condition + "; do ((SECONDS < 240)); sleep 1; done", arguments);
+  }
+
+  /** Makes a Unix socket of the guest reachable at the same path on the host. */
+  public void forward(Path socket) throws IOException, InterruptedException {
+    int port = COMMAND_PORT + processes.size();
+    run("socat TCP-LISTEN:$1,fork UNIX-CONNECT:$2 &>/dev/null &", port, socket);
+    spawn(
+        List.of(
+            "socat",
+            "UNIX-LISTEN:" + socket + ",fork,unlink-early",
+            "TCP:" + address() + ":" + port));
+  }
+
+  /** Runs a bash script on the host, in the cluster's network. */
+  public String onHost(String script, String... arguments)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(enterNetwork);
+    command.addAll(List.of("bash", "-ec", script, "-"));
+    command.addAll(List.of(arguments));
+    return Commands.run(TIMEOUT.toSeconds(), command);
+  }
+
+  /** The process dies with the calling thread, so a killed test leaves no emulator behind. */
+  private void spawn(List<String> program) throws IOException {
+    List<String> command = new ArrayList<>(enterNetwork);
+    command.addAll(List.of("setpriv", "--pdeathsig", "KILL"));
+    command.addAll(program);
+    processes.add(
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("console").toFile()))
+            .start());
+  }
+
+  @Override
+  public void close() {
+    for (Process process : processes) {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly().onExit().join();
+    }
+  }
+}

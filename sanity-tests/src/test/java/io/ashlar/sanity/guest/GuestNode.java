@@ -1,0 +1,121 @@
+package io.ashlar.sanity.guest;
+
+import io.ashlar.sanity.cluster.Commands;
+import io.ashlar.sanity.cluster.DevCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A node of a {@link DevCluster} in a {@link Guest}. As in the chart, the launcher is the first
+ * process of its own PID and mount namespaces, with the machine's network and /dev. The CSI socket
+ * is at {@link DevCluster#socket}.
+ */
+public final class GuestNode implements AutoCloseable {
+  private static final long INSTALL_SECONDS = 600;
+  private static final String DAEMON = "$(pgrep -of '^[^ ]*/java .*NodeMain')";
+
+  private final DevCluster cluster;
+  private final String name;
+  private final Path home;
+  private final Guest guest;
+
+  private GuestNode(DevCluster cluster, String name, Path home, Guest guest) {
+    this.cluster = cluster;
+    this.name = name;
+    this.home = home;
+    this.guest = guest;
+  }
+
+  /** Boots the machine. Call {@link #start} next. */
+  public static GuestNode boot(
+      Path top, DevCluster cluster, String name, GuestImage image, String kernelArguments)
+      throws IOException, InterruptedException {
+    var _ =
+        Commands.run(
+            INSTALL_SECONDS, List.of(top + "/sanity-tests/guest/install", image.architecture()));
+    Path home = top.resolve("target/guest").resolve(image.architecture());
+    List<Path> shared = List.of(home, Path.of(System.getProperty("java.home")).toRealPath());
+    return new GuestNode(
+        cluster, name, home, Guest.boot(cluster, name, image, shared, kernelArguments));
+  }
+
+  public Guest guest() {
+    return guest;
+  }
+
+  /** Starts the device holder and the node daemon, with further flags. */
+  public void start(String flags) throws IOException, InterruptedException {
+    guest.run(
+        """
+        mkdir -p /run/ashlar "$2"
+        : >/run/node.log
+        "$1/launch" device-holder --socket /run/ashlar/holder.sock &>/run/holder.log &
+        """,
+        home,
+        cluster.folder(name));
+    guest.forward(cluster.socket(name));
+    startContainer(flags);
+    guest.await("[ -e /var/lib/ashlar/node/feature-level ]");
+  }
+
+  /** Stops the daemon gracefully and starts it in new namespaces, as a rollout does. */
+  public void replaceContainer(String flags) throws IOException, InterruptedException {
+    guest.run("kill $(pgrep -P $(</run/container.pid))");
+    guest.await("[ ! -e /proc/$(</run/container.pid) ]");
+    startContainer(flags);
+  }
+
+  private void startContainer(String flags) throws IOException, InterruptedException {
+    int before = starts();
+    guest.run(
+        """
+        export ASHLAR_TIER=1 ASHLAR_CACHE_DIR=$1/cache ASHLAR_RECORD_AFTER=1d
+        unshare --pid --fork --mount-proc --propagation shared "$1/launch" node --plain-text \
+        --node-id $2 --topology topology.ashlar.io/node=$2 --controller 10.77.0.100:7431 \
+        --agent-listen $3:7433 --replication-listen $3:7434 --http-listen $3:7435 \
+        --disk /var/lib/ashlar/disk --disk-size 4G --csi-endpoint unix://$4 $5 &>>/run/node.log &
+        echo $! >/run/container.pid
+        """,
+        home,
+        name,
+        guest.address(),
+        cluster.socket(name),
+        flags);
+    awaitStart(before);
+  }
+
+  /** Sends SIGKILL once a bash script has ended, and waits for the next daemon. $1 is its PID. */
+  public void killAfter(String script) throws IOException, InterruptedException {
+    int before = starts();
+    guest.run(script + "\nkill -KILL $1", daemonPid());
+    awaitStart(before);
+  }
+
+  public String daemonPid() throws IOException, InterruptedException {
+    return guest.run("echo " + DAEMON);
+  }
+
+  private int starts() throws IOException, InterruptedException {
+    return Integer.parseInt(guest.run("grep -c event=ready /run/node.log || true"));
+  }
+
+  private void awaitStart(int before) throws IOException, InterruptedException {
+    String crashed = "grep -E 'fatal error|cannot start|wrong (usage|configuration)' /run/node.log";
+    guest.await("(($(grep -c event=ready /run/node.log) > $1)) || " + crashed, before);
+    guest.run("! " + crashed);
+  }
+
+  public String log() throws IOException, InterruptedException {
+    return guest.run("cat /run/node.log");
+  }
+
+  public String metrics() throws IOException, InterruptedException {
+    return guest.onHost("curl -sf --noproxy '*' http://$1:7435/metrics", guest.address());
+  }
+
+  @Override
+  public void close() {
+    guest.close();
+  }
+}
