@@ -743,6 +743,12 @@ spec:
         # Its socket is in a folder of the machine, to which SELinux lets no ordinary container write.
         seLinuxOptions: {type: spc_t}
       terminationGracePeriodSeconds: 5
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+              - matchExpressions:
+                  - {key: kubernetes.io/arch, operator: In, values: ["amd64"]}
       nodeSelector:
         kubernetes.io/os: linux
       tolerations:
@@ -802,6 +808,12 @@ spec:
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
       terminationGracePeriodSeconds: 30
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+              - matchExpressions:
+                  - {key: kubernetes.io/arch, operator: In, values: ["amd64"]}
       nodeSelector:
         kubernetes.io/os: linux
       tolerations:
@@ -833,6 +845,7 @@ spec:
             - --resync-rate=0
           env:
             - {name: ASHLAR_HEAP, value: 256m}
+            - {name: ASHLAR_FRONT_END, value: auto}
             - name: NODE_NAME
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             - name: HOST_IP
@@ -841,7 +854,7 @@ spec:
             - {name: http, containerPort: 7435, hostPort: 7435}
             - {name: agent, containerPort: 7433, hostPort: 7433}
             - {name: replication, containerPort: 7434, hostPort: 7434}
-          # Mounts, loop devices and /dev/fuse of the machine.
+          # For mounts, block devices, kernel modules and io_uring.
           securityContext:
             privileged: true
             readOnlyRootFilesystem: true
@@ -870,6 +883,7 @@ spec:
             - {name: kubelet, mountPath: /var/lib/kubelet, mountPropagation: Bidirectional}
             - {name: run, mountPath: /run/ashlar}
             - {name: dev, mountPath: /dev}
+            - {name: modules, mountPath: /lib/modules, readOnly: true}
             - {name: identity, mountPath: /var/run/secrets/ashlar.io, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
@@ -881,6 +895,8 @@ spec:
           hostPath: {path: /run/ashlar, type: DirectoryOrCreate}
         - name: dev
           hostPath: {path: /dev, type: Directory}
+        - name: modules
+          hostPath: {path: /lib/modules}
         - {name: tmp, emptyDir: {}}
         - name: identity
           projected:
@@ -922,6 +938,11 @@ spec:
         fsGroup: 65532
         seccompProfile: {type: RuntimeDefault}
       affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+              - matchExpressions:
+                  - {key: kubernetes.io/arch, operator: In, values: ["amd64"]}
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100

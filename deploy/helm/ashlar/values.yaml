@@ -4,6 +4,8 @@ image:
   # The one image of all daemons (deploy/image/build makes it).
   name: ashlar.io/ashlar:0.2.0
   pullPolicy: IfNotPresent
+  # The architectures that the image has: amd64, arm64 or both. Ashlar runs only on such nodes.
+  architectures: [amd64]
 # Names of Secrets for a registry that wants a login.
 imagePullSecrets: []
 
@@ -64,6 +66,10 @@ node:
   resyncRate: "0"
   # Marks the loop devices of an installation; $(NODE_NAME) may be part of it. Nodes that share a kernel need different ones.
   tag: ashlar
+  # Kernel interface of new volume devices: auto, ublk, nbd or fuse. See docs/reference/kernels.md.
+  frontEnd: auto
+  # The host's kernel modules, from which the daemon loads nbd or ublk_drv. Empty: you load them yourself.
+  modulesDir: /lib/modules
   # Snapshots take some 3 KiB of it for each 4 GiB of their volumes, disks 1 MiB for each TiB: more for hundreds of snapshots
   # of large volumes, and for more than 64 TiB.
   heap: 256m

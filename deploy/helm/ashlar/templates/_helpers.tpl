@@ -10,6 +10,15 @@ image: {{ .Values.image.name }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 {{- end }}
 
+{{- /* Keeps a pod off the nodes that cannot run the image. */}}
+{{- define "ashlar.nodeAffinity" -}}
+nodeAffinity:
+  requiredDuringSchedulingIgnoredDuringExecution:
+    nodeSelectorTerms:
+      - matchExpressions:
+          - {key: kubernetes.io/arch, operator: In, values: {{ .Values.image.architectures | default (list "amd64") | toJson }}}
+{{- end }}
+
 {{- define "ashlar.pullSecrets" -}}
 {{- with .Values.imagePullSecrets }}
 imagePullSecrets:

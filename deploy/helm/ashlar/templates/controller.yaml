@@ -49,6 +49,7 @@ spec:
         fsGroup: 65532
         seccompProfile: {type: RuntimeDefault}
       affinity:
+        {{- include "ashlar.nodeAffinity" . | nindent 8 }}
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100

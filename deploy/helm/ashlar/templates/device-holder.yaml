@@ -33,6 +33,7 @@ spec:
         # Its socket is in a folder of the machine, to which SELinux lets no ordinary container write.
         seLinuxOptions: {type: spc_t}
       terminationGracePeriodSeconds: 5
+      affinity: {{- include "ashlar.nodeAffinity" . | nindent 8 }}
       nodeSelector:
         kubernetes.io/os: linux
         {{- with .Values.node.nodeSelector }}

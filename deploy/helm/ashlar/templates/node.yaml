@@ -34,6 +34,7 @@ spec:
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
       terminationGracePeriodSeconds: 30
+      affinity: {{- include "ashlar.nodeAffinity" . | nindent 8 }}
       nodeSelector:
         kubernetes.io/os: linux
         {{- with .Values.node.nodeSelector }}
@@ -78,6 +79,7 @@ spec:
             {{- end }}
           env:
             - {name: ASHLAR_HEAP, value: {{ .Values.node.heap }}}
+            - {name: ASHLAR_FRONT_END, value: {{ .Values.node.frontEnd | default "auto" }}}
             - name: NODE_NAME
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             - name: HOST_IP
@@ -86,7 +88,7 @@ spec:
             - {name: http, containerPort: {{ .Values.node.httpPort }}, hostPort: {{ .Values.node.httpPort }}}
             - {name: agent, containerPort: {{ .Values.node.agentPort }}, hostPort: {{ .Values.node.agentPort }}}
             - {name: replication, containerPort: {{ .Values.node.replicationPort }}, hostPort: {{ .Values.node.replicationPort }}}
-          # Mounts, loop devices and /dev/fuse of the machine.
+          # For mounts, block devices, kernel modules and io_uring.
           securityContext:
             privileged: true
             readOnlyRootFilesystem: true
@@ -112,6 +114,10 @@ spec:
             - {name: kubelet, mountPath: {{ .Values.node.kubeletDir }}, mountPropagation: Bidirectional}
             - {name: run, mountPath: {{ .Values.node.runDir }}}
             - {name: dev, mountPath: /dev}
+            {{- $modules := dig "modulesDir" "/lib/modules" .Values.node }}
+            {{- if $modules }}
+            - {name: modules, mountPath: /lib/modules, readOnly: true}
+            {{- end }}
             - {name: identity, mountPath: /var/run/secrets/ashlar.io, readOnly: true}
             - {name: tmp, mountPath: /tmp}
             {{- if (.Values.vault).address }}
@@ -157,6 +163,10 @@ spec:
           hostPath: {path: {{ .Values.node.runDir }}, type: DirectoryOrCreate}
         - name: dev
           hostPath: {path: /dev, type: Directory}
+        {{- if $modules }}
+        - name: modules
+          hostPath: {path: {{ $modules }}}
+        {{- end }}
         - {name: tmp, emptyDir: {}}
         {{- if (.Values.vault).address }}
         {{- include "ashlar.vaultVolume" . | nindent 8 }}

@@ -37,6 +37,7 @@ spec:
   terminationGracePeriodSeconds: 0
   # Only the privileged level allows this.
   hostNetwork: true
+  affinity: {{- include "ashlar.nodeAffinity" . | nindent 4 }}
   nodeSelector:
     kubernetes.io/os: linux
     {{- with .Values.controller.nodeSelector }}
