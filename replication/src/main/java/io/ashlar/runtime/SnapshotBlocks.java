@@ -2,6 +2,7 @@ package io.ashlar.runtime;
 
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 
+import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
@@ -114,7 +115,8 @@ public final class SnapshotBlocks {
   private void add(long first, BlockRun its, BlockRun olderOrNull) {
     for (int i = 0; i < its.count(); i++) {
       long before = olderOrNull == null ? Version.NONE : versionOfData(olderOrNull, i);
-      if (versionOfData(its, i) != before) {
+      // Two unknown versions may differ.
+      if (versionOfData(its, i) != before || its.kinds()[i] == BlockKind.CORRUPT) {
         add(first + i);
       }
     }

@@ -1,0 +1,215 @@
+package io.ashlar.backup;
+
+import io.ashlar.backup.SnapshotSource.Section;
+import io.ashlar.model.Snapshot;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * One attempt at a backup. Attempts may repeat and overlap; each skips the packs that are already
+ * stored.
+ */
+public final class BackupWriter {
+  /** Four times what a full section needs. Bounds the requests of a restore. */
+  private static final int SECTION_PACKS_MAX = 1024;
+
+  private final VolumeObjects objects;
+  private final Manifest draft;
+  private final SnapshotSource source;
+  private final Meter meter;
+  private final AtomicLong storedBytes = new AtomicLong();
+
+  private record Parent(Manifest manifest, RootIndex root) {}
+
+  /**
+   * @param draft the manifest without its content
+   */
+  public BackupWriter(Repository repository, Manifest draft, SnapshotSource source, Meter meter) {
+    this.objects = repository.of(draft.volume().id());
+    this.draft = draft;
+    this.source = source;
+    this.meter = meter;
+  }
+
+  /**
+   * @param candidate an older backup of the volume; if it or its snapshot is gone, this one is full
+   */
+  public Manifest write(Optional<Manifest> candidate) {
+    requireNotDeleted();
+    Optional<Manifest> finished = objects.find(draft.id());
+    if (finished.isPresent()) {
+      return finished.get();
+    }
+    Optional<Manifest> comparable = candidate.filter(it -> source.has(snapshot(it)));
+    // Pin first, check afterwards: a pruner sees the pin, or the check sees its tombstone.
+    Optional<String> pin = comparable.map(this::pin);
+    Manifest manifest = draft.with(writeTree(comparable.flatMap(this::load)));
+    requireNotDeleted();
+    objects.write(objects.manifests(), draft.id(), Documents.encode(manifest));
+    requireNotDeleted();
+    // After a failure the pin stays, because a timed-out manifest may still arrive.
+    pin.ifPresent(name -> objects.store().delete(objects.pins() + name));
+    return manifest;
+  }
+
+  private String pin(Manifest parent) {
+    return objects.write(
+        objects.pins(),
+        draft.id(),
+        Documents.encode(
+            new VolumeObjects.Pin(parent.content().root(), UUID.randomUUID().toString())));
+  }
+
+  private Optional<Parent> load(Manifest parent) {
+    return unlessDamaged(
+        () ->
+            objects
+                .find(parent.id())
+                .flatMap(
+                    _ -> objects.tryRead(objects.roots(), parent.content().root(), RootIndex.class))
+                .map(root -> new Parent(parent, root)));
+  }
+
+  /** What cannot be inherited is uploaded again. */
+  private static <T> Optional<T> unlessDamaged(Supplier<Optional<T>> read) {
+    try {
+      return read.get();
+    } catch (BackupException failed) {
+      if (failed.kind() != BackupException.Kind.DAMAGED) {
+        throw failed;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private void requireNotDeleted() {
+    if (objects.isDeleted(draft.id())) {
+      throw BackupException.permanent("backup %s was deleted", draft.id());
+    }
+  }
+
+  private static Snapshot snapshot(Manifest manifest) {
+    return new Snapshot(manifest.snapshot().number(), manifest.snapshot().version());
+  }
+
+  private Manifest.Content writeTree(Optional<Parent> parent) {
+    Optional<Snapshot> base = parent.map(it -> snapshot(it.manifest()));
+    SortedMap<Integer, String> sections = new TreeMap<>();
+    parent.ifPresent(it -> sections.putAll(it.root().sections()));
+    forEachChange(base, changed -> meter.expect(changed.blocks().cardinality()));
+    try (PackPipeline pipeline = new PackPipeline()) {
+      forEachChange(
+          base,
+          changed -> {
+            SectionIndex index =
+                writeSection(
+                    pipeline, changed, Optional.ofNullable(sections.get(changed.number())));
+            sections.put(changed.number(), writeIndex(objects.section(changed.number()), index));
+          });
+    }
+    List<String> ancestors =
+        parent.stream()
+            .flatMap(
+                it -> Stream.concat(Stream.of(it.manifest().id()), it.root().ancestors().stream()))
+            .limit(RootIndex.ANCESTORS_MAX)
+            .toList();
+    String root = writeIndex(objects.roots(), new RootIndex(ancestors, sections));
+    return new Manifest.Content(
+        root, parent.map(it -> it.manifest().id()).orElse(""), storedBytes.get());
+  }
+
+  private void forEachChange(Optional<Snapshot> base, Consumer<Section> action) {
+    for (Optional<Section> next = source.next(0, base);
+        next.isPresent();
+        next = source.next(next.get().number() + 1, base)) {
+      action.accept(next.get());
+    }
+  }
+
+  private String writeIndex(String folder, Object index) {
+    byte[] json = Documents.encode(index);
+    storedBytes.addAndGet(json.length);
+    return objects.write(folder, draft.id(), json);
+  }
+
+  private SectionIndex writeSection(
+      PackPipeline pipeline, Section changed, Optional<String> inherited) {
+    if (inherited.isEmpty()) {
+      return rewrite(pipeline, changed);
+    }
+    Optional<SectionIndex> old =
+        unlessDamaged(
+            () ->
+                objects.tryRead(
+                    objects.section(changed.number()), inherited.get(), SectionIndex.class));
+    if (old.isPresent() && mayExtend(old.get(), changed, old.get().liveBlocks())) {
+      return extend(pipeline, old.get(), changed, old.get().liveBlocks());
+    }
+    // The section may only have grown, so count again.
+    Section live =
+        source
+            .next(changed.number(), Optional.empty())
+            .filter(it -> it.number() == changed.number())
+            .orElseGet(() -> new Section(changed.number(), new BitSet()));
+    int liveBlocks = live.blocks().cardinality();
+    if (old.isPresent() && mayExtend(old.get(), changed, liveBlocks)) {
+      return extend(pipeline, old.get(), changed, liveBlocks);
+    }
+    meter.expect(liveBlocks - changed.blocks().cardinality());
+    return rewrite(pipeline, live);
+  }
+
+  /** Bounds overwritten data. The bound varies, so that sections are not all rewritten at once. */
+  private static boolean mayExtend(SectionIndex old, Section changed, int liveBlocks) {
+    double factor = 2 + (changed.number() % 32) / 64.0;
+    return old.packs().size() < SECTION_PACKS_MAX
+        && old.packedBlocks() + changed.blocks().cardinality() < factor * liveBlocks;
+  }
+
+  private SectionIndex rewrite(PackPipeline pipeline, Section live) {
+    return extend(
+        pipeline, new SectionIndex(draft.id(), 0, List.of()), live, live.blocks().cardinality());
+  }
+
+  private SectionIndex extend(
+      PackPipeline pipeline, SectionIndex old, Section section, int liveBlocks) {
+    Set<String> stored = objects.names(objects.section(section.number()) + draft.id());
+    List<SectionIndex.Entry> packs = new ArrayList<>(old.packs());
+    int block = section.blocks().nextSetBit(0);
+    while (block >= 0) {
+      Section part = new Section(section.number(), new BitSet());
+      for (int count = 0; count < Pack.BLOCKS_MAX && block >= 0; count++) {
+        part.blocks().set(block);
+        block = section.blocks().nextSetBit(block + 1);
+      }
+      pipeline.submit(buffers -> upload(part, stored, buffers), packs::add);
+    }
+    pipeline.drain();
+    return new SectionIndex(old.base(), liveBlocks, packs);
+  }
+
+  private SectionIndex.Entry upload(
+      Section part, Set<String> stored, PackPipeline.Buffers buffers) {
+    source.read(part, buffers.raw().clear());
+    int rawBytes = buffers.raw().flip().remaining();
+    buffers.compress();
+    String name = ObjectNames.of(draft.id(), buffers.stored());
+    if (!stored.contains(name)) {
+      meter.throttle(rawBytes);
+      objects.store().put(objects.section(part.number()) + name, buffers.stored());
+    }
+    storedBytes.addAndGet(buffers.stored().remaining());
+    meter.advance(part.blocks().cardinality());
+    return new SectionIndex.Entry(name, part.blocks().cardinality());
+  }
+}

@@ -1,0 +1,126 @@
+package io.ashlar.backup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.Reader;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** Objects as files below a directory, which must exist. */
+public final class DirectoryStore implements ObjectStore {
+  private final Path root;
+
+  public DirectoryStore(Path root) {
+    this.root = root;
+    if (!Files.isDirectory(root)) {
+      throw BackupException.permanent(
+          "%s is not a directory: mount the same shared file system there on every node", root);
+    }
+  }
+
+  @Override
+  public void put(String key, ByteBuffer content) {
+    Path file = root.resolve(key);
+    // Begins like the object's name, so that pruning also removes what a crash leaves.
+    Path partial = root.resolve(key + "." + UUID.randomUUID() + ".tmp");
+    try {
+      Files.createDirectories(file.getParent());
+      try {
+        write(partial, content.duplicate());
+        Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+      } finally {
+        Files.deleteIfExists(partial);
+      }
+      for (Path parent = file.getParent();
+          parent != null && parent.startsWith(root);
+          parent = parent.getParent()) {
+        try (FileChannel directory = FileChannel.open(parent)) {
+          directory.force(true);
+        }
+      }
+    } catch (IOException failed) {
+      throw failure("write", key, failed);
+    }
+  }
+
+  private static void write(Path file, ByteBuffer content) throws IOException {
+    try (FileChannel out =
+        FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+      while (content.hasRemaining()) {
+        out.write(content);
+      }
+      out.force(true);
+    }
+  }
+
+  @Override
+  public <T> Optional<T> get(String key, Reader<T> reader) {
+    try (InputStream content = Files.newInputStream(root.resolve(key))) {
+      return Optional.of(reader.read(content));
+    } catch (NoSuchFileException missing) {
+      return Optional.empty();
+    } catch (IOException failed) {
+      throw failure("read", key, failed);
+    }
+  }
+
+  @Override
+  public void list(String prefix, Consumer<Listed> visitor) {
+    try {
+      walk(root.resolve(prefix.substring(0, prefix.lastIndexOf('/') + 1)), prefix, visitor);
+    } catch (IOException | DirectoryIteratorException failed) {
+      throw failure("list", prefix, failed);
+    }
+  }
+
+  private void walk(Path path, String prefix, Consumer<Listed> visitor) throws IOException {
+    BasicFileAttributes attributes;
+    try {
+      attributes = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+    } catch (NoSuchFileException deleted) {
+      return;
+    }
+    if (!attributes.isDirectory()) {
+      visitor.accept(new Listed(key(path), attributes.lastModifiedTime().toInstant()));
+      return;
+    }
+    try (DirectoryStream<Path> children =
+        Files.newDirectoryStream(path, child -> key(child).startsWith(prefix))) {
+      for (Path child : children) {
+        walk(child, prefix, visitor);
+      }
+    }
+  }
+
+  private String key(Path path) {
+    return root.relativize(path).toString();
+  }
+
+  @Override
+  public void delete(String key) {
+    try {
+      Files.deleteIfExists(root.resolve(key));
+    } catch (IOException failed) {
+      throw failure("delete", key, failed);
+    }
+  }
+
+  private BackupException failure(String verb, String key, Exception cause) {
+    return cause instanceof AccessDeniedException
+        ? BackupException.permanent("cannot %s %s: permission denied", verb, root.resolve(key))
+        : BackupException.retryable("cannot %s %s: %s", verb, root.resolve(key), cause);
+  }
+}

@@ -1,0 +1,38 @@
+package io.ashlar.backup;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+
+/** The JSON of a repository: unknown fields are ignored, missing ones are an error. */
+final class Documents {
+  private static final JsonMapper JSON =
+      JsonMapper.builder()
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .enable(
+              DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+              DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES,
+              DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .build();
+
+  private Documents() {}
+
+  static byte[] encode(Object document) {
+    try {
+      return JSON.writeValueAsBytes(document);
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+  }
+
+  static <T> T decode(String key, byte[] json, Class<T> type) {
+    try {
+      return Optional.ofNullable(JSON.readValue(json, type))
+          .orElseThrow(() -> new IOException("null"));
+    } catch (IOException invalid) {
+      throw BackupException.damaged("object %s is corrupt: %s", key, invalid.getMessage());
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.ashlar.backup;
+
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdException;
+import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Works on a few packs in parallel and hands the results back in order. Its buffers are all the
+ * memory that a transfer needs; they are off-heap, so that they cause no GC pause on the data loop.
+ * Belongs to one thread.
+ */
+final class PackPipeline implements AutoCloseable {
+  private static final int DEPTH = 4;
+  private static final int LEVEL = 1;
+  private static final int PACK_BYTES_MAX = Pack.bytesFor(Pack.BLOCKS_MAX);
+
+  private final Arena arena = Arena.ofShared();
+  private final ExecutorService workers =
+      Executors.newFixedThreadPool(DEPTH, Thread.ofPlatform().name("backup-io").daemon().factory());
+  private final Deque<Buffers> free = new ArrayDeque<>();
+  private final Deque<Runnable> pending = new ArrayDeque<>();
+
+  /** One pack, before and after compression. */
+  record Buffers(ByteBuffer raw, ByteBuffer stored) {
+    void compress() {
+      Zstd.compress(stored.clear(), raw, LEVEL);
+      stored.flip();
+    }
+
+    void decompress(String key) {
+      try {
+        Zstd.decompress(raw.clear(), stored);
+        raw.flip();
+      } catch (ZstdException invalid) {
+        throw BackupException.damaged("object %s is corrupt: %s", key, invalid.getMessage());
+      }
+    }
+  }
+
+  /**
+   * @param then runs on the caller's thread, in a later call, while the buffers are still valid
+   */
+  <T> void submit(Function<Buffers, T> work, Consumer<T> then) {
+    if (pending.size() == DEPTH) {
+      pending.remove().run();
+    }
+    Buffers buffers =
+        free.isEmpty()
+            ? new Buffers(
+                arena.allocate(PACK_BYTES_MAX).asByteBuffer(),
+                arena.allocate(Zstd.compressBound(PACK_BYTES_MAX)).asByteBuffer())
+            : free.pop();
+    Future<T> result = workers.submit(() -> work.apply(buffers));
+    pending.add(
+        () -> {
+          then.accept(BackupException.await(result));
+          free.push(buffers);
+        });
+  }
+
+  void drain() {
+    while (!pending.isEmpty()) {
+      pending.remove().run();
+    }
+  }
+
+  @Override
+  public void close() {
+    workers.shutdownNow();
+    workers.close(); // waits: native code may still be using the buffers
+    arena.close();
+  }
+}

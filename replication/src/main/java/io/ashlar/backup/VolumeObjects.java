@@ -1,0 +1,130 @@
+package io.ashlar.backup;
+
+import static io.ashlar.model.Invariants.require;
+
+import io.ashlar.model.VolumeId;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** The keys of one volume's objects, and checksummed access to them. */
+record VolumeObjects(ObjectStore store, VolumeId volume) {
+  static final String MANIFESTS = "manifests/";
+  private static final int DOCUMENT_BYTES_MAX = 16 << 20;
+
+  /** Keeps the tree below a root while a backup builds on it. Each attempt has its own. */
+  record Pin(String root, String attempt) {}
+
+  String manifests() {
+    return MANIFESTS + volume + "/";
+  }
+
+  String pins() {
+    return "pins/" + volume + "/";
+  }
+
+  String tombstones() {
+    return "deleted/" + volume + "/";
+  }
+
+  String data() {
+    return "data/" + volume + "/";
+  }
+
+  String roots() {
+    return data() + "root/";
+  }
+
+  String section(int section) {
+    return data() + section + "/";
+  }
+
+  /** The names of the complete objects with this key prefix. */
+  SortedSet<String> names(String prefix) {
+    SortedSet<String> names = new TreeSet<>();
+    store.list(prefix, object -> names.add(object.name()));
+    names.removeIf(name -> !ObjectNames.isValid(name));
+    return names;
+  }
+
+  boolean isDeleted(String backup) {
+    return store.get(tombstones() + backup, InputStream::read).isPresent();
+  }
+
+  Optional<Manifest> find(String backup) {
+    require(Manifest.isId(backup), "invalid backup id '%s'", backup);
+    if (isDeleted(backup)) {
+      return Optional.empty();
+    }
+    return names(manifests() + backup).stream()
+        .findFirst()
+        .flatMap(name -> tryRead(manifests(), name, Manifest.class))
+        .filter(it -> it.id().equals(backup) && it.volume().id().equals(volume.value()));
+  }
+
+  /** Returns the new object's name. */
+  String write(String folder, String backup, byte[] json) {
+    if (json.length > DOCUMENT_BYTES_MAX) {
+      throw BackupException.permanent(
+          "volume %s holds too much data for a backup: its index exceeds %d bytes",
+          volume, DOCUMENT_BYTES_MAX);
+    }
+    String name = ObjectNames.of(backup, ByteBuffer.wrap(json));
+    store.put(folder + name, ByteBuffer.wrap(json));
+    return name;
+  }
+
+  <T> T read(String folder, String name, Class<T> type) {
+    return tryRead(folder, name, type).orElseThrow(() -> missing(folder + name));
+  }
+
+  <T> Optional<T> tryRead(String folder, String name, Class<T> type) {
+    return store
+        .get(key(folder, name), in -> in.readNBytes(DOCUMENT_BYTES_MAX))
+        .map(
+            json -> {
+              verify(folder, name, ByteBuffer.wrap(json));
+              return Documents.decode(folder + name, json, type);
+            });
+  }
+
+  /** Leaves the verified content between the buffer's position and limit. */
+  void download(String folder, String name, ByteBuffer into) {
+    verify(
+        folder,
+        name,
+        store
+            .get(key(folder, name), in -> fill(into, in))
+            .orElseThrow(() -> missing(folder + name)));
+  }
+
+  private static ByteBuffer fill(ByteBuffer into, InputStream in) throws IOException {
+    byte[] step = new byte[64 << 10];
+    into.clear();
+    int length;
+    while ((length = in.read(step, 0, Math.min(step.length, into.remaining()))) > 0) {
+      into.put(step, 0, length);
+    }
+    return into.flip();
+  }
+
+  private static String key(String folder, String name) {
+    if (name == null || !ObjectNames.isValid(name)) {
+      throw BackupException.damaged("an index is corrupt: invalid object name in %s", folder);
+    }
+    return folder + name;
+  }
+
+  private static void verify(String folder, String name, ByteBuffer content) {
+    if (!ObjectNames.of(ObjectNames.writer(name), content).equals(name)) {
+      throw BackupException.damaged("object %s is corrupt: checksum mismatch", folder + name);
+    }
+  }
+
+  private static BackupException missing(String key) {
+    return BackupException.damaged("object %s is missing", key);
+  }
+}

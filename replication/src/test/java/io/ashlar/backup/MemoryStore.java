@@ -1,0 +1,86 @@
+package io.ashlar.backup;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/** An object store whose every request can fail, or let other work go first. */
+final class MemoryStore implements ObjectStore {
+  final ConcurrentSkipListMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
+  final AtomicLong uploaded = new AtomicLong();
+  final AtomicLong downloaded = new AtomicLong();
+  Instant now = Instant.EPOCH;
+
+  private final Map<String, Instant> modified = new ConcurrentHashMap<>();
+  private final AtomicInteger countdown = new AtomicInteger();
+  private volatile Runnable event;
+
+  /** Runs the event before this request from now, counted from 1. */
+  void before(int request, Runnable next) {
+    event = next;
+    countdown.set(request);
+  }
+
+  /** Whether the event ran. It will not any more. */
+  boolean happened() {
+    return countdown.getAndSet(0) <= 0;
+  }
+
+  private void request() {
+    if (countdown.decrementAndGet() == 0) {
+      event.run();
+    }
+  }
+
+  List<String> keys(String prefix) {
+    return objects.keySet().stream().filter(key -> key.startsWith(prefix)).toList();
+  }
+
+  @Override
+  public void put(String key, ByteBuffer content) {
+    request();
+    byte[] bytes = new byte[content.remaining()];
+    content.duplicate().get(bytes);
+    modified.put(key, now);
+    objects.put(key, bytes);
+    uploaded.addAndGet(bytes.length);
+  }
+
+  @Override
+  public <T> Optional<T> get(String key, Reader<T> reader) {
+    request();
+    return Optional.ofNullable(objects.get(key))
+        .map(
+            bytes -> {
+              downloaded.addAndGet(bytes.length);
+              try {
+                return reader.read(new ByteArrayInputStream(bytes));
+              } catch (IOException impossible) {
+                throw new UncheckedIOException(impossible);
+              }
+            });
+  }
+
+  @Override
+  public void list(String prefix, Consumer<Listed> visitor) {
+    request();
+    keys(prefix).forEach(key -> visitor.accept(new Listed(key, modified.getOrDefault(key, now))));
+  }
+
+  @Override
+  public void delete(String key) {
+    request();
+    objects.remove(key);
+  }
+}
