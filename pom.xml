@@ -44,6 +44,7 @@
     <lz4.version>1.13.0</lz4.version>
     <!-- The newest one that is all JNI: later ones take half a second of the data loop at first use. -->
     <zstd.version>1.5.7-16</zstd.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <sqlite.version>3.51.1.0</sqlite.version>
     <jackson.version>2.22.4</jackson.version>
     <!-- The newest one with a client on the JDK's HTTP; that of 8.0.0 needs Vert.x 5, which is not published whole. -->
@@ -181,6 +182,42 @@
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
         <version>${zstd.version}</version>
+      </dependency>
+      <!-- With the JDK's HTTP client only, which keeps the image small. -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${aws-sdk.version}</version>
       </dependency>
       <dependency>
         <groupId>io.etcd</groupId>

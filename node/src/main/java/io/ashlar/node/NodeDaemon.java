@@ -32,6 +32,8 @@ import io.ashlar.node.attach.Attachments;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.attach.LocalAttacher;
 import io.ashlar.node.attach.NodeExports;
+import io.ashlar.node.backup.BackupAgentService;
+import io.ashlar.node.backup.DataMover;
 import io.ashlar.node.csi.CsiNodeOptions;
 import io.ashlar.node.csi.NodeService;
 import io.ashlar.node.csi.StatusMapper;
@@ -112,6 +114,7 @@ final class NodeDaemon implements AutoCloseable {
   private final EventLoopGroup agentLoops =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final CatalogService catalog;
+  private final BackupAgentService backups;
   private final Server agent;
   private final NodeService nodeService;
   private final CsiServer csi;
@@ -173,6 +176,9 @@ final class NodeDaemon implements AutoCloseable {
                 config.node(), config.deviceDir(), config.topology(), config.maxVolumes()),
             new LocalAttacher(attachments, coordinators, controller, loop));
     this.catalog = new CatalogService(disks, loop);
+    this.backups =
+        new BackupAgentService(
+            new DataMover(loop, payloads, replicas, coordinators, controller, keySources));
     this.agent =
         controlPlane
             .agentServer(agentLoops, tls)
@@ -184,6 +190,7 @@ final class NodeDaemon implements AutoCloseable {
                     loop, store, disksService, coordinators, metrics, clock::nanos))
             .intercept(new CallInterceptor(new StatusMapper(), CallObserver.NONE))
             .addService(nodeService.pageCacheService())
+            .addService(backups)
             .addService(
                 new NodeAgentService(
                     loop, replicas, coordinators, attachments::resized, clock::nanos))
@@ -348,6 +355,7 @@ final class NodeDaemon implements AutoCloseable {
     admin.close();
     nodeService.close();
     agent.shutdownNow();
+    backups.close();
     catalog.close();
     var _ = agentLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     attachments.close();

@@ -1,0 +1,149 @@
+package io.ashlar.node.backup;
+
+import io.ashlar.backup.BackupException;
+import io.ashlar.backup.Manifest;
+import io.ashlar.backup.Meter;
+import io.ashlar.backup.ObjectStore;
+import io.ashlar.backup.Repository;
+import io.ashlar.control.v1.BackupAgentGrpc;
+import io.ashlar.control.v1.ImageChunk;
+import io.ashlar.control.v1.JobRef;
+import io.ashlar.control.v1.JobSpec;
+import io.ashlar.control.v1.JobStatus;
+import io.ashlar.control.v1.ListManifestsRequest;
+import io.ashlar.control.v1.ManifestRef;
+import io.ashlar.control.v1.ManifestText;
+import io.ashlar.control.v1.ReadImageReply;
+import io.ashlar.control.v1.ReadImageRequest;
+import io.ashlar.control.v1.ReadManifestRequest;
+import io.ashlar.control.v1.TargetAccess;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.util.function.Consumer;
+
+/** The gRPC face of the data mover. */
+public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBase
+    implements AutoCloseable {
+  private final DataMover mover;
+  private final Jobs jobs = new Jobs();
+
+  public BackupAgentService(DataMover mover) {
+    this.mover = mover;
+  }
+
+  @Override
+  public void startJob(JobSpec spec, StreamObserver<JobStatus> observer) {
+    respond(
+        observer,
+        () -> {
+          Meter meter = new Meter(spec.getTarget().getBytesPerSecond());
+          jobs.startUnlessKnown(spec, new Job(spec.getId(), meter, () -> mover.run(spec, meter)));
+          observer.onNext(jobs.poll(spec.getId()));
+        });
+  }
+
+  @Override
+  public void getJob(JobRef job, StreamObserver<JobStatus> observer) {
+    respond(observer, () -> observer.onNext(jobs.poll(job.getId())));
+  }
+
+  @Override
+  public void cancelJob(JobRef job, StreamObserver<JobStatus> observer) {
+    jobs.cancel(job.getId());
+    getJob(job, observer);
+  }
+
+  @Override
+  public void listManifests(ListManifestsRequest request, StreamObserver<ManifestRef> observer) {
+    withStore(
+        request.getTarget(),
+        observer,
+        store -> {
+          Repository repository =
+              request.getCreate() ? Repository.openOrCreate(store) : Repository.open(store);
+          repository.list(
+              (volume, backup) ->
+                  observer.onNext(
+                      ManifestRef.newBuilder().setVolumeId(volume).setBackupId(backup).build()));
+        });
+  }
+
+  @Override
+  public void readManifest(ReadManifestRequest request, StreamObserver<ManifestText> observer) {
+    withStore(
+        request.getTarget(),
+        observer,
+        store -> observer.onNext(read(Repository.open(store), request.getManifest())));
+  }
+
+  private static ManifestText read(Repository repository, ManifestRef ref) {
+    try {
+      return ManifestText.newBuilder()
+          .setJson(
+              repository
+                  .find(ref.getVolumeId(), ref.getBackupId())
+                  .map(Manifest::toJson)
+                  .orElse(""))
+          .build();
+    } catch (BackupException failed) {
+      if (failed.kind() != BackupException.Kind.DAMAGED) {
+        throw failed;
+      }
+      return ManifestText.newBuilder().setDamage(failed.getMessage()).build();
+    }
+  }
+
+  @Override
+  public void writeImage(ImageChunk chunk, StreamObserver<JobStatus> observer) {
+    respond(
+        observer,
+        () -> {
+          mover.writeImage(chunk);
+          observer.onNext(jobs.poll(chunk.getJob()));
+        });
+  }
+
+  @Override
+  public void readImage(ReadImageRequest request, StreamObserver<ReadImageReply> observer) {
+    respond(
+        observer,
+        () ->
+            observer.onNext(
+                mover
+                    .snapshot(request.getVolumeId(), request.getSnapshot(), request.getVersion())
+                    .readImage(request.getFromBlock())));
+  }
+
+  private static void withStore(
+      TargetAccess target, StreamObserver<?> observer, Consumer<ObjectStore> action) {
+    respond(
+        observer,
+        () -> {
+          try (ObjectStore store = DataMover.open(target)) {
+            action.accept(store);
+          }
+        });
+  }
+
+  private static void respond(StreamObserver<?> observer, Runnable call) {
+    try {
+      call.run();
+      observer.onCompleted();
+    } catch (RuntimeException failed) {
+      Status status =
+          switch (failed) {
+            case BackupException _ ->
+                Status.FAILED_PRECONDITION.withDescription(failed.getMessage());
+            case IllegalArgumentException _ ->
+                Status.INVALID_ARGUMENT.withDescription(failed.getMessage());
+            default -> Status.INTERNAL.withDescription(failed.toString());
+          };
+      observer.onError(status.asException());
+    }
+  }
+
+  @Override
+  public void close() {
+    jobs.close();
+  }
+}

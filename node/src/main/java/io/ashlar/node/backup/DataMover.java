@@ -1,0 +1,162 @@
+package io.ashlar.node.backup;
+
+import static io.ashlar.model.Blocks.BLOCK_BYTES;
+import static io.ashlar.model.Invariants.require;
+
+import io.ashlar.backup.BackupException;
+import io.ashlar.backup.BackupReader;
+import io.ashlar.backup.BackupWriter;
+import io.ashlar.backup.DirectoryStore;
+import io.ashlar.backup.Manifest;
+import io.ashlar.backup.Meter;
+import io.ashlar.backup.ObjectStore;
+import io.ashlar.backup.Pruner;
+import io.ashlar.backup.Repository;
+import io.ashlar.block.PayloadPool;
+import io.ashlar.control.v1.BackupJob;
+import io.ashlar.control.v1.GetDataKeyRequest;
+import io.ashlar.control.v1.ImageChunk;
+import io.ashlar.control.v1.JobSpec;
+import io.ashlar.control.v1.RestoreJob;
+import io.ashlar.control.v1.TargetAccess;
+import io.ashlar.control.v1.VolumeAccess;
+import io.ashlar.control.v1.VolumeView;
+import io.ashlar.keys.KeySources;
+import io.ashlar.keys.Keyring;
+import io.ashlar.keys.WrappedKey;
+import io.ashlar.model.Snapshot;
+import io.ashlar.model.VolumeId;
+import io.ashlar.node.agent.ControllerClient;
+import io.ashlar.node.attach.Coordinators;
+import io.ashlar.runtime.ReplicaHost;
+import io.ashlar.seal.DataKey;
+import io.ashlar.seal.VolumeKey;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+
+/** What each kind of job does. Every method blocks. */
+public final class DataMover {
+  private final Executor loop;
+  private final PayloadPool pool;
+  private final ReplicaHost replicas;
+  private final Coordinators coordinators;
+  private final ControllerClient controller;
+  private final KeySources keys;
+  private final Map<String, VolumeWriter> imports = new ConcurrentHashMap<>();
+
+  public DataMover(
+      Executor loop,
+      PayloadPool pool,
+      ReplicaHost replicas,
+      Coordinators coordinators,
+      ControllerClient controller,
+      KeySources keys) {
+    this.loop = loop;
+    this.pool = pool;
+    this.replicas = replicas;
+    this.coordinators = coordinators;
+    this.controller = controller;
+    this.keys = keys;
+  }
+
+  static ObjectStore open(TargetAccess target) {
+    URI url = URI.create(target.getUrl());
+    return switch (String.valueOf(url.getScheme())) {
+      case "file" -> new DirectoryStore(Path.of(url));
+      case "s3" -> S3Store.open(target);
+      default -> throw new IllegalArgumentException("unsupported target URL '" + url + "'");
+    };
+  }
+
+  /** Returns the manifest, if the job is a backup or restore. */
+  Optional<Manifest> run(JobSpec job, Meter meter) {
+    if (job.hasImportImage()) {
+      write(job.getImportImage(), (writer, _) -> serveImport(job.getId(), writer));
+      return Optional.empty();
+    }
+    try (ObjectStore store = open(job.getTarget())) {
+      Repository repository = Repository.open(store);
+      if (job.hasBackup()) {
+        return Optional.of(backUp(repository, job.getBackup(), meter));
+      } else if (job.hasRestore()) {
+        restore(repository, job.getRestore(), meter);
+        return Optional.of(Manifest.parse(job.getRestore().getManifest()));
+      } else if (job.hasVerify()) {
+        new BackupReader(repository, Manifest.parse(job.getVerify().getJson()), meter).verify();
+      } else {
+        Pruner.delete(repository, job.getDelete().getVolumeId(), job.getDelete().getBackupId());
+      }
+      return Optional.empty();
+    }
+  }
+
+  private Manifest backUp(Repository repository, BackupJob job, Meter meter) {
+    Manifest draft = Manifest.parse(job.getDraft());
+    return new BackupWriter(
+            repository,
+            draft,
+            snapshot(draft.volume().id(), draft.snapshot().number(), draft.snapshot().version()),
+            meter)
+        .write(Optional.of(job.getParent()).filter(it -> !it.isEmpty()).map(Manifest::parse));
+  }
+
+  ReplicaSnapshot snapshot(String volume, int number, long version) {
+    require(
+        number > 0 && number <= Snapshot.NUMBER_MAX && version >= 0, "invalid snapshot %s", number);
+    return new ReplicaSnapshot(loop, replicas, new VolumeId(volume), new Snapshot(number, version));
+  }
+
+  private void restore(Repository repository, RestoreJob job, Meter meter) {
+    BackupReader reader = new BackupReader(repository, Manifest.parse(job.getManifest()), meter);
+    BackupReader.Start start =
+        new BackupReader.Start(job.getBlank(), job.getApplied(), job.getNextSection());
+    write(job.getVolume(), (writer, key) -> reader.restore(start, key, writer));
+  }
+
+  private void serveImport(String job, VolumeWriter writer) {
+    imports.put(job, writer);
+    try {
+      throw writer.awaitFailure();
+    } finally {
+      imports.remove(job, writer);
+    }
+  }
+
+  void writeImage(ImageChunk chunk) {
+    require(chunk.getData().size() % BLOCK_BYTES == 0, "image data must be whole blocks");
+    Optional.ofNullable(imports.get(chunk.getJob()))
+        .orElseThrow(() -> BackupException.retryable("the volume is not open yet"))
+        .writeSparse(chunk.getFirstBlock(), chunk.getData().asReadOnlyByteBuffer().slice());
+  }
+
+  private void write(VolumeAccess access, BiConsumer<VolumeWriter, Optional<DataKey>> action) {
+    VolumeId volume = new VolumeId(access.getVolumeId());
+    VolumeView view = controller.volume(volume.value());
+    if (!view.getRestoring() || view.getMembership().getGeneration() != access.getGeneration()) {
+      throw BackupException.retryable("volume %s is no longer attached for this job", volume);
+    }
+    Optional<DataKey> key = view.hasKey() ? Optional.of(unwrap(view, access)) : Optional.empty();
+    try (VolumeWriter writer = new VolumeWriter(loop, pool, coordinators, volume)) {
+      writer.open(access.getGeneration(), key.map(it -> VolumeKey.of(it, volume)));
+      action.accept(writer, key);
+    }
+  }
+
+  private DataKey unwrap(VolumeView view, VolumeAccess access) {
+    WrappedKey wrapped = new WrappedKey(view.getKey().getText(), view.getKey().getCheck());
+    if (!wrapped.needsClusterKey()) {
+      return keys.keyring(access.getSecretsMap()).unwrap(wrapped);
+    }
+    GetDataKeyRequest request =
+        GetDataKeyRequest.newBuilder()
+            .setVolumeId(access.getVolumeId())
+            .setGeneration(access.getGeneration())
+            .build();
+    return Keyring.verified(controller.dataKey(request).getDataKey().toByteArray(), wrapped);
+  }
+}

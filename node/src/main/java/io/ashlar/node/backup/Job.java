@@ -1,0 +1,106 @@
+package io.ashlar.node.backup;
+
+import io.ashlar.backup.BackupException;
+import io.ashlar.backup.Manifest;
+import io.ashlar.backup.Meter;
+import io.ashlar.control.v1.JobStatus;
+import io.ashlar.control.v1.JobStatus.State;
+import io.ashlar.keys.KeyException;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One cancellable unit of the data mover's work, and its outcome. Thread-safe. */
+final class Job implements Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(Job.class);
+
+  private final String id;
+  private final Meter meter;
+  private final Supplier<Optional<Manifest>> work;
+  private final JobStatus.Builder status = JobStatus.newBuilder().setState(State.RUNNING);
+  private Thread thread;
+  private long polledNanos = System.nanoTime();
+
+  Job(String id, Meter meter, Supplier<Optional<Manifest>> work) {
+    this.id = id;
+    this.meter = meter;
+    this.work = work;
+  }
+
+  @Override
+  public void run() {
+    if (!begin()) {
+      return;
+    }
+    try {
+      finish(State.DONE, "", work.get());
+    } catch (BackupException failed) {
+      fail(
+          switch (failed.kind()) {
+            case TRANSIENT -> State.INTERRUPTED;
+            case PERMANENT -> State.FAILED;
+            case DAMAGED -> State.DAMAGED;
+          },
+          failed.getMessage());
+    } catch (KeyException failed) {
+      fail(
+          failed.kind() == KeyException.Kind.UNREACHABLE ? State.INTERRUPTED : State.FAILED,
+          failed.getMessage());
+    } catch (StatusRuntimeException fromController) {
+      fail(State.INTERRUPTED, fromController.getMessage());
+    } catch (RuntimeException | Error unexpected) {
+      // A failed backup must neither look alive nor take the node's volumes down.
+      LOG.error("event=job_crashed job={}", id, unexpected);
+      fail(State.FAILED, unexpected.toString());
+    }
+  }
+
+  private synchronized boolean begin() {
+    if (status.getState() == State.RUNNING) {
+      thread = Thread.currentThread();
+    }
+    return thread != null;
+  }
+
+  private void fail(State state, String message) {
+    finish(state, message, Optional.empty());
+  }
+
+  private synchronized void finish(State state, String message, Optional<Manifest> manifest) {
+    thread = null;
+    status
+        .setState(state)
+        .setMessage(message)
+        .setManifest(manifest.map(Manifest::toJson).orElse(""));
+    LOG.info(
+        "event=job_ended job={} state={} bytes={} reason=\"{}\"",
+        id,
+        state,
+        meter.doneBytes(),
+        message);
+  }
+
+  synchronized JobStatus poll() {
+    polledNanos = System.nanoTime();
+    return status
+        .setDoneBytes(meter.doneBytes())
+        .setTotalBytes(meter.totalBytes())
+        .setNextSection(meter.nextSection())
+        .build();
+  }
+
+  synchronized Duration unpolledFor() {
+    return Duration.ofNanos(System.nanoTime() - polledNanos);
+  }
+
+  synchronized void cancel() {
+    if (thread != null) {
+      thread.interrupt();
+    } else if (status.getState() == State.RUNNING) {
+      fail(State.INTERRUPTED, "the job was cancelled");
+    }
+  }
+}
