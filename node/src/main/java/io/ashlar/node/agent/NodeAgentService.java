@@ -194,7 +194,7 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
         .setMappedBytes(store.mappedBlocks() * Blocks.BLOCK_BYTES)
         .setStoredBytes(store.storedBytes())
         .setSnapshotBytes(store.snapshotBlocks() * Blocks.BLOCK_BYTES)
-        .setDurableVersion(meta.durableVersion())
+        .setDurableVersion(machine.durableVersion())
         .setSizeBytes(meta.sizeBytes())
         .setNeedsSource(meta.source().isPresent());
   }
