@@ -6,11 +6,11 @@ import io.ashlar.store.map.Hold;
 import java.nio.ByteBuffer;
 
 /**
- * Entries of one operation on their way into the log; they may be spread over several batches. Owns
- * one count of its payload until {@link #finish}.
+ * The log entries of one operation, which may span several batches. Owns one reference to its
+ * payload until {@link #finish}. Loop thread only.
  */
 final class Append {
-  /** Told once, when all entries are applied or the disk failed. */
+  /** Called once, when all entries are applied or the disk has failed. */
   interface Done {
     void done(boolean failed);
   }
@@ -18,16 +18,16 @@ final class Append {
   final LogReplica replica;
   final LogEntry[] entries;
 
-  /** Orders what is queued; see {@link PendingVersions}. */
+  /** Position in submission order; see {@link PendingVersions}. */
   final long ticket;
 
-  /** For what collection writes again: place of each block; else null. */
+  /** For a garbage collection move, each block's previous location; otherwise null. */
   final long[] oldPlaces;
 
-  /** What a META entry says, else null. */
+  /** The content of a META entry, or null. */
   final ReplicaMeta meta;
 
-  /** Where in {@link #bytes} each entry's payload begins; unused without one. */
+  /** Offset of each entry's payload in {@link #bytes}. */
   final int[] sources;
 
   private final ByteBuffer bytes;
@@ -77,7 +77,6 @@ final class Append {
     this.done = done;
   }
 
-  /** The replica's small state. */
   static Append ofMeta(LogReplica replica, ReplicaMeta meta, Done done) {
     ByteBuffer bytes = MetaCodec.encode(meta);
     int crc = Format.crc(bytes, 0, bytes.limit());
@@ -86,18 +85,17 @@ final class Append {
         replica, new LogEntry[] {entry}, new int[1], null, null, bytes, meta, 0, done);
   }
 
-  /** Entries without payload that an operation makes. */
   static Append ofEntries(LogReplica replica, LogEntry[] entries, long ticket, Done done) {
     return new Append(replica, entries, null, null, null, null, null, ticket, done);
   }
 
-  /** Keeps what the entries will change in memory until they are applied. */
+  /** Pins the affected index pages until the entries are applied. */
   Append holding(Hold kept) {
     hold = kept;
     return this;
   }
 
-  /** It says what the replica holds: that what is before it in the log was there. */
+  /** Whether this is a witness entry, which attests that the log before it was complete. */
   boolean vouches() {
     return entries.length > 0
         && (entries[0].kind() == EntryKind.PROGRESS || entries[0].kind() == EntryKind.META);
@@ -115,7 +113,7 @@ final class Append {
     next++;
   }
 
-  /** Copies the entry's stored bytes to {@code at}, and zeros behind them. */
+  /** Copies the entry's payload to {@code at} and pads it with zeros. */
   void copyPayload(int index, ByteBuffer into, int at) {
     LogEntry entry = entries[index];
     int stored = entry.kind() == EntryKind.BAD ? 0 : entry.storedBytes();

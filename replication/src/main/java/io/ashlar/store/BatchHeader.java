@@ -7,13 +7,12 @@ import static io.ashlar.store.Format.PAGE_BYTES;
 import java.nio.ByteBuffer;
 
 /**
- * Head of a batch, 64 bytes, followed by its entries and what is packed behind them ({@link
- * BatchLayout}); these fill whole pages, then come the payloads that have a page each, in order.
+ * The 64-byte header of a batch, followed by entries and payloads ({@link BatchLayout}). Immutable.
  *
  * <pre>
  * off size field            rule
  *   0    4 magic            0x42485341 ("ASHB")
- *   4    2 formatVersion    4
+ *   4    2 formatVersion    5
  *   6    2 headerPages      as many as header, entries and what is packed need
  *   8    4 entryCount       1 to 4094
  *  12    4 payloadPages     one for each BAD, META and DATA of 4096 bytes; or what NODE and CHECKPOINT need
@@ -27,8 +26,8 @@ import java.nio.ByteBuffer;
  *  60    4 headerCrc32c     over header and entries without this field
  * </pre>
  *
- * Disk, sequence, generation and page bind a batch to its place: stale bytes of a reused segment
- * never pass.
+ * Disk id, sequence, generation and page bind a batch to its location, so stale bytes in a reused
+ * segment never validate.
  */
 record BatchHeader(
     int headerPages,
@@ -52,7 +51,7 @@ record BatchHeader(
     return page + headerPages;
   }
 
-  /** Writes the header before the entries that are already in place, and seals both. */
+  /** Writes the header in front of the encoded entries, and checksums both. */
   void encode(ByteBuffer into) {
     into.putInt(0, MAGIC);
     into.putShort(4, (short) Format.VERSION);
@@ -71,8 +70,8 @@ record BatchHeader(
   }
 
   /**
-   * Reads the fields at {@code at} if they can be those of a batch at that page of a segment; null
-   * if not. The checksum is {@link #sealed}'s.
+   * Decodes the header at {@code at}, or returns null if it is invalid for that segment page. Does
+   * not verify the checksum.
    */
   static BatchHeader decode(ByteBuffer from, int at, long diskId, int page, int segmentPages) {
     if (from.getInt(at) != MAGIC || from.getShort(at + 4) != Format.VERSION) {
@@ -95,7 +94,7 @@ record BatchHeader(
         : null;
   }
 
-  /** Whether both are batches of the same filling of a segment. */
+  /** Whether both batches belong to the same use of a segment. */
   boolean sameSegmentAs(BatchHeader other) {
     return sequence == other.sequence && generation == other.generation;
   }
@@ -112,7 +111,7 @@ record BatchHeader(
         && sequence > 0;
   }
 
-  /** Whether header and entries at {@code at} carry their checksum. */
+  /** Verifies the checksum of the header and entries at {@code at}. */
   boolean sealed(ByteBuffer from, int at) {
     ByteBuffer pages = Format.littleEndian(from.slice(at, headerPages * PAGE_BYTES));
     return Format.crcWithHole(pages, 0, entryOffset(entryCount), HEADER_CRC_OFFSET)

@@ -8,8 +8,8 @@ import io.ashlar.store.map.NodeWord;
 import java.util.List;
 
 /**
- * Where in its batch each entry's payload lies: behind the entries those that are smaller than a
- * page, one after the other; then, in whole pages, all others.
+ * Payload offsets within a batch. Payloads smaller than a page are packed after the entries; the
+ * others follow, one page each. Immutable.
  */
 final class BatchLayout {
   private final int[] at;
@@ -43,7 +43,7 @@ final class BatchLayout {
     return new BatchLayout(at, packed, pages);
   }
 
-  /** Room that the entry takes behind the entries. */
+  /** Bytes that the entry's payload takes in the packed area. */
   static int packedBytes(LogEntry entry) {
     return entry.isPacked() ? NodeWord.units(entry.storedBytes()) * NodeWord.UNIT_BYTES : 0;
   }
@@ -53,10 +53,7 @@ final class BatchLayout {
     return Format.pages(HEADER_BYTES + entries * ENTRY_BYTES + packedBytes);
   }
 
-  /**
-   * Byte of the batch at which the payload of an entry begins; for one without a payload of its own
-   * the first payload page.
-   */
+  /** Offset of an entry's payload, or of the first payload page if it has none. */
   int at(int index) {
     return at[index];
   }
@@ -65,7 +62,7 @@ final class BatchLayout {
     return packedBytes;
   }
 
-  /** Pages of payloads that fill one each. */
+  /** The number of full-page payloads. */
   int payloadPages() {
     return payloadPages;
   }

@@ -9,9 +9,8 @@ import io.ashlar.store.map.Place;
 import java.nio.ByteBuffer;
 
 /**
- * Reads the stored bytes of blocks, with the pages they lie in, into one buffer, neighbours on disk
- * in one go. The segments are pinned meanwhile, so that their pages are not written anew. Once;
- * loop thread only.
+ * Reads blocks into one buffer, coalescing those that are adjacent on disk. Their segments are
+ * pinned against reuse during the read. Single use; loop thread only.
  */
 final class BlockReads {
   private final Disk disk;
@@ -29,7 +28,7 @@ final class BlockReads {
 
   /**
    * @param places not empty
-   * @param done told once; {@link #bytes} is the caller's then
+   * @param done called once; the caller then owns {@link #bytes}
    */
   BlockReads(
       Disk disk,
@@ -59,7 +58,7 @@ final class BlockReads {
     return Place.page(places[index]);
   }
 
-  /** Pages in which the block's bytes lie; one if there are none, of a damaged block. */
+  /** Pages that the block spans; one for a corrupt block without a payload. */
   private int pages(int index) {
     return Math.max(1, Format.pages(Place.offsetBytes(places[index]) + storedBytes[index]));
   }
@@ -83,7 +82,7 @@ final class BlockReads {
     completed();
   }
 
-  /** Reads the blocks of these indexes, which are neighbours on disk. */
+  /** Reads a run of blocks that are adjacent on disk. */
   private void read(int from, int end) {
     outstanding++;
     int page = page(from);
@@ -102,7 +101,7 @@ final class BlockReads {
         });
   }
 
-  /** Tries blocks one by one: those that cannot be read are damaged, the others are not. */
+  /** Retries block by block, so that a bad sector costs only its own blocks. */
   private void readFailed(int from, int end) {
     if (end - from == 1) {
       unreadable[from] = true;
@@ -119,7 +118,6 @@ final class BlockReads {
     }
   }
 
-  /** All that was read. */
   Payload bytes() {
     return bytes;
   }
@@ -129,7 +127,7 @@ final class BlockReads {
     return bufferPages[index] * PAGE_BYTES + Place.offsetBytes(places[index]);
   }
 
-  /** Whether the disk gave back something of every block. */
+  /** Whether every read completed without an I/O error. */
   boolean allReadable() {
     for (boolean each : unreadable) {
       if (each) {
@@ -139,7 +137,7 @@ final class BlockReads {
     return true;
   }
 
-  /** Whether the block could be read and is what was written. */
+  /** Whether the block was read and matches its checksum. */
   boolean intact(int index, int crc) {
     return !unreadable[index] && Format.crc(bytes.view(), at(index), storedBytes[index]) == crc;
   }

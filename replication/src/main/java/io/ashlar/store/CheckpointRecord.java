@@ -15,20 +15,20 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * All that is known of a disk at one place of its log: what recovery starts from. Lies in the log,
- * in pieces that the superblock lists. Little-endian, without gaps:
+ * The complete state of a disk at one log sequence number (LSN), from which recovery starts. Stored
+ * in the log, in pieces that the superblock lists. Little-endian, unpadded:
  *
  * <pre>
- * lsn 8 | lastSegment 8 | nextNumber 4 | scrubbed 4 (a segment; bit 31: nodes were lost, once) | segments 4, each: state 1 (0 free, 1 closed, 2 open, 3 free
+ * lsn 8 | lastSegment 8 | nextNumber 4 | scrubbed 4 (a segment; bit 31: an index page was lost) | segments 4, each: state 1 (0 free, 1 closed, 2 open, 3 free
  *   then, but with nodes of this checkpoint), if not 0: liveUnits 4, if 1 or 2: sequence 8, closedAt 8
  * | free segments in the order of their use 4, each 4
  * | replicas 4, each: number 4, meta 2 + bytes, mappedBlocks 8, highestVersion 8, letGo 8, storedUnits 8, sealed 1,
  *   shards 4, each: number 4, runs 1, each: first node 1, nodes 1, version 8 and word 8 of each; snapshots 4, each:
- *   number 4, version 8, flags 1 (1 given up), and its map from mappedBlocks on
+ *   number 4, version 8, flags 1 (1 deleted), and its map from mappedBlocks on
  * | dead nodes 4, each: replica 4, flags 1 (1 a leaf, 2 of sealed blocks), name 8, word 8
  * </pre>
  *
- * Live units leave the pieces of all checkpoints out.
+ * Live units exclude checkpoint records.
  */
 record CheckpointRecord(
     long lsn,
@@ -45,10 +45,10 @@ record CheckpointRecord(
   static final byte FREE = 0;
   static final byte CLOSED = 1;
 
-  /** Was written to when the checkpoint began, or its summary was. */
+  /** Was open, or its summary was being written, when the checkpoint began. */
   static final byte OPEN = 2;
 
-  /** Was free when the checkpoint began, and was opened to hold some of its nodes. */
+  /** Was free when the checkpoint began, and then received some of its index pages. */
   static final byte OPENED = 3;
 
   /** The segments; arrays are not copied. */
@@ -64,7 +64,7 @@ record CheckpointRecord(
     }
   }
 
-  /** A replica with its progress in the meta. */
+  /** A replica; its metadata includes the latest progress. */
   record ReplicaRecord(ReplicaMeta meta, FrozenMap map, List<SnapshotRecord> snapshots) {
     static ReplicaRecord of(ReplicaContent content, FrozenMaps maps) {
       List<SnapshotRecord> kept = new ArrayList<>();
@@ -75,7 +75,7 @@ record CheckpointRecord(
     }
   }
 
-  /** A snapshot with what is there for it. */
+  /** A snapshot and its block map. */
   record SnapshotRecord(Snapshot snapshot, boolean folding, FrozenMap map) {
     void restore(Snapshots into) {
       into.add(snapshot).restore(map);
@@ -85,13 +85,13 @@ record CheckpointRecord(
     }
   }
 
-  /** What a disk begins with. */
+  /** The state of a newly formatted disk. */
   static CheckpointRecord blank(int segmentCount) {
     return new CheckpointRecord(
         0, 0, 1, 0, false, SegmentTable.blank(segmentCount), List.of(), List.of());
   }
 
-  /** With thousands of snapshots it is a large part of the memory, and so is made only once. */
+  /** Measures first and allocates once: with thousands of snapshots the record is very large. */
   ByteBuffer encode() {
     Out measured = new Out(null);
     encode(measured);
@@ -148,7 +148,7 @@ record CheckpointRecord(
     }
   }
 
-  /** Returns how many there are: nodes that are alike lie side by side after trims. */
+  /** Run-length encodes a map root and returns the number of runs. Trims produce long runs. */
   private static int encodeRuns(Shard shard, Out out) {
     int runs = 0;
     int first = 0;
@@ -168,7 +168,7 @@ record CheckpointRecord(
     return runs;
   }
 
-  /** The record in these bytes, or null if they are not one of a disk with so many segments. */
+  /** Returns null if the record is malformed or has a different segment count. */
   static CheckpointRecord decode(ByteBuffer source, int segmentCount) {
     try {
       CheckpointRecord record = read(source.slice().order(ByteOrder.LITTLE_ENDIAN));
@@ -271,16 +271,16 @@ record CheckpointRecord(
     return new FrozenMap(replica, snapshot, mapped, highest, letGo, storedUnits, sealed, shards);
   }
 
-  /** A count of things of at least this size: more than can follow is no count. */
+  /** Reads an element count, rejecting one that the remaining bytes cannot hold. */
   private static int count(ByteBuffer in, int bytesEach) {
     int count = in.getInt();
     if (count < 0 || count > in.remaining() / bytesEach) {
-      throw new IllegalArgumentException("a count of " + count);
+      throw new IllegalArgumentException("Invalid element count: " + count);
     }
     return count;
   }
 
-  /** What is written, or only its length if there is no buffer. */
+  /** An encoder that only measures if it has no buffer. */
   private static final class Out {
     private final ByteBuffer bytes;
     private int length;
@@ -289,7 +289,7 @@ record CheckpointRecord(
       this.bytes = bytes;
     }
 
-    /** Whether there is a buffer for so many more bytes. */
+    /** Counts the bytes, and returns whether to write them. */
     private boolean takes(int more) {
       length = Math.addExact(length, more);
       return bytes != null;

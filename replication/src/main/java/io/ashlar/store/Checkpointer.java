@@ -14,33 +14,33 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Makes everything known of the disk durable at one place of the log, so that what came before need
- * not be read again, and segments that nothing needs any more become free.
+ * Writes consistent checkpoints, which bound log replay and free empty segments.
  *
  * <pre>
- * IDLE      -> QUIETING   when asked
- * QUIETING  -> NODES      no batch is in flight: what is known now is what is kept
- * NODES     -> RECORD     the maps' nodes are in the log
- * RECORD    -> SEALING    the record is in the log
- * SEALING   -> IDLE       log synced; superblock A, sync, superblock B, sync; empty segments freed
+ * IDLE     -> QUIETING  on request
+ * QUIETING -> NODES     no batch is in flight; the state is frozen
+ * NODES    -> RECORD    the dirty index pages are in the log
+ * RECORD   -> SEALING   the record is in the log
+ * SEALING  -> IDLE      sync, older superblock, sync, other superblock, sync
  * </pre>
  *
- * The log goes on while nodes and record are written. Loop thread only.
+ * <p>Invariant: a segment is freed only when neither superblock depends on it. Writes continue once
+ * the state is frozen. Loop thread only.
  */
 final class Checkpointer {
-  /** What checkpoints need from the engine. */
+  /** Callbacks into the engine. */
   interface Host {
-    /** Nothing is begun in any stream until {@link #resume}. */
+    /** Starts no batch in any stream until {@link #resume}. */
     void pause();
 
     boolean quiet();
 
     void resume();
 
-    /** Whether something that is dead still has to be let go of. */
+    /** Whether dead subtrees still await reclamation. */
     boolean reclaiming();
 
-    /** Everything but segments and maps, as it is now. */
+    /** Builds the record from the current state. */
     CheckpointRecord known(SegmentTable segments, FrozenMaps maps);
 
     FrozenMaps freeze(FrozenMaps.LiveTable live);
@@ -86,9 +86,9 @@ final class Checkpointer {
   private Runnable onGrown = () -> {};
 
   /**
-   * @param superblock as it is on the disk
-   * @param aIsOlder of the two there, A is the one before: if the newest one were torn, the next
-   *     process would have this one's generation
+   * @param superblock the current one on disk
+   * @param aIsOlder whether A is the older copy. That one is overwritten first: if the newer one
+   *     were torn, the next process would reuse this process's generation
    */
   Checkpointer(
       Disk disk,
@@ -121,12 +121,12 @@ final class Checkpointer {
     return state == State.IDLE;
   }
 
-  /** Batches since the last one. */
+  /** Batches since the last checkpoint. */
   long behind() {
     return sequence.lsn() - lastLsn;
   }
 
-  /** Begins one, or has another one follow the one that runs. */
+  /** Starts a checkpoint, or queues one after the running one. */
   void start() {
     if (stopped) {
       return;
@@ -147,7 +147,7 @@ final class Checkpointer {
     start();
   }
 
-  /** No batch is in flight in some stream: perhaps in none. */
+  /** Called when a stream becomes idle. */
   void quiet() {
     if (state == State.QUIETING && !stopped && host.quiet()) {
       freeze();
@@ -173,7 +173,7 @@ final class Checkpointer {
     nodeLog.write(frozen);
   }
 
-  /** Live units are filled in when all nodes are written; the array is the one they count in. */
+  /** Shares the live-unit array, which is updated as index pages are written. */
   private SegmentTable tableNow() {
 
     byte[] states = new byte[segmentCount];
@@ -204,7 +204,7 @@ final class Checkpointer {
     return piece.pages() * Segments.UNITS_A_PAGE;
   }
 
-  /** All nodes are in the log. */
+  /** All index pages of the checkpoint are written. */
   void nodesWritten() {
     state = State.RECORD;
     nodeLog.write(record.encode(), this::recordWritten);

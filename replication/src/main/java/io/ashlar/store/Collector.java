@@ -16,27 +16,28 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Empties segments: takes the one that is best to take, writes the blocks that live in it again at
- * the end of the stream for what was collected, and has the nodes that live in it written anew. An
- * empty segment becomes free with the next checkpoint ({@link Segments}). One segment at a time.
+ * Garbage collection by segment cleaning: copies a victim's live blocks to the GC stream and marks
+ * its live index pages dirty. The next checkpoint frees it. This copying is the main source of
+ * write amplification.
  *
- * <p>Nothing else has to be kept: what control entries said up to the last checkpoint is in that,
- * and a closed segment is not freed by a checkpoint that began before it was closed.
+ * <p>Invariant: a move takes effect only if the map still points at the old location. Control
+ * entries need no copying, because the checkpoint that frees the segment covers them. One segment
+ * at a time; loop thread only.
  */
 final class Collector {
-  /** What the collector needs from the engine. */
+  /** Callbacks into the engine. */
   interface Host {
-    /** The replica of this number, or null if it is gone. */
+    /** The replica with this number, or null if it was deleted. */
     LogReplica replica(int number);
 
-    /** A segment was emptied as far as that is possible. */
+    /** Cleaning of a segment has finished. */
     void collected(int blocks);
   }
 
   /** Blocks read and moved in one piece. */
   private static final int BLOCKS_AT_ONCE = 240;
 
-  /** Blocks looked for in the maps of snapshots at the same time: users read from the disk too. */
+  /** Limits concurrent lookups in snapshot maps, which compete with foreground reads. */
   private static final int SEARCHES_AT_ONCE = 32;
 
   private final Disk disk;
@@ -52,7 +53,7 @@ final class Collector {
 
   private int victim = -1;
 
-  /** Its sequence: it may die, become free and be filled anew while its blocks are looked for. */
+  /** The victim's sequence. The segment may be freed and reused during the lookups. */
   private long filling;
 
   private List<PlacedEntry> entries = List.of();
@@ -95,10 +96,10 @@ final class Collector {
   }
 
   /**
-   * Begins with another segment, if it does not work on one.
+   * Starts on a victim unless one is in progress.
    *
-   * @param urgent free segments are needed now, not in the cheapest way
-   * @return false if no segment is worth it
+   * @param urgent choose greedily instead of by cost-benefit
+   * @return false if no segment is worth cleaning
    */
   boolean start(boolean urgent) {
     if (stopped || victim >= 0) {
@@ -128,7 +129,7 @@ final class Collector {
     movedBlocks = 0;
   }
 
-  /** One chunk after the other. Those in which nothing lives are over at once, and may be many. */
+  /** Iterates over chunks without recursion, since dead chunks complete synchronously. */
   private final class Chunks extends Steps {
     @Override
     protected boolean step() {
@@ -165,9 +166,9 @@ final class Collector {
   }
 
   /**
-   * A block that lives.
+   * A live block.
    *
-   * @param snapshot in whose map it is; 0: in the volume's
+   * @param snapshot whose map holds it; 0 for the volume's
    */
   private record Living(PlacedEntry placed, int snapshot) {
     LogEntry entry() {
@@ -175,7 +176,7 @@ final class Collector {
     }
   }
 
-  /** Some entries of the victim: looked up, read, written again. */
+  /** A slice of the victim's entries that is looked up, read and rewritten together. */
   private final class Chunk {
     private final List<PlacedEntry> all;
     private final List<Hold> holds = new ArrayList<>();
@@ -221,7 +222,7 @@ final class Collector {
       }
     }
 
-    /** Now it can be seen what lives, but for blocks that only snapshots have by now. */
+    /** Finds the live entries. Blocks that may have passed to a snapshot need a further search. */
     private void sort() {
       List<PlacedEntry> elsewhere = new ArrayList<>();
       for (PlacedEntry placed : all) {
@@ -258,10 +259,7 @@ final class Collector {
       }
     }
 
-    /**
-     * Looks for blocks in the maps of snapshots, one after the other; others take from the same
-     * ones that are left.
-     */
+    /** One of several workers that look up blocks from a shared queue in the snapshot maps. */
     private final class Search extends Steps {
       private final Iterator<PlacedEntry> left;
       private PlacedEntry placed;
@@ -382,7 +380,7 @@ final class Collector {
           new Append(replica, moved, sources, places, reads.bytes().retain(), 0, this::moved));
     }
 
-    /** A damaged block is moved as such: its version stays known, and a repair can find it. */
+    /** A corrupt block moves as BAD, which keeps its version for read repair. */
     private LogEntry checked(int index) {
       Living living = blocks.get(index);
       LogEntry entry = living.entry();

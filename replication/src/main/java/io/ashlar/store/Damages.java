@@ -6,8 +6,8 @@ import java.util.TreeSet;
 import java.util.function.LongConsumer;
 
 /**
- * Extents of a replica in which something was found damaged, until another copy has made it good.
- * Bounded: what does not fit is found again by the next look. Loop thread only.
+ * A replica's extents that await repair. Each is read again before it is reported. Bounded: the
+ * next scrub finds those that did not fit. Loop thread only.
  */
 final class Damages {
   private static final int EXTENTS_MAX = 4096;
@@ -18,11 +18,11 @@ final class Damages {
   private long at = -1;
   private boolean looking;
 
-  /** What is looked at was added once more meanwhile: the look may have come too early for it. */
+  /** The extent under verification was added again, so the result may be out of date. */
   private boolean again;
 
   /**
-   * @param look reads an extent, and tells {@link #looked}
+   * @param look reads an extent and calls {@link #looked}
    */
   Damages(LongConsumer look) {
     this.look = look;
@@ -40,7 +40,7 @@ final class Damages {
     lookAtNext();
   }
 
-  /** One that was still damaged when it was looked at a moment ago; another one each time. */
+  /** An extent that was recently confirmed corrupt, in round-robin order. */
   OptionalLong take() {
     OptionalLong found = confirmed;
     confirmed = OptionalLong.empty();

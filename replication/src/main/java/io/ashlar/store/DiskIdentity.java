@@ -5,11 +5,11 @@ import static io.ashlar.model.Invariants.require;
 import io.ashlar.model.NodeId;
 
 /**
- * Whose disk it is.
+ * The owner and id of a disk, as stored in its superblock.
  *
  * @param cluster id of the cluster, at most 64 bytes
  * @param pool name of the pool on the node, at most 64 bytes
- * @param diskId random, made when the disk is formatted; never 0
+ * @param diskId random, assigned at formatting; never 0
  */
 public record DiskIdentity(String cluster, NodeId node, String pool, long diskId) {
   static final int NAME_BYTES_MAX = 64;
@@ -26,7 +26,7 @@ public record DiskIdentity(String cluster, NodeId node, String pool, long diskId
         bytes >= 1 && bytes <= NAME_BYTES_MAX, "%s name of %s bytes: want 1 to 64", what, bytes);
   }
 
-  /** Whether a disk of this identity may serve where {@code wanted} is asked for. */
+  /** Whether cluster, node and pool match. */
   public boolean serves(DiskIdentity wanted) {
     return cluster.equals(wanted.cluster) && node.equals(wanted.node) && pool.equals(wanted.pool);
   }

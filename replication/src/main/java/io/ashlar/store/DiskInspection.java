@@ -22,10 +22,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Tells what a disk holds, and whether all of it is what was written: superblocks, checkpoint,
- * segments, replicas with their shards, and every checksum there is. Opens the disk as an engine
- * would, in memory, and changes nothing. Blocking. A disk that is in use meanwhile changes under
- * it, and may seem damaged then.
+ * Offline consistency check: reports a disk's superblocks, segments and replicas, and verifies
+ * their checksums. Runs recovery on an in-memory overlay, so it never modifies the disk. A disk in
+ * use may appear corrupt. Blocks the calling thread.
  */
 public final class DiskInspection {
   private static final long CACHE_BYTES = 64L << 20;
@@ -47,7 +46,7 @@ public final class DiskInspection {
     this.disk = new OverlayDisk(disk);
     this.pool = pool;
     this.out = out;
-    SuperblockPair.look(this.disk, pool); // says so if the disk is too small for anything
+    SuperblockPair.look(this.disk, pool); // rejects a disk that is too small
     superblock("A", Format.SUPERBLOCK_A_OFFSET);
     superblock("B", Format.SUPERBLOCK_B_OFFSET);
     this.found = Recovery.run(this.disk, pool, CACHE_BYTES);
@@ -55,12 +54,12 @@ public final class DiskInspection {
   }
 
   /**
-   * Looks at a disk.
+   * Inspects a disk.
    *
-   * @param out gets the report, line by line
-   * @param data also read all data, and not only what tells of it
-   * @return whether everything that lives is whole
-   * @throws IOException if it cannot be read, or is not a disk of ours that could be opened
+   * @param out receives the report, line by line
+   * @param data whether to verify data blocks as well as metadata
+   * @return whether all live data is intact
+   * @throws IOException if the disk cannot be read or recovered
    */
   public static boolean inspect(Disk disk, PayloadPool pool, boolean data, Consumer<String> out)
       throws IOException {
@@ -181,7 +180,7 @@ public final class DiskInspection {
         shard.number(), blocks[0], blocks[1], nodes, Shard.MIDS);
   }
 
-  /** Many blocks fill a page: a bit each, and not more, of a large disk. */
+  /** Page-aligned blocks take one bit each, to bound memory on large disks. */
   private void lives(long place) {
     if (Place.offsetBytes(place) == 0) {
       livePages.set(Place.page(place) - Format.DATA_PAGE);
@@ -210,7 +209,7 @@ public final class DiskInspection {
     List<PlacedEntry> entries = entries(window, segment);
     if (entries == null) {
       damagedLists++;
-      line("DAMAGED       segment %d: the list of what it holds", segment);
+      line("DAMAGED       segment %d: corrupt summary", segment);
       return;
     }
     for (PlacedEntry placed : entries) {

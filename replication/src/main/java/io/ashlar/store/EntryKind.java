@@ -1,33 +1,30 @@
 package io.ashlar.store;
 
-/** What an entry of the log says. Codes are stored: append only. */
+/** Log entry types. The codes are stored on disk: append only. */
 enum EntryKind {
-  /** A block with its stored bytes: in the next payload page, or packed if they do not fill it. */
+  /** A block, with its payload in a page of its own or packed. */
   DATA(1, true),
   /** Blocks trimmed or zeroed with one version. */
   TOMBSTONE(2, false),
-  /** Blocks that are as if never written. */
+  /** Blocks reset to the never-written state. */
   UNMAPPED(3, false),
-  /**
-   * A block whose bytes were found damaged when it was collected, or when another copy was made of
-   * it; its payload page means nothing.
-   */
+  /** A block found corrupt during garbage collection or a resync. Its payload is meaningless. */
   BAD(4, true),
-  /** The replica's small state as a whole, in the next payload page; the first one creates it. */
+  /** The replica's metadata, in a payload page. The first one creates the replica. */
   META(5, true),
-  /** The replica is gone. */
+  /** Deletes the replica. */
   DELETE(6, false),
   /** Watermark and durable version of the replica. */
   PROGRESS(7, false),
-  /** Extents that have at least this version. */
+  /** Raises extents to at least this version. */
   EXTENTS(8, false),
   /** In summaries only: the entries that follow, up to the next mark, are of one batch. */
   BATCH(9, false),
-  /** A node of a map; its bytes are somewhere in the payload pages. */
+  /** An index page, at an offset within the payload pages. */
   NODE(10, false),
   /** A piece of a checkpoint, in the payload pages. */
   CHECKPOINT(11, false),
-  /** A snapshot was made, or is not wanted any more, or is gone. */
+  /** A change in a snapshot's lifecycle; see {@link SnapshotStep}. */
   SNAPSHOT(12, false);
 
   private static final EntryKind[] VALUES = values();

@@ -3,7 +3,7 @@ package io.ashlar.store;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Extents that are to have at least certain versions, as entries: neighbours in one. */
+/** Builds the log entries that raise extent versions, merging adjacent extents. Stateless. */
 final class ExtentRaises {
   private ExtentRaises() {}
 

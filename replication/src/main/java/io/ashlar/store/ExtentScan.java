@@ -8,7 +8,10 @@ import io.ashlar.store.map.Steps;
 import io.ashlar.store.map.VolumeMap;
 import java.util.Arrays;
 
-/** Lists extents by their versions, loading nodes as it comes to them. Loop thread only. */
+/**
+ * Lists the extents above a version for a delta resync, loading index pages on demand. Loop thread
+ * only.
+ */
 final class ExtentScan extends Steps {
   private final VolumeMap map;
   private final LogStore store;

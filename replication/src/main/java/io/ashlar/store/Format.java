@@ -18,7 +18,7 @@ final class Format {
   static final long SUPERBLOCK_A_OFFSET = 0;
   static final long SUPERBLOCK_B_OFFSET = 64 << 10;
 
-  /** Segments begin here; the room before it belongs to the superblocks and later versions. */
+  /** Offset of the first segment. The space before it holds the superblocks or is reserved. */
   static final long DATA_OFFSET = 1 << 20;
 
   static final int DATA_PAGE = (int) (DATA_OFFSET >> PAGE_SHIFT);
@@ -30,12 +30,12 @@ final class Format {
 
   static final int SEGMENT_PAGES_MIN = 16;
 
-  /** Those that are kept back ({@link SpaceBudget#SEGMENTS_KEPT_BACK}), and some to hold data. */
+  /** The eight segments that the space budget holds back, and four for data. */
   static final int SEGMENTS_MIN = 12;
 
   private Format() {}
 
-  /** Pages that so many bytes fill. */
+  /** Pages needed for this many bytes. */
   static int pages(int bytes) {
     return (bytes + PAGE_BYTES - 1) >>> PAGE_SHIFT;
   }

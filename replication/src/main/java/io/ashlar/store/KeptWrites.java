@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes to one disk, in memory that outlives the process: each from when it is answered until the
- * disk has it. Whoever opens the disk next finds those that it lacks.
+ * A write-back ring buffer in shared memory that survives a process crash. Invariant: it holds
+ * every write from its acknowledgement until the disk has it.
  *
- * <p>The memory begins with a page that says which disk it is for, and lists the writes; a write
- * counts when its number of pages is there, which comes last. Their bytes are in a ring behind it.
+ * <p>The first page identifies the disk and indexes the writes. Storing the page count, last,
+ * commits an index entry.
  *
  * <pre>
  *   0    8 "ASHLARW2"       16    4 checksum of the disk's newest superblock
@@ -22,7 +22,7 @@ import java.util.List;
  *                           64   16 each write: offset on the disk (8), page of the ring (4), pages (4)
  * </pre>
  *
- * <p>One thread at a time.
+ * <p>Owned by the opening thread, then by the loop.
  */
 final class KeptWrites {
   private static final long MAGIC = 0x3257_5241_4c48_5341L;
@@ -39,12 +39,12 @@ final class KeptWrites {
     final long offsetBytes;
     final int lengthBytes;
 
-    /** Where it is in the memory. */
+    /** Offset in the ring. */
     private final int at;
 
     private final int listedAt;
 
-    /** Grows from one to the next. */
+    /** Increases with each write. */
     final long number;
 
     private boolean done;
@@ -61,7 +61,7 @@ final class KeptWrites {
       return offsetBytes + lengthBytes;
     }
 
-    /** Whether one write can take both to the disk. */
+    /** Whether both are contiguous on disk and in the ring. */
     boolean isFollowedBy(Kept next) {
       return endBytes() == next.offsetBytes && at + lengthBytes == next.at;
     }
@@ -69,12 +69,12 @@ final class KeptWrites {
 
   private final ByteBuffer memory;
 
-  /** Oldest first; those that are done stay until all before them are, as the ring is in order. */
+  /** Oldest first. A completed write stays until all earlier ones complete. */
   private final ArrayDeque<Kept> inOrder = new ArrayDeque<>();
 
   private long added;
 
-  /** Where the next one goes, if it fits there. */
+  /** Offset for the next write, unless the ring wraps. */
   private int head = PAGE_BYTES;
 
   /**
@@ -84,25 +84,25 @@ final class KeptWrites {
     this.memory = Format.littleEndian(memory);
   }
 
-  // ---- what an earlier process left
+  // ---- recovery
 
-  /** Something that the disk may lack. */
+  /** A write that the previous process may not have completed. */
   record Left(long offsetBytes, ByteBuffer bytes) {}
 
   /**
-   * Whether it was left for this disk, and the disk has not been used without it since: whoever
-   * opens a store writes a superblock.
+   * Whether the buffer belongs to this disk, and the disk was not opened without it since. Every
+   * open writes a new superblock.
    *
-   * @param superblock checksum of the one that the disk has
+   * @param superblock checksum of the disk's current superblock
    */
   boolean isOf(long disk, int superblock) {
     return memory.getLong(0) == MAGIC
         && diskId() == disk
-        // The newest one may not have got there.
+        // The newest superblock may not have reached the disk.
         && (superblock == memory.getInt(NEWEST) || superblock == memory.getInt(BEFORE));
   }
 
-  /** Of the disk that it is for; undefined for blank memory. */
+  /** Undefined for blank memory. */
   long diskId() {
     return memory.getLong(DISK_ID);
   }
@@ -123,7 +123,7 @@ final class KeptWrites {
     return all;
   }
 
-  /** Forgets everything, and is for this disk from now on. */
+  /** Clears the buffer and binds it to a disk. */
   void begin(long disk, int superblock) {
     memory.putLong(0, 0);
     VarHandle.releaseFence();
@@ -151,17 +151,17 @@ final class KeptWrites {
     return inOrder.isEmpty();
   }
 
-  /** Number of the oldest that is not done; what is above all of them if there is none. */
+  /** The number of the oldest incomplete write, or {@link #next} if there is none. */
   long oldest() {
     return inOrder.isEmpty() ? added : inOrder.peek().number;
   }
 
-  /** Number that the next one gets. */
+  /** The number of the next write. */
   long next() {
     return added;
   }
 
-  /** Keeps a copy of these bytes; null if there is no room now. */
+  /** Buffers a copy of the bytes; null if the buffer is full. */
   Kept add(long offsetBytes, ByteBuffer from) {
     int length = from.remaining();
     int at = room(length);
@@ -181,7 +181,7 @@ final class KeptWrites {
     return kept;
   }
 
-  /** Where so many bytes are free in one piece; negative if nowhere. */
+  /** Offset of a contiguous free range of this length, or -1. */
   private int room(int length) {
     if (inOrder.isEmpty()) {
       return PAGE_BYTES + length <= memory.capacity() ? PAGE_BYTES : -1;
@@ -196,22 +196,22 @@ final class KeptWrites {
     return PAGE_BYTES + length <= tail ? PAGE_BYTES : -1;
   }
 
-  /** The bytes of some that follow each other, or of one. */
+  /** The bytes of a contiguous run of writes. */
   ByteBuffer bytes(List<Kept> run) {
     int from = run.getFirst().at;
     return memory.slice(from, run.getLast().at + run.getLast().lengthBytes - from);
   }
 
-  /** Copies a part of one. */
+  /** Copies part of a buffered write. */
   void copy(Kept from, long offsetBytes, ByteBuffer into) {
     int at = from.at + (int) (offsetBytes - from.offsetBytes);
     into.put(into.position(), memory, at, into.remaining());
   }
 
-  /** The disk has it. */
+  /** Releases a write that has reached the disk. */
   void done(Kept kept) {
     memory.putInt(kept.listedAt + PAGES_OF, 0);
-    VarHandle.releaseFence(); // before its bytes are written over
+    VarHandle.releaseFence(); // before its bytes are overwritten
     kept.done = true;
     while (!inOrder.isEmpty() && inOrder.peek().done) {
       inOrder.poll();

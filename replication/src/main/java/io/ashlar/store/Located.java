@@ -10,14 +10,14 @@ import io.ashlar.store.map.VolumeMap;
 import java.util.Arrays;
 
 /**
- * What maps say of some blocks, without their bytes.
+ * The result of a block map lookup, without payloads.
  *
- * @param places of the DATA blocks, in their order
- * @param snapshots in whose map each block was found; 0: in the volume's
+ * @param places locations of the DATA blocks, in order
+ * @param snapshots whose map held each block; 0 for the volume's
  */
 record Located(BlockRun run, long[] places, int[] snapshots) {
   /**
-   * What one map says, which is in memory.
+   * Looks up blocks in one map, whose index pages must be cached.
    *
    * @param first address of the first block
    */
@@ -29,7 +29,7 @@ record Located(BlockRun run, long[] places, int[] snapshots) {
     return found.build();
   }
 
-  /** Collects what is found, block by block. */
+  /** Accumulates the result block by block. */
   static final class Builder {
     private final long firstBlock;
     private final BlockKind[] kinds;
@@ -52,7 +52,7 @@ record Located(BlockRun run, long[] places, int[] snapshots) {
       return kinds[index] != null;
     }
 
-    /** What this map says, which has something of the block or is the last one that is asked. */
+    /** Takes the block's entry from this map. */
     void take(int index, VolumeMap map, long block) {
       versions[index] = map.version(block);
       places[index] = map.place(block);
@@ -75,7 +75,7 @@ record Located(BlockRun run, long[] places, int[] snapshots) {
       }
     }
 
-    /** There was nothing yet. */
+    /** The block was unwritten at the time of the snapshot. */
     void unmapped(int index) {
       kinds[index] = BlockKind.UNMAPPED;
     }

@@ -11,16 +11,19 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Where one stream of the log ends: its open segment, and what was written there. A full one is
- * closed with a summary, and the stream goes on in the next. Loop thread only.
+ * Appends one log stream's batches to its open segment, and closes a full segment with a summary.
+ * Invariant: a summary is written only after everything it lists is durable. Loop thread only.
  */
 final class LogEnd {
   private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
-  /** Small ones take little space, and as much memory at the next start as others. */
+  /**
+   * Small entries fill few segments but cost as much replay memory, so their count can trigger a
+   * checkpoint too.
+   */
   private static final int ENTRIES_A_LOOK = 1 << 16;
 
-  /** What all streams of a disk share. */
+  /** Dependencies shared by all streams of a disk. */
   record Shared(
       Disk disk,
       PayloadPool pool,
@@ -30,11 +33,9 @@ final class LogEnd {
       long diskId,
       long generation) {}
 
-  /** What a stream's end tells of. */
+  /** Callbacks into the engine. */
   interface Host {
-    /**
-     * Free segments are fewer now, one is closed and may be collected, or entries are many more.
-     */
+    /** A segment was opened or closed, or many entries were appended. */
     void spaceChanged();
 
     /** {@link #isListed} may be true again. */
@@ -75,7 +76,7 @@ final class LogEnd {
     return segment;
   }
 
-  /** Position of what is applied in this stream, to be given back when it is durable. */
+  /** The stream's applied position, to pass to {@link #durable} after a sync. */
   long mark() {
     return segment < 0 ? 0 : shared.segments.sequence(segment) << Integer.SIZE | appliedPage;
   }
@@ -87,18 +88,18 @@ final class LogEnd {
   }
 
   /**
-   * Whether each full segment up to this sequence has its summary. Until then damage at the end of
-   * one is taken for a write that was torn, whatever comes after it.
+   * Whether all full segments up to this sequence have a summary. Without one, recovery takes
+   * corruption at a segment's end for a torn write.
    */
   boolean isListed(long sequence) {
     return closing.isEmpty() || closing.first() > sequence;
   }
 
   /**
-   * Sees to it that a batch of this size can be written at the end.
+   * Ensures that the open segment fits a batch of this size.
    *
-   * @param floor free segments that are left to others
-   * @return false if that needs a segment that this stream may not open now
+   * @param floor the free segments to leave to other writers
+   * @return false if a new segment is needed and only the reserve is left
    */
   boolean makeRoom(int entryCount, int payloadPages, SegmentReserve floor) {
     if (segment >= 0 && !fits(entryCount, payloadPages)) {
@@ -129,17 +130,12 @@ final class LogEnd {
         <= shared.segments.segmentPages();
   }
 
-  /**
-   * Page in the segment of the first payload page of a batch of nodes that would be written now.
-   */
+  /** The first payload page of an index batch that would be written now. */
   int firstPayloadPage(int entryCount) {
     return page + Format.pagesFor(entryCount);
   }
 
-  /**
-   * A buffer for a batch with its header and entries in place; the payload pages are the caller's
-   * to fill, and so is what is packed behind the entries.
-   */
+  /** Leases a batch buffer with header and entries encoded. The caller fills in the payloads. */
   Payload header(List<LogEntry> batch, int packedBytes, int payloadPages, long lsn) {
     int headerPages = BatchLayout.frontPages(batch.size(), packedBytes);
     BatchHeader header =
@@ -167,7 +163,7 @@ final class LogEnd {
   }
 
   /**
-   * Writes a batch at the end; the next one goes behind it.
+   * Appends a batch.
    *
    * @return its first page on the disk
    */
@@ -185,14 +181,14 @@ final class LogEnd {
     return shared.segments.place(segment, first);
   }
 
-  /** The oldest batch that was not yet is in the log; it has so many pages. */
+  /** Advances the applied position past the oldest in-flight batch. */
   void applied(int pages) {
     appliedPage += pages;
   }
 
   /**
-   * The summary is trusted without looking at what it lists, so that must be durable before the
-   * summary is written. The stream goes on in the next segment meanwhile.
+   * Syncs first, because recovery trusts a summary without verifying the batches. The stream
+   * continues in the next segment meanwhile.
    */
   private void close() {
     int full = segment;

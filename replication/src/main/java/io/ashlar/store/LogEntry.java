@@ -69,15 +69,15 @@ record LogEntry(
     return new LogEntry(EntryKind.DATA, replica, moved, block, 1, version, crc, stored, seal);
   }
 
-  /** The block's bytes as collection found them, in the map of this snapshot. */
+  /** The entry for a garbage collection move within this snapshot's map. */
   LogEntry moved(int snapshot) {
     long address = Address.of(snapshot, Address.block(first));
     return data(replica, true, address, version, crc, seal);
   }
 
   /**
-   * The block's bytes were damaged when collection moved them from this place. It takes no more
-   * room than before: with a page for each small one there would be no end to collection.
+   * The entry for moving a corrupt block. It keeps its size: if packed blocks grew to a page each,
+   * garbage collection might never gain space.
    */
   LogEntry movedBad(int snapshot, long from) {
     long address = Address.of(snapshot, Address.block(first));
@@ -85,7 +85,7 @@ record LogEntry(
     return new LogEntry(EntryKind.BAD, replica, true, address, from, version, crc, room);
   }
 
-  /** A block that no copy has intact: it came without its bytes, and with their checksum. */
+  /** A block that no replica has intact, with its version and expected checksum. */
   static LogEntry bad(int replica, long block, long version, int crc) {
     return new LogEntry(EntryKind.BAD, replica, false, block, 1, version, crc, 0);
   }
@@ -94,7 +94,7 @@ record LogEntry(
     return new LogEntry(kind, replica, false, first, count, version, 0, 0);
   }
 
-  /** As if never written; no snapshot keeps what was there. */
+  /** Unmaps a range without passing its data to snapshots. */
   static LogEntry forget(int replica, long first, long count) {
     return new LogEntry(EntryKind.UNMAPPED, replica, true, first, count, 0, 0, 0);
   }
@@ -133,7 +133,7 @@ record LogEntry(
     return first + count;
   }
 
-  /** Number of the snapshot in whose map it is; 0: in the volume's. */
+  /** The snapshot whose map this entry changes; 0 for the volume's. */
   int snapshot() {
     return Address.snapshot(first);
   }
@@ -143,12 +143,12 @@ record LogEntry(
     return Address.block(first);
   }
 
-  /** Whether it says where the data of one block is, intact or not. */
+  /** Whether this entry locates a single block, intact or corrupt. */
   boolean ofBlock() {
     return kind == EntryKind.DATA || kind == EntryKind.BAD;
   }
 
-  /** Place that a BAD block was moved from. */
+  /** The previous location of a moved BAD block. */
   long from() {
     return count;
   }

@@ -16,29 +16,27 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The parts of an engine, wired: {@link LogStream}s and {@link NodeLog} append, {@link SyncGate}
- * makes durable, {@link Checkpointer} notes what is known, {@link Collector} and {@link Reclaimer}
- * make room when {@link RoomMaker} says so, {@link Scrubber} looks for damage. What one needs of
- * the others goes through a small host each, below. Loop thread only.
+ * Wires one disk's log streams, group commit, checkpointer, garbage collector and scrubber. They
+ * call back through narrow host interfaces, which keeps their packages acyclic. Loop thread only.
  */
 final class LogParts {
-  /** What the parts need of whoever has the replicas. */
+  /** Callbacks into the owner of the replicas. */
   interface Owner {
     /** Null if there is none with this number. */
     LogReplica replica(int number);
 
-    /** By number. */
+    /** Ordered by replica number. */
     Collection<LogReplica> all();
 
-    /** Of the next replica that is created. */
+    /** The number for the next new replica. */
     int nextNumber();
 
-    /** An entry is in the log, here. */
+    /** An entry was written at this location. */
     void applied(Append append, int index, long place);
 
     List<LogEntry> takeProgress(int entriesMax);
 
-    /** Nothing can be relied on any more. */
+    /** A write or sync has failed, which is final. */
     void failed(String what);
   }
 
@@ -150,13 +148,13 @@ final class LogParts {
     found.nodeIo().serve(new NodeHost());
   }
 
-  /** Begins the upkeep, once the replicas that were found are there. */
+  /** Starts the background work, once the recovered replicas are registered. */
   void begin(Recovery found) {
     found.nodesLost().forEach(this::nodeLost);
     scrubber.start(found.scrubbed());
     reclaimer.start();
     owner.all().forEach(folder::look);
-    nodeLog.pump(); // what was read again may be more than the memory for it
+    nodeLog.pump(); // replay may have exceeded the cache budget
     room.look();
   }
 
@@ -183,7 +181,7 @@ final class LogParts {
     }
   }
 
-  // ---- what each needs of the others
+  // ---- host adapters
 
   private final class GateHost implements SyncGate.Host {
     @Override
@@ -231,7 +229,7 @@ final class LogParts {
     @Override
     public boolean stillNeeded(Append append, int index) {
       if (append.oldPlaces == null) {
-        // Passed by its DELETE, a META would bring the replica back.
+        // A META that its DELETE has overtaken would resurrect the replica.
         return !append.vouches() || !append.replica.isDropped();
       }
       return !append.replica.isDropped()
@@ -246,7 +244,7 @@ final class LogParts {
 
     @Override
     public List<LogEntry> takeProgress(int entriesMax) {
-      // It is told behind the operations that it counts on, where a lost one would be missed.
+      // Progress must follow the writes it covers in the same stream.
       return ofOperations ? owner.takeProgress(entriesMax) : List.of();
     }
 

@@ -21,9 +21,9 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * One replica in the log: answers from its state, and turns operations into entries. Versions are
- * compared when an operation is queued, with what will be there once everything queued before it is
- * applied; so an entry that is in the log holds, whatever came of the versions around it.
+ * A replica on one disk: serves reads from its block maps and turns writes into log entries.
+ * Invariant: versions are compared at queueing time, against the state after all earlier queued
+ * entries, so replay applies entries unconditionally. Loop thread only.
  */
 public final class LogReplica implements ReplicaStore {
   private static final long BLOCKS_MAX = Blocks.VOLUME_BYTES_MAX >>> Blocks.BLOCK_SHIFT;
@@ -60,7 +60,7 @@ public final class LogReplica implements ReplicaStore {
     return damages;
   }
 
-  /** Whether anything was ever written to these blocks, as far as whole extents tell. */
+  /** Whether any extent in this range was ever written, in the volume or a snapshot. */
   public boolean holdsAnything(long firstBlock, long endBlock) {
     for (VolumeMap map : content.maps()) {
       long extent = map.nextExtentAbove(Version.NONE, firstBlock >>> Blocks.EXTENT_SHIFT);
@@ -72,8 +72,8 @@ public final class LogReplica implements ReplicaStore {
   }
 
   /**
-   * Makes these blocks, whole extents, as if never written, in snapshots too: in the newest first,
-   * since one that is given up may just be giving what it has to an older one.
+   * Unmaps whole extents in the volume and its snapshots. Newer snapshots go first, because a
+   * deleted one may be merging into an older one.
    */
   public void drop(long firstBlock, long endBlock, Callback done) {
     dropFrom(content.maps().reversed().iterator(), firstBlock, endBlock, done);
@@ -91,7 +91,7 @@ public final class LogReplica implements ReplicaStore {
     new RangeDrop(this, store, maps.next(), true, firstBlock, endBlock, next).start();
   }
 
-  /** What a map has, first of one snapshot; 0: the volume's. One extent at most. */
+  /** Finds the next written extent in one snapshot's own map; 0 selects the volume's. */
   public void keptExtents(int snapshot, long fromExtent, ExtentsCallback done) {
     VolumeMap map = content.map(snapshot);
     if (map == null) {
@@ -102,20 +102,19 @@ public final class LogReplica implements ReplicaStore {
   }
 
   /**
-   * Reads blocks of one map: with the address of a snapshot only what is there for that alone, not
-   * all that it holds.
+   * Reads from a single map. For a snapshot address, that excludes blocks shared with newer maps.
    */
   public void readKept(long first, int count, ReadCallback done) {
     lookInto(
         content.map(Address.snapshot(first)), first, count, done, found -> store.read(found, done));
   }
 
-  /** Whether something is left of snapshots that were given up. */
+  /** Whether a deleted snapshot is still being merged. */
   public boolean isFolding() {
     return snapshots.isFolding();
   }
 
-  /** Empties the map of a snapshot that is given up. */
+  /** Merges a deleted snapshot's map into older ones. */
   void fold(VolumeMap map, Callback done) {
     new RangeDrop(this, store, map, false, 0, BLOCKS_MAX, done).start();
   }
@@ -153,19 +152,19 @@ public final class LogReplica implements ReplicaStore {
     return store.segments();
   }
 
-  /** Everything reserved, which is not this replica's any more. */
+  /** Clears the reservation and returns its size. */
   int takeReserved() {
     int blocks = reservedBlocks;
     reservedBlocks = 0;
     return blocks;
   }
 
-  /** Every operation is answered with GONE from now on: who asks may not have heard of it yet. */
+  /** Makes further operations return GONE; callers may not know of the deletion yet. */
   void delete() {
     deleted = true;
   }
 
-  /** Its deletion is in the log: of its snapshots nothing is left that somebody could wait for. */
+  /** The DELETE entry is applied. Wakes operations that wait for a snapshot merge. */
   void dropped() {
     dropped = true;
     snapshots.folded();
@@ -175,7 +174,7 @@ public final class LogReplica implements ReplicaStore {
     return dropped;
   }
 
-  /** Entries are on their way into the log. */
+  /** Records the versions of queued entries. */
   void queued(LogEntry[] entries, long ticket) {
     for (LogEntry entry : entries) {
       switch (entry.kind()) {
@@ -187,12 +186,12 @@ public final class LogReplica implements ReplicaStore {
     }
   }
 
-  /** A tombstone that was let go of before it was written is none. */
+  /** A tombstone that expired before it was written counts as unmapped. */
   private long visible(long version) {
     return version <= content.map().letGo() ? Version.NONE : version;
   }
 
-  /** An entry is in the log. */
+  /** Forgets the pending version of an applied entry. */
   void dequeued(LogEntry entry, long ticket) {
     switch (entry.kind()) {
       case DATA, BAD -> pending.removeBlock(entry.first(), ticket);
@@ -212,7 +211,11 @@ public final class LogReplica implements ReplicaStore {
 
   @Override
   public void persistMeta(ReplicaMeta next, Callback done) {
-    check(next.volume().equals(meta.volume()), "meta of %s for %s", next.volume(), meta.volume());
+    check(
+        next.volume().equals(meta.volume()),
+        "Metadata of volume %s passed to a replica of %s",
+        next.volume(),
+        meta.volume());
     store.appendMeta(this, next, done);
   }
 
@@ -239,9 +242,13 @@ public final class LogReplica implements ReplicaStore {
 
   private void giveBack(int blocks) {
     if (deleted) {
-      return; // everything was given back then
+      return; // the deletion released the reservation
     }
-    check(blocks <= reservedBlocks, "%s blocks given back of %s reserved", blocks, reservedBlocks);
+    check(
+        blocks <= reservedBlocks,
+        "Released %s blocks, but only %s are reserved",
+        blocks,
+        reservedBlocks);
     reservedBlocks -= blocks;
     store.unreserve(blocks);
   }
@@ -252,7 +259,7 @@ public final class LogReplica implements ReplicaStore {
     hold(run, done, hold -> applyHeld(run, reserved, hold, done));
   }
 
-  /** Acts in turn, once the map of the run's blocks is in memory. */
+  /** Pins the run's index pages, then continues in submission order. */
   void hold(BlockRun run, Callback done, Consumer<Hold> then) {
     if (deleted) {
       run.release();
@@ -267,7 +274,7 @@ public final class LogReplica implements ReplicaStore {
           if (hold == null) {
             run.release();
             store.answerLater(done);
-          } else if (deleted) { // while it waited
+          } else if (deleted) { // while loading
             hold.release();
             run.release();
             answerGone(done);
@@ -296,7 +303,7 @@ public final class LogReplica implements ReplicaStore {
   @Override
   public void applyRangeIfNewer(long firstBlock, long blocks, long version, Callback done) {
     checkRange(firstBlock, blocks);
-    check(version > Version.NONE, "a range write without a version");
+    check(version > Version.NONE, "Range write without a version");
     if (deleted) {
       answerGone(done);
       return;
@@ -304,7 +311,7 @@ public final class LogReplica implements ReplicaStore {
     new RangeWrite(this, store, firstBlock, firstBlock + blocks, version, done).start();
   }
 
-  /** What a range write has to say, given what is newer; the map of that is in memory. */
+  /** The tombstone entries for a range, skipping newer blocks, whose index pages must be cached. */
   List<LogEntry> rangeEntries(long firstBlock, long endBlock, long version) {
     List<LogEntry> entries = new ArrayList<>();
     long from = firstBlock;
@@ -370,7 +377,7 @@ public final class LogReplica implements ReplicaStore {
     snapshots.remake(wanted, done);
   }
 
-  /** A snapshot is gone. */
+  /** A snapshot merge has finished. */
   void folded() {
     snapshots.folded();
   }
@@ -383,7 +390,7 @@ public final class LogReplica implements ReplicaStore {
     inTurn(List.of(LogEntry.snapshot(content.number(), snapshot, step)), done);
   }
 
-  /** Behind everything that was asked before, whether its map is here yet or not. */
+  /** Appends after all earlier operations, including those that still wait for index pages. */
   private void inTurn(List<LogEntry> entries, Callback done) {
     holds
         .takeTurn()
@@ -426,7 +433,7 @@ public final class LogReplica implements ReplicaStore {
   }
 
   /**
-   * @param map null if there is none any more
+   * @param map null if the replica or snapshot was deleted
    */
   private void lookInto(
       VolumeMap map, long first, int count, ReadCallback done, Consumer<Located> then) {
@@ -446,7 +453,7 @@ public final class LogReplica implements ReplicaStore {
             hold -> {
               if (hold == null) {
                 store.answerLater(result -> done.done(result, null));
-              } else if (deleted) { // while it waited: nothing is left in the map
+              } else if (deleted) { // while loading; the map is empty now
                 answerGone(result -> done.done(result, null));
               } else {
                 then.accept(Located.in(map, first, count));
@@ -479,7 +486,11 @@ public final class LogReplica implements ReplicaStore {
 
   @Override
   public void raiseExtents(long[] extents, long[] versions, Callback done) {
-    check(extents.length == versions.length, "%s extents, %s versions", extents, versions);
+    check(
+        extents.length == versions.length,
+        "Length mismatch: extents=%s versions=%s",
+        extents,
+        versions);
     if (extents.length == 0) {
       store.answerLater(done);
       return;
@@ -516,13 +527,13 @@ public final class LogReplica implements ReplicaStore {
     return content.map().storedUnits() * NodeWord.UNIT_BYTES;
   }
 
-  /** Nobody knows what the block holds, and nothing is on its way that will change that. */
+  /** Whether the block's index page was lost and no queued write replaces the block. */
   boolean isLost(long address) {
     VolumeMap map = content.map(Address.snapshot(address));
     return map != null && pending.version(address) < 0 && map.isLost(Address.block(address));
   }
 
-  /** Once everything that was asked before is done. */
+  /** The block's version after all queued entries are applied. */
   long versionToBe(long address) {
     long queued = pending.version(address);
     VolumeMap map = content.map(Address.snapshot(address));

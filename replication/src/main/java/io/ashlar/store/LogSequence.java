@@ -1,7 +1,8 @@
 package io.ashlar.store;
 
 /**
- * How far the log of a disk is: numbers of batches over all its streams, of segments, of entries.
+ * Monotonic counters shared by a disk's streams: log sequence number (LSN), segment sequence and
+ * entries. Loop thread only.
  */
 final class LogSequence {
   private long lsn;
@@ -9,9 +10,9 @@ final class LogSequence {
   private long entries;
 
   /**
-   * @param lsn the last one given
-   * @param segment the last one given
-   * @param entries in the log that the next start would have to read
+   * @param lsn the last LSN assigned
+   * @param segment the last segment sequence assigned
+   * @param entries the number of entries that recovery replayed
    */
   LogSequence(long lsn, long segment, long entries) {
     this.lsn = lsn;
@@ -19,7 +20,7 @@ final class LogSequence {
     this.entries = entries;
   }
 
-  /** Of all batches since the last checkpoint that this process found. */
+  /** Entries since the checkpoint that this process recovered from. */
   long entries() {
     return entries;
   }

@@ -73,10 +73,9 @@ public final class LogStore implements StoreEngine {
   }
 
   /**
-   * Opens a formatted disk; blocks while it reads what is there. Takes the disk over; the caller
-   * closes it if this fails.
+   * Opens a formatted disk and blocks during recovery. Takes ownership of the disk on success.
    *
-   * @throws StoreOpenException if it is not one, or damaged beyond what can be told apart
+   * @throws StoreOpenException if the disk is unformatted, foreign or unrecoverably corrupt
    */
   public static LogStore open(Disk disk, PayloadPool pool, Timers timers, StoreOptions options)
       throws IOException {
@@ -86,7 +85,7 @@ public final class LogStore implements StoreEngine {
 
   @Override
   public void listen(Listener listener) {
-    // If this disk is gone, everything is: there is nothing to tell that is not asked for.
+    // A single disk fails as a whole, so there are no partial losses to report.
   }
 
   public DiskIdentity identity() {
@@ -97,7 +96,7 @@ public final class LogStore implements StoreEngine {
     return parts.counters;
   }
 
-  /** What opening it had to go through since the last checkpoint, for an operator. */
+  /** The amount of log that recovery replayed, for logging. */
   public String opened() {
     return String.format("segments=%s entries=%s", opened.segments(), opened.entries());
   }
@@ -106,12 +105,12 @@ public final class LogStore implements StoreEngine {
     return parts.cache;
   }
 
-  /** Of maps that are gone, and whose content is yet to be let go of. */
+  /** Dead index pages that await reclamation. */
   int deadNodes() {
     return parts.reclaimer.left();
   }
 
-  /** Begins a checkpoint if none runs: a start has less of the log to read after it. */
+  /** Requests a checkpoint, which shortens the next recovery. */
   public void checkpoint() {
     parts.checkpointer.start();
   }
@@ -163,7 +162,7 @@ public final class LogStore implements StoreEngine {
     VolumeId volume = meta.volume();
     check(
         !replicas.containsKey(volume) && creating.add(volume),
-        "the disk has a replica of %s already",
+        "The disk already has a replica of %s",
         volume);
     Append.Done answer =
         answer(
@@ -204,7 +203,7 @@ public final class LogStore implements StoreEngine {
     submit(deleteOf(replica, failure -> syncUnless(failure, answer)));
   }
 
-  /** Nothing more is taken for it; what is queued still goes into the log and is then dead. */
+  /** Rejects new operations. Queued ones are still written, and become garbage. */
   private void forget(LogReplica replica) {
     replica.delete();
     budget.unreserve(replica.takeReserved());
@@ -238,17 +237,17 @@ public final class LogStore implements StoreEngine {
     return failed;
   }
 
-  /** Runs the task, in a turn of its own, when the engine fails. */
+  /** Sets the task that is scheduled on the loop when the disk fails. */
   public void whenFailed(Runnable task) {
     whenFailed = task;
   }
 
-  /** What failed, for an operator; empty if nothing did. */
+  /** The reason for the failure, or an empty string. */
   public String failure() {
     return failure;
   }
 
-  /** Stops at once, without a last sync. No callback comes after it. */
+  /** Stops immediately, without a final sync or further callbacks. */
   @Override
   public void close() {
     if (!closed) {
@@ -271,7 +270,7 @@ public final class LogStore implements StoreEngine {
     submitMeta(replica, next, answer(done));
   }
 
-  /** Writes and syncs it, then it counts. */
+  /** The metadata takes effect once it is written and synced. */
   private void submitMeta(LogReplica replica, ReplicaMeta next, Append.Done done) {
     ReplicaContent content = replica.content();
     ReplicaMeta full =
@@ -290,8 +289,8 @@ public final class LogStore implements StoreEngine {
   }
 
   /**
-   * A batch after what is durable now, which says so. Without it a flipped bit in the last batch of
-   * a log looks like a write that was torn in flight, and what was promised would be forgotten.
+   * A witness batch, which records that the log before it is durable. Without one, recovery would
+   * take a bit flip in the last batch for a torn write and drop acknowledged state.
    */
   private Append vouching(LogReplica replica, Append.Done done) {
     LogEntry[] entries = {replica.content().takeProgress()};
@@ -322,7 +321,7 @@ public final class LogStore implements StoreEngine {
     progressNoted.add(replica);
   }
 
-  /** Takes the hold over; null: the disk has failed. */
+  /** Takes ownership of the hold, which is null if the disk has failed. */
   void appendEntries(
       LogReplica replica, List<LogEntry> entries, Hold hold, ReplicaStore.Callback done) {
     if (hold == null) {
@@ -335,7 +334,7 @@ public final class LogStore implements StoreEngine {
     submit(Append.ofEntries(replica, array, ticket, answer(done)).holding(hold));
   }
 
-  /** Takes the hold and the run's payload over. */
+  /** Takes ownership of the hold and the run's payload. */
   void appendRun(
       LogReplica replica,
       RunEntries entries,
@@ -419,7 +418,7 @@ public final class LogStore implements StoreEngine {
     };
   }
 
-  /** FAILED if the engine has failed by then. */
+  /** Completes in a later loop iteration, with FAILED if the disk has failed by then. */
   void answerLater(ReplicaStore.Callback done) {
     timers.after(
         0,
@@ -447,7 +446,7 @@ public final class LogStore implements StoreEngine {
       timers.after(0, whenFailed);
       parts.stop();
       parts.cache.fail();
-      byNumber.values().forEach(LogReplica::diskFailed); // those that are being deleted too
+      byNumber.values().forEach(LogReplica::diskFailed); // including those being deleted
     }
   }
 
@@ -487,7 +486,7 @@ public final class LogStore implements StoreEngine {
     VolumeMap map = replica.isDropped() ? null : replica.content().holder(entry, from);
     if (map != null) {
       map.move(entry.block(), from, to);
-      if (entry.kind() == EntryKind.BAD) { // not before: where it was it may be readable again
+      if (entry.kind() == EntryKind.BAD) { // only now: the old location may have become readable
         replica.damages().add(Address.of(map.snapshot(), entry.block()) >>> Blocks.EXTENT_SHIFT);
       }
     }

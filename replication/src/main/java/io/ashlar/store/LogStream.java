@@ -11,10 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One stream of the log: what operations write, or what collection moves. A batch is everything
- * queued when the one before it completes, or, if none is in flight, everything that comes within
- * one turn of the loop. Only what is large does not wait: several batches of it may be in flight,
- * and are applied in their order. Loop thread only.
+ * An append-only stream for foreground writes or garbage collection moves. Batches everything that
+ * is queued while the previous batch is in flight, or within one loop iteration; large writes are
+ * pipelined. Invariant: batches are applied in log order. Loop thread only.
  */
 final class LogStream {
   private static final int BATCH_PAYLOAD_PAGES_MAX = 256;
@@ -27,23 +26,20 @@ final class LogStream {
    */
   private static final int IN_FLIGHT_MAX = 4;
 
-  /** What the writer needs from the engine. */
+  /** Callbacks into the engine. */
   interface Host {
-    /**
-     * False for what collection moves if it is not current any more, and for the state of a replica
-     * that is deleted.
-     */
+    /** False for a move of a block that was overwritten, and for metadata of a deleted replica. */
     boolean stillNeeded(Append append, int index);
 
-    /** The entry is in the log. {@code place} is where its payload lies, if it has one. */
+    /** The entry is written; {@code place} locates its payload, if any. */
     void applied(Append append, int index, long place);
 
-    /** Progress of replicas that was noted and not written yet, at most this many entries. */
+    /** Takes unwritten progress entries to piggyback on a batch. */
     List<LogEntry> takeProgress(int entriesMax);
 
     void progressApplied(LogEntry entry);
 
-    /** Something waits for a free segment. */
+    /** A writer is waiting for a free segment. */
     void spaceIsLow();
 
     /** No batch is in flight. */
@@ -67,9 +63,9 @@ final class LogStream {
   private boolean stopped;
 
   /**
-   * @param floor free segments that it leaves to others
-   * @param largeEntries so many are worth a batch beside others; if that is never so, the maps show
-   *     everything that is before a batch in this stream when it is put together
+   * @param floor the free segments to leave to other writers
+   * @param largeEntries the queue length that starts a concurrent batch. Without pipelining, the
+   *     maps reflect all earlier batches when a batch is built
    */
   LogStream(
       Timers timers,
@@ -94,7 +90,7 @@ final class LogStream {
     return !inFlight.isEmpty();
   }
 
-  /** Nothing is begun until {@link #resume}. */
+  /** Starts no batch until {@link #resume}. */
   void pause() {
     paused = true;
   }
@@ -122,7 +118,7 @@ final class LogStream {
     }
   }
 
-  /** Gives up everything queued; what is in flight is given up when the disk returns it. */
+  /** Fails queued appends now, and in-flight ones when their I/O completes. */
   void stop() {
     stopped = true;
     end.stop();
@@ -133,7 +129,7 @@ final class LogStream {
     all.forEach(append -> append.finish(true));
   }
 
-  /** Starts what may be started. */
+  /** Starts as many batches as allowed. */
   void pump() {
     boolean begun = true;
     while (begun && mayBegin()) {
@@ -145,7 +141,7 @@ final class LogStream {
     if (paused || stopped || (queue.isEmpty() && vouching.isEmpty())) {
       return false;
     }
-    // What vouches looks at the maps, and a full segment is closed when all of it is there.
+    // Witness entries and closing a segment both need all earlier batches applied.
     return inFlight.isEmpty()
         || (inFlight.size() < IN_FLIGHT_MAX
             && queuedEntries >= largeEntries
@@ -167,14 +163,14 @@ final class LogStream {
     return start(batch);
   }
 
-  /** Those in front that have nothing to write never wait for space. */
+  /** Empty appends at the head of the queue never wait for space. */
   private void takeEmpty(Batch batch) {
     while (!queue.isEmpty() && !queue.peek().hasNext()) {
       batch.ending.add(queue.poll());
     }
   }
 
-  /** It may have to wait again once {@link LogEnd#makeRoom} has closed a segment. */
+  /** May become false again when the writer closes a segment. */
   private boolean mayVouch() {
     return !vouching.isEmpty() && end.isListed(vouching.peek().segment);
   }
@@ -198,7 +194,7 @@ final class LogStream {
     }
   }
 
-  /** False if there is no room for all of it. */
+  /** Returns false if only part of the append fits. */
   private boolean take(Batch batch, Append append) {
     while (append.hasNext()) {
       int index = append.nextIndex();
@@ -242,7 +238,7 @@ final class LogStream {
     return true;
   }
 
-  /** Later if what it counts on could still be taken for torn. */
+  /** Defers progress while the writes it covers could still be taken for torn. */
   private void addProgress(Batch batch) {
     if (!end.isListed(sequence.lastSegment())) {
       return;
@@ -263,7 +259,7 @@ final class LogStream {
     }
   }
 
-  /** It counts once all before it do. */
+  /** Applies completed batches in log order. */
   private void written(Batch batch, int errno) {
     batch.errno = errno;
     batch.returned = true;
@@ -276,7 +272,7 @@ final class LogStream {
         apply(oldest);
       }
       inFlight.poll();
-      // Those that still wait in a queue were given up with it.
+      // Appends that are still partly queued were failed by stop().
       oldest.ending.forEach(append -> append.finish(stopped));
     }
     if (inFlight.isEmpty()) {
@@ -306,14 +302,14 @@ final class LogStream {
   }
 
   /**
-   * Says that what is before it was there, which is true for good once the full segments among it
-   * are listed. The others in the queue do not wait for that.
+   * A witness entry, which waits for the summaries of earlier segments. Other appends may overtake
+   * it.
    *
-   * @param segment sequence of the last one that was begun before it
+   * @param segment sequence of the last segment opened before it
    */
   private record Vouching(Append append, long segment) {}
 
-  /** What goes into one write. */
+  /** The content of one disk write. */
   private final class Batch {
     /** Entries in log order; those beyond {@link #appends} are progress notes. */
     final List<LogEntry> entries = new ArrayList<>();
@@ -321,7 +317,7 @@ final class LogStream {
     final List<Append> appends = new ArrayList<>();
     final List<Integer> indexes = new ArrayList<>();
 
-    /** Those with nothing behind it. */
+    /** Appends whose last entry is in this batch. */
     final List<Append> ending = new ArrayList<>();
 
     int packedBytes;

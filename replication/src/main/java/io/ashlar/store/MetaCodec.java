@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A replica's small state as the bytes of a META entry: fields in order, little-endian, texts as a
- * two-byte length and UTF-8, optional parts as one byte 0 or 1 and then the part.
+ * Encodes replica metadata for META entries. Little-endian; a text is a two-byte length and UTF-8;
+ * an optional part has a presence byte. Stateless.
  *
  * <pre>
  * volume text | replica 8 | incarnation 8 | sizeBytes 8 | watermark 8 | durableVersion 8
@@ -60,7 +60,7 @@ final class MetaCodec {
     return (byte) flags;
   }
 
-  /** The state in these bytes, or null if they are not one. */
+  /** Returns null if the bytes are malformed. */
   static ReplicaMeta decode(ByteBuffer source) {
     try {
       return read(source.duplicate().order(ByteOrder.LITTLE_ENDIAN));

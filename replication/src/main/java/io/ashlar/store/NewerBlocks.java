@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/** What a range write leaves alone: blocks that have its version or a higher one, or will have. */
+/**
+ * Finds the blocks that a trim must skip, because their applied or queued version is at least the
+ * trim's. Stateless.
+ */
 final class NewerBlocks {
   /** Blocks {@code first} to {@code end} - 1. */
   record Span(long first, long end) {}
@@ -15,8 +18,8 @@ final class NewerBlocks {
   private NewerBlocks() {}
 
   /**
-   * Disjoint spans, ascending. The map of all extents that may hold such blocks ({@link
-   * VolumeMap#maybeAbove}) is in memory.
+   * Returns disjoint spans in ascending order. The index pages of {@link VolumeMap#maybeAbove} must
+   * be cached.
    */
   static List<Span> find(
       VolumeMap map, PendingVersions pending, long first, long end, long version) {

@@ -11,9 +11,12 @@ import io.ashlar.store.map.NodeStore;
 import io.ashlar.store.map.NodeWord;
 import java.nio.ByteBuffer;
 
-/** Reads nodes, and counts what the maps point at. Loop thread only, and before it for opening. */
+/**
+ * Connects the block maps to the log: reads index pages and updates the segments' live counts.
+ * Owned by the opening thread, then by the loop.
+ */
 final class NodeIo implements NodeStore {
-  /** What is told once the engine runs. */
+  /** Callbacks into recovery, and later into the engine. */
   interface Host {
     void reclaim(DeadNode node);
 
@@ -28,7 +31,7 @@ final class NodeIo implements NodeStore {
   private Host host;
 
   /**
-   * @param opening told until {@link #serve}
+   * @param opening the host until {@link #serve} is called
    */
   NodeIo(Disk disk, PayloadPool pool, Segments segments, Host opening) {
     this.disk = disk;

@@ -17,43 +17,43 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The stream of the log that holds maps: nodes that make room in memory, nodes of a checkpoint, and
- * the checkpoint's record itself. One batch at a time. Loop thread only.
+ * The log stream for index pages and checkpoint records. Invariant: at most one batch is in flight,
+ * and a page's parent is updated only after the page is written. Loop thread only.
  */
 final class NodeLog {
   private static final int BATCH_PAGES_MAX = 64;
   private static final int PIECE_PAGES = 256;
 
-  /** A larger batch would not be read again ({@link SegmentWindow}). */
+  /** Recovery cannot read a batch larger than its read-ahead window. */
   private static final int PIECE_PAGES_MAX = 1000;
 
-  /** The superblock has room for some more: segments' ends cut pieces too. */
+  /** Leaves spare superblock slots, because segment boundaries split pieces too. */
   private static final int PIECES_WANTED = Superblock.PIECES_MAX * 3 / 4;
 
-  /** As many as fill one page of a batch's header. */
+  /** The entries that fit in one header page. */
   private static final int NODES_MAX = 84;
 
-  /** What this stream needs from the engine. */
+  /** Callbacks into the engine. */
   interface Host {
     void idle();
 
-    /** All nodes of the checkpoint are written. */
+    /** All index pages of the checkpoint are written. */
     void nodesWritten();
 
-    /** Nothing can be written for want of a free segment. */
+    /** A writer is waiting for a free segment. */
     void spaceIsLow();
 
     void ioFailed(String operation, int errno);
   }
 
-  /** Where a piece of a checkpoint's record is. */
+  /** The location of one piece of a checkpoint record. */
   record Piece(int place, int lengthBytes, int crc) {
     int pages() {
       return (lengthBytes + PAGE_BYTES - 1) >>> Format.PAGE_SHIFT;
     }
   }
 
-  /** Told when all pieces are written, in order. */
+  /** Receives the pieces in order, once all are written. */
   interface PiecesDone {
     void done(List<Piece> pieces);
   }
@@ -114,7 +114,7 @@ final class NodeLog {
     end.stop();
   }
 
-  /** From now on this checkpoint's nodes are written, until {@link Host#nodesWritten}. */
+  /** Starts writing a checkpoint's index pages. */
   void write(FrozenMaps frozen) {
     checkpoint = Optional.of(frozen);
     pump();
@@ -129,7 +129,7 @@ final class NodeLog {
     pump();
   }
 
-  /** Some nodes should be written; not inside the call, which may be in the middle of a change. */
+  /** Schedules a flush. Deferred, because the caller may be in the middle of a map update. */
   void pumpSoon() {
     if (!busy && !pumpDue) {
       pumpDue = true;
@@ -186,7 +186,7 @@ final class NodeLog {
     scratch.release();
   }
 
-  /** Only a checkpoint, which makes segments free, may take the last ones. */
+  /** Only a checkpoint may take the last segments, because it frees others. */
   private SegmentReserve floor() {
     return checkpoint.isPresent() || record != null
         ? SegmentReserve.CHECKPOINT

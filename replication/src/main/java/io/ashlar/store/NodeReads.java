@@ -14,12 +14,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Reads many nodes of maps, as opening a disk does. A checkpoint writes thousands of them one
- * behind the other, several in a page: what lies close together is read with one call, and while
- * some are received the next ones are being read. Blocking, once.
+ * Bulk reads of index pages during recovery. Coalesces nearby pages, and reads the next group while
+ * decoding the current one. Single use; blocks the calling thread.
  */
 final class NodeReads {
-  /** Pages between two nodes that are rather read than left out with a call of its own. */
+  /** The largest gap that is cheaper to read than to skip. */
   private static final int GAP_PAGES_MAX = 8;
 
   private static final int RUN_PAGES_MAX = 64;
@@ -38,10 +37,10 @@ final class NodeReads {
     this.receiver = receiver;
   }
 
-  /** Nodes that are read together: some neighbours in the order of their places. */
+  /** Index pages that one read covers. */
   private record Run(int[] indexes, long firstPage, int pages) {}
 
-  /** Runs whose reads have begun. */
+  /** Runs whose reads are in flight. */
   private record Begun(List<Run> runs, Payload[] payloads, Disk.Reading reading) {}
 
   void run() {
@@ -90,7 +89,7 @@ final class NodeReads {
     return Integer.toUnsignedLong(NodeWord.place(word));
   }
 
-  /** Pages that a node lies on. */
+  /** Disk pages that an index page spans. */
   static int pages(long word) {
     int end = NodeWord.offsetBytes(word) + NodeWord.lengthBytes(word);
     return (end + PAGE_BYTES - 1) >>> Format.PAGE_SHIFT;
@@ -131,7 +130,7 @@ final class NodeReads {
     }
   }
 
-  /** A page that cannot be read costs only the nodes that lie on it. */
+  /** Retries individually, so that a bad sector costs only its own index pages. */
   private List<Run> oneByOne(Run run) {
     return Arrays.stream(run.indexes)
         .mapToObj(index -> new Run(new int[] {index}, page(words[index]), pages(words[index])))

@@ -9,14 +9,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A disk that keeps what is written in memory, so that looking at it the way an engine does leaves
- * it as it is. Blocking calls only; one thread.
+ * A copy-on-write overlay in memory, which lets recovery run without modifying the disk. Blocking
+ * calls only; single-threaded.
  */
 final class OverlayDisk implements Disk {
   private final Disk below;
   private final Map<Long, byte[]> written = new HashMap<>();
 
-  /** The disk below stays the caller's. */
+  /** The caller keeps ownership of the underlying disk. */
   OverlayDisk(Disk below) {
     this.below = below;
   }
@@ -58,17 +58,17 @@ final class OverlayDisk implements Disk {
 
   @Override
   public void read(long offsetBytes, ByteBuffer into, Callback done) {
-    throw new UnsupportedOperationException("only looked at");
+    throw new UnsupportedOperationException("Inspection supports only blocking I/O");
   }
 
   @Override
   public void write(long offsetBytes, ByteBuffer from, Callback done) {
-    throw new UnsupportedOperationException("only looked at");
+    throw new UnsupportedOperationException("Inspection supports only blocking I/O");
   }
 
   @Override
   public void sync(Callback done) {
-    throw new UnsupportedOperationException("only looked at");
+    throw new UnsupportedOperationException("Inspection supports only blocking I/O");
   }
 
   @Override

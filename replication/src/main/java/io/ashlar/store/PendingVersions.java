@@ -6,11 +6,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Versions of a replica's entries that are queued or being written: what a block will be once
- * everything queued so far is applied. Later tickets win, whatever their versions.
- *
- * <p>Blocks are in a hash table with linear probing, since there may be one per block in flight;
- * ranges are few and kept in a list.
+ * The versions that blocks will have once all queued entries are applied. Invariant: the latest
+ * ticket wins, regardless of version. Blocks are in a linear-probing hash table, and the few ranges
+ * in a list. Loop thread only.
  */
 final class PendingVersions {
   private record PendingRange(long first, long end, long version, long ticket) {}
@@ -39,8 +37,7 @@ final class PendingVersions {
   }
 
   /**
-   * Where the answer of {@link #version} may change within {@code first} to {@code end}, these two
-   * included, ascending.
+   * The ascending points at which {@link #version} may change, including both ends of the range.
    */
   SortedSet<Long> bounds(long first, long end) {
     SortedSet<Long> bounds = new TreeSet<>(List.of(first, end));

@@ -5,15 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An entry as found in a segment.
+ * A log entry with its position in a segment.
  *
- * @param page in which its payload begins in the segment; of the batch's first payload page if it
- *     has none of its own
- * @param offsetBytes in that page
+ * @param page where its payload begins; without a payload, the batch's first payload page
+ * @param offsetBytes within that page
  * @param lsn of its batch
  */
 record PlacedEntry(LogEntry entry, int page, int offsetBytes, long lsn) {
-  /** Gives entries their pages, with the help of the batch marks among them. */
+  /** Computes positions from the BATCH marks among the entries. */
   static List<PlacedEntry> place(List<LogEntry> entries) {
     List<PlacedEntry> placed = new ArrayList<>(entries.size());
     int mark = 0;
@@ -37,12 +36,12 @@ record PlacedEntry(LogEntry entry, int page, int offsetBytes, long lsn) {
     }
   }
 
-  /** Where its payload lies on the disk. */
+  /** The disk location of the payload. */
   long place(Segments segments, int segment) {
     return Place.of(segments.place(segment, page), offsetBytes);
   }
 
-  /** First page of the segment that holds nothing of it any more. */
+  /** The first segment page after the payload. */
   int endPage() {
     long bytes =
         switch (entry.kind()) {

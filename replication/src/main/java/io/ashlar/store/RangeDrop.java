@@ -10,11 +10,11 @@ import io.ashlar.store.map.VolumeMap;
 import java.util.List;
 
 /**
- * Takes a range out of one map of a replica, part by part, so that one of any size fits into any
- * memory. Nothing else is asked of the range meanwhile. Loop thread only.
+ * Unmaps a range of one block map incrementally, in bounded memory. No other operation may touch
+ * the range meanwhile. Loop thread only.
  */
 final class RangeDrop {
-  /** Extents that are looked into at once: others wait for it. */
+  /** Bounds how long a step delays other operations. */
   private static final int EXTENTS_AT_ONCE = 32;
 
   private final LogReplica replica;
@@ -26,7 +26,7 @@ final class RangeDrop {
   private long first;
 
   /**
-   * @param forget nobody needs what is there; else older snapshots get what they need of it
+   * @param forget discard the data instead of passing it to older snapshots
    */
   RangeDrop(
       LogReplica replica,

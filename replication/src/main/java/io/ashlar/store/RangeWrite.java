@@ -11,12 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A range on its way to becoming tombstones: has in memory what it may have to look into, which for
- * whole nodes is nothing, and then says what is not newer. If there is much to look into, it does
- * so part by part, so that a range of any size fits into any memory. Loop thread only.
+ * A trim: writes tombstones over all older blocks of a range. Fully covered index pages are not
+ * loaded unless they may hold newer or snapshotted blocks; those are processed incrementally.
+ * Invariant: no later operation overtakes any part of it. Loop thread only.
  */
 final class RangeWrite {
-  /** Nodes above leaves that are looked into at once. */
+  /** Interior pages searched for newer blocks in one step. */
   private static final int LOOKED_MAX = 2;
 
   private final LogReplica replica;
@@ -93,7 +93,7 @@ final class RangeWrite {
       return true;
     }
     if (!looked.containsAll(map.maybeAbove(first, partEnd, version - 1))) {
-      holds.forEach(Hold::release); // something newer was applied meanwhile
+      holds.forEach(Hold::release); // a newer write was applied meanwhile
       holds.clear();
       start();
       return false;

@@ -1,8 +1,8 @@
 package io.ashlar.store;
 
 /**
- * What cannot be read may be read a moment later: how often it is tried before the only place where
- * it is gets another use.
+ * The retry policy for an unreadable block whose location is about to be reused. Read errors can be
+ * transient.
  */
 public final class ReadAgain {
   public static final int READS_MAX = 5;

@@ -9,9 +9,12 @@ import io.ashlar.env.Disk;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Reads the data blocks of a run into one payload, and checks each. */
+/**
+ * Reads a run's data blocks into one payload. Invariant: no bytes are returned without a verified
+ * checksum. Loop thread only.
+ */
 final class ReadOperation {
-  /** Takes over the run's payload; some of its blocks may have failed their check. */
+  /** Takes ownership of the run's payload; some blocks may be CORRUPT. */
   interface Done {
     void done(BlockRun run, int corrupt);
   }
@@ -72,7 +75,7 @@ final class ReadOperation {
         corrupt);
   }
 
-  /** The stored bytes of the good ones, one behind the other. */
+  /** Concatenates the payloads of the intact blocks. */
   private Payload pack() {
     Payload from = reads.bytes();
     int length = run.payloadOffset(run.count());

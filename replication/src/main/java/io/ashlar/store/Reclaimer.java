@@ -11,19 +11,17 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Lets go, by and by, of what dead trees point at: whole parts of volumes that were trimmed, and
- * deleted replicas. A node stays in the queue until everything directly below it is let go of or in
- * the queue itself, so that a checkpoint always sees all of it once. What is below a node comes
- * first: there are millions of leaves in a terabyte, and a few hundred below each node. Loop thread
- * only.
+ * Deferred freeing of trimmed or deleted subtrees, depth first to keep the queue short. Invariant:
+ * an index page leaves the queue in the step that releases or queues its children, so a checkpoint
+ * counts everything exactly once. Loop thread only.
  */
 final class Reclaimer {
-  /** Told what comes of it. */
+  /** Callbacks into the engine. */
   interface Host {
-    /** So much of what was below the node, in units of 16 bytes, does not count any more. */
+    /** Data below the page was released, in units of 16 bytes. */
     void reclaimed(DeadNode node, int units);
 
-    /** There is less live on the disk. */
+    /** Dead data was released. */
     void lessIsLive();
   }
 
@@ -50,17 +48,17 @@ final class Reclaimer {
     units += unitsBelow(node);
   }
 
-  /** How many wait. */
+  /** The number of queued index pages. */
   int left() {
     return queue.size();
   }
 
-  /** What still counts as live and is not, at least, in units of 16 bytes. */
+  /** A lower bound on dead space that still counts as live, in units of 16 bytes. */
   long units() {
     return units;
   }
 
-  /** How much smaller sealed blocks are is not known before their leaves are looked into. */
+  /** The size of compressed blocks is unknown until their leaves are read. */
   private static long unitsBelow(DeadNode node) {
     int least = Place.liveUnits(node.sealed() ? 1 : Format.PAGE_BYTES);
     return (long) NodeWord.mappedBlocks(node.word()) * least;
@@ -90,7 +88,7 @@ final class Reclaimer {
               return;
             }
             if (bytes == null || !NodeReader.read(bytes, node, new Below(node))) {
-              // What it pointed at counts as live until its segments are collected.
+              // Its children count as live until their segments are cleaned.
               nodes.nodeLost(
                   new LostNode(
                       node.replica(), node.leaf(), node.name(), NodeWord.place(node.word())));

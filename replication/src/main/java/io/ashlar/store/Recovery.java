@@ -24,15 +24,15 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Opens a disk: reads the last checkpoint, finds the segments that were written to after it,
- * applies what they say in the order of the log, closes durably those that an older process left
- * open, and raises the superblock's generation, which makes this process's batches different from
- * all earlier ones. Blocking; nothing else runs on the disk.
+ * Crash recovery: loads the last checkpoint, closes segments that were left open, and replays the
+ * log after the checkpoint in LSN order. Invariant: the superblock generation is raised durably
+ * before any new batch, so batches of different processes cannot be confused. Blocks the opening
+ * thread, which has exclusive use of the disk.
  */
 final class Recovery {
   /**
-   * Segments are opened in the order of the checkpoint's list. A process may leave one in each
-   * stream in which nothing became whole; after more than that of them no later one was opened.
+   * The search ends after this many unused segments in a row. Segments are opened in free-list
+   * order, and a crash can leave one per stream without a complete batch.
    */
   private static final int UNTOUCHED_ENOUGH = 8;
 
@@ -44,7 +44,7 @@ final class Recovery {
       List<LogEntry> entries,
       SegmentScanner.Scan scan) {}
 
-  /** An entry to be applied; {@code meta} has a META's bytes if they were read already. */
+  /** An entry to replay; {@code meta} holds a META payload if it was already read. */
   private record Replayed(PlacedEntry placed, int segment, ByteBuffer meta) {}
 
   private final Disk disk;
@@ -58,7 +58,7 @@ final class Recovery {
   private final List<DeadNode> deadNodes = new ArrayList<>();
   private final List<LostNode> nodesLost = new ArrayList<>();
 
-  /** Until everything is restored: it is large on large disks. */
+  /** Released after replay, because it can be large. */
   private CheckpointRecord record;
 
   private long segmentAtCheckpoint;
@@ -69,10 +69,10 @@ final class Recovery {
   private Figures figures;
 
   /**
-   * What opening a disk had to go through, for an operator.
+   * The amount of log replayed.
    *
-   * @param segments written to since the checkpoint
-   * @param entries of them that were applied
+   * @param segments written since the checkpoint
+   * @param entries applied from them
    */
   record Figures(int segments, int entries) {}
 
@@ -115,7 +115,7 @@ final class Recovery {
     return superblock;
   }
 
-  /** Which of the two on the disk is not {@link #superblock}. */
+  /** Whether copy A on disk is older than {@link #superblock}. */
   boolean aIsOlder() {
     return aIsOlder;
   }
@@ -136,12 +136,12 @@ final class Recovery {
     return sequence;
   }
 
-  /** The last segment that was begun before the checkpoint. */
+  /** Sequence of the last segment opened before the checkpoint. */
   long segmentAtCheckpoint() {
     return segmentAtCheckpoint;
   }
 
-  /** Where looking for damage had come to. */
+  /** The segment at which scrubbing resumes. */
   int scrubbed() {
     return scrubbed;
   }
@@ -158,7 +158,7 @@ final class Recovery {
     return deadNodes;
   }
 
-  /** Damaged nodes of maps that were found, for an operator. */
+  /** Corrupt index pages found during replay. */
   List<LostNode> nodesLost() {
     return nodesLost;
   }
@@ -253,7 +253,7 @@ final class Recovery {
     }
   }
 
-  // ---- the log after it
+  // ---- log replay
 
   private List<Found> find(SegmentWindow window) throws IOException {
     List<Found> all = all(window);
@@ -299,16 +299,15 @@ final class Recovery {
   }
 
   /**
-   * A power loss may leave a segment and take many before it, so that the next process does not
-   * look as far. That one has gone on from there, with lower sequences: what is left is not part of
-   * the log, and older than what that process wrote.
+   * Detects an orphan. A power loss can keep a segment but lose so many before it that the next
+   * recovery stops short of it and reuses its sequence. It is then not part of the log.
    */
   private static boolean isGivenUp(Found one, List<Found> all) {
     return all.stream()
         .anyMatch(other -> other.generation > one.generation && other.sequence <= one.sequence);
   }
 
-  /** What the segment holds of a filling with one of these sequences; null if nothing. */
+  /** The segment's entries if its sequence is within the bounds, otherwise null. */
   private Found look(SegmentWindow window, int segment, long lowest, long highest)
       throws IOException {
     Found closed = closed(window, segment);
@@ -323,7 +322,7 @@ final class Recovery {
         : new Found(segment, scan.sequence(), scan.generation(), scan.entries(), scan);
   }
 
-  /** The segment as its summary tells it; null if there is none, or not a good one. */
+  /** Reads the segment's summary; null if it is missing or corrupt. */
   private Found closed(SegmentWindow window, int segment) throws IOException {
     int pages = segments.segmentPages();
     long diskId = superblock.identity().diskId();
@@ -361,8 +360,8 @@ final class Recovery {
   }
 
   /**
-   * What was found must be durable before a summary says so. All that the older process wrote is
-   * complete by now, so one sync covers it.
+   * Batches must be durable before a summary lists them. The previous process's writes have all
+   * completed, so one sync suffices.
    */
   private void closeOpen(List<Found> found) throws IOException {
     disk.syncNow();
@@ -388,7 +387,7 @@ final class Recovery {
     buffer.release();
   }
 
-  /** Everything after the checkpoint, of all segments, in the order of the log. */
+  /** All entries after the checkpoint, in LSN order. */
   private List<Replayed> replayed(List<Found> found) {
     List<Replayed> all = new ArrayList<>();
     for (Found one : found) {
@@ -407,7 +406,7 @@ final class Recovery {
     return all;
   }
 
-  /** One after the other, with what they need of the maps read ahead for many at a time. */
+  /** Applies entries in order, prefetching their index pages in bulk. */
   private void apply(List<Replayed> replayed) {
     int at = 0;
     while (at < replayed.size()) {
@@ -426,7 +425,7 @@ final class Recovery {
     }
   }
 
-  /** The map that it changes, and the one that gets what was there. */
+  /** Prefetches the entry's map, and the snapshot map that receives the replaced block. */
   private static void want(MapCache.Wanted wanted, ReplicaContent content, LogEntry entry) {
     long extent = entry.block() >>> Blocks.EXTENT_SHIFT;
     VolumeMap map = content.map(entry.snapshot());
@@ -462,7 +461,7 @@ final class Recovery {
     content.replay(entry, place);
   }
 
-  /** Only the last state of each replica counts, so only that is read and must be whole. */
+  /** Reads and verifies only each replica's latest metadata. */
   private void applyMetas(SegmentWindow window) throws IOException {
     for (ReplicaContent content : contents.values()) {
       Replayed found = lastMetas.get(content.number());

@@ -9,7 +9,10 @@ import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.map.Hold;
 
-/** Blocks from a good copy, for those that have rotted here: see {@link ReplicaStore#repair}. */
+/**
+ * The write half of read repair; see {@link ReplicaStore#repair}. Invariant: it replaces only
+ * corrupt blocks of the same version, and lost blocks. Loop thread only.
+ */
 final class RepairWrite {
   private final LogReplica replica;
   private final LogStore store;
@@ -21,7 +24,7 @@ final class RepairWrite {
     this.done = done;
   }
 
-  /** Takes the run over. */
+  /** Takes ownership of the run. */
   void start(BlockRun run) {
     replica.look(
         run.firstBlock(),
@@ -33,15 +36,19 @@ final class RepairWrite {
         });
   }
 
-  /** What a snapshot holds may be in the map of a newer one, or in the volume's. */
+  /** A snapshot's block may be stored in a newer snapshot's map or the volume's. */
   private static BlockRun whereItLies(BlockRun run, Located located) {
     int snapshot = Address.snapshot(run.firstBlock());
     int its = located.snapshots()[0];
     if (snapshot == its) {
       return run;
     }
-    check(run.count() == 1, "%s blocks of snapshot %s to repair at once", run.count(), snapshot);
-    // That there was nothing yet is not known of newer snapshots.
+    check(
+        run.count() == 1,
+        "Cannot repair %s blocks of snapshot %s in one run",
+        run.count(),
+        snapshot);
+    // A hole in this snapshot says nothing about newer ones.
     BlockKind kind = run.kinds()[0] == BlockKind.DATA ? BlockKind.DATA : BlockKind.CORRUPT;
     return new BlockRun(
         Address.of(its, Address.block(run.firstBlock())),

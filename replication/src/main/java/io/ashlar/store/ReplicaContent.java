@@ -15,7 +15,11 @@ import io.ashlar.store.map.VolumeMap;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a replica holds as of the last applied entry: its maps, its small state, its progress. */
+/**
+ * The state machine that the log drives: a replica's block maps, metadata and progress as of the
+ * last applied entry. Replay must produce the same state as live application. Owned by the opening
+ * thread, then by the loop.
+ */
 final class ReplicaContent {
   private final int number;
   private final VolumeMap map;
@@ -35,7 +39,7 @@ final class ReplicaContent {
     return number;
   }
 
-  /** What the volume holds now. */
+  /** The volume's current block map. */
   VolumeMap map() {
     return map;
   }
@@ -53,14 +57,14 @@ final class ReplicaContent {
     return kept == null ? null : kept.map;
   }
 
-  /** The volume's and those of all snapshots. */
+  /** The volume's map, then the snapshots' from oldest to newest. */
   List<VolumeMap> maps() {
     List<VolumeMap> maps = new ArrayList<>(List.of(map));
     snapshots.all().forEach(kept -> maps.add(kept.map));
     return maps;
   }
 
-  /** Maps in which the block of a DATA or BAD entry may be by now, the likeliest first. */
+  /** The maps that may now hold a DATA or BAD entry's block, most likely first. */
   List<VolumeMap> mayHave(LogEntry entry) {
     List<VolumeMap> maps = new ArrayList<>();
     VolumeMap its = map(entry.snapshot());
@@ -72,13 +76,13 @@ final class ReplicaContent {
   }
 
   /**
-   * The map that has the block's data at this place, or null if that is not there any more. Reads
-   * in a blocking way what is not in memory, which is little if the entry names the right map.
+   * The map that points at this location, or null if the block is dead. Blocks on a cache miss,
+   * which is rare when the entry names the right map.
    */
   VolumeMap holder(LogEntry entry, long place) {
     for (VolumeMap each : mayHave(entry)) {
       each.loadNow(entry.block(), entry.block() + 1);
-      // Its segment may have been freed meanwhile, and the block written anew just there.
+      // The segment may have been reused for a newer version at the same location.
       if (each.place(entry.block()) == place && each.version(entry.block()) == entry.version()) {
         return each;
       }
@@ -86,7 +90,7 @@ final class ReplicaContent {
     return null;
   }
 
-  /** The last one in the log, with the progress known; null before the first. */
+  /** The last metadata in the log; null before the first. */
   ReplicaMeta writtenMeta() {
     return writtenMeta;
   }
@@ -99,7 +103,7 @@ final class ReplicaContent {
     return durableVersion;
   }
 
-  /** An entry of the log that changes a map, in the order of the log. */
+  /** Applies an entry. Must be called in log order. */
   void apply(LogEntry entry, long place) {
     VolumeMap to = map(entry.snapshot());
     long first = entry.block();
@@ -108,7 +112,7 @@ final class ReplicaContent {
       case PROGRESS -> applyProgress(entry);
       case SNAPSHOT -> applySnapshot(entry);
       case DATA, BAD, TOMBSTONE, UNMAPPED, EXTENTS -> {
-        if (to != null) { // else of a snapshot that is gone by now
+        if (to != null) { // otherwise its snapshot was deleted
           apply(entry, to, first, end, place);
         }
       }
@@ -120,7 +124,7 @@ final class ReplicaContent {
   private static void apply(LogEntry entry, VolumeMap to, long first, long end, long place) {
     switch (entry.kind()) {
       case DATA, BAD -> {
-        if (entry.version() == Version.NONE) { // nor did the disk that it comes from know more
+        if (entry.version() == Version.NONE) { // already lost on the disk it was moved from
           to.putLost(first, Version.NONE);
         } else {
           to.put(first, entry.version(), place, entry.crc(), entry.seal());
@@ -152,7 +156,7 @@ final class ReplicaContent {
     }
   }
 
-  /** The same when the log is read again: what collection moved is told by its version then. */
+  /** Applies an entry during recovery, matching moved blocks by version. */
   void replay(LogEntry entry, long place) {
     boolean moved = entry.ofBlock() && entry.flag();
     if (moved && entry.kind() == EntryKind.BAD) {
@@ -172,7 +176,7 @@ final class ReplicaContent {
     }
   }
 
-  /** The replica is deleted: nothing of it lives any more. */
+  /** Releases everything that a deleted replica held. */
   void drop() {
     map.drop();
     snapshots.drop();
@@ -189,12 +193,12 @@ final class ReplicaContent {
     durableVersion = Math.max(durableVersion, entry.count());
   }
 
-  /** The written state with all progress known: what a checkpoint keeps. */
+  /** The written metadata with the latest progress, as a checkpoint stores it. */
   ReplicaMeta currentMeta() {
     return writtenMeta.withProgress(watermark, durableVersion);
   }
 
-  /** True if there is something new to write, and it is not on its way already. */
+  /** Returns true if a progress entry now needs to be queued. */
   boolean noteProgress(long nextWatermark, long nextDurableVersion) {
     boolean grows = nextWatermark > watermark || nextDurableVersion > durableVersion;
     watermark = Math.max(watermark, nextWatermark);
@@ -209,7 +213,7 @@ final class ReplicaContent {
     return LogEntry.progress(number, watermark, durableVersion);
   }
 
-  /** What a snapshot holds; all maps of these blocks are in memory. */
+  /** Resolves blocks of a snapshot. Their index pages must be cached in every map of the chain. */
   Located lookAt(int snapshot, long firstBlock, int count) {
     Located.Builder found = new Located.Builder(Address.of(snapshot, firstBlock), count);
     long highest = snapshots.get(snapshot).snapshot.version();
@@ -235,7 +239,7 @@ final class ReplicaContent {
     }
   }
 
-  /** Adds what an extent, whose map is in memory, holds above a version. */
+  /** Adds a cached extent's blocks above a version to the tail. */
   void addAbove(long extent, long version, List<TailEntry> tail) {
     long first = extent * EXTENT_BLOCKS;
     BlockRun blocks = Located.in(map, first, EXTENT_BLOCKS).run();
@@ -247,7 +251,7 @@ final class ReplicaContent {
     }
   }
 
-  /** Joins neighbours that one entry can tell of. */
+  /** Appends an entry, merging it with the previous one if possible. */
   static void add(List<TailEntry> tail, TailEntry next) {
     TailEntry last = tail.isEmpty() ? null : tail.getLast();
     boolean joins =

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Has what an operation needs of a replica's maps in memory, and lets operations act in the order
- * in which they were asked for, however long each waits for that. Loop thread only.
+ * Pins the index pages that a write needs. Invariant: writes to the volume proceed in submission
+ * order, however long their pages take to load. Loop thread only.
  */
 final class ReplicaHolds {
   private final ReplicaContent content;
@@ -30,8 +30,7 @@ final class ReplicaHolds {
   }
 
   /**
-   * @param first address; if it is of a snapshot nobody waits for their turn, since nobody else
-   *     changes what is there
+   * @param first an address; writes to a snapshot have a single writer and are not sequenced
    */
   void hold(long first, long end, Need need, Consumer<Hold> then) {
     VolumeMap map = content.map(Address.snapshot(first));
@@ -53,7 +52,7 @@ final class ReplicaHolds {
     }
   }
 
-  /** What is replaced may go to the newest snapshot, whose map has to be here too. */
+  /** Also pins the newest snapshot's pages, which may receive the replaced blocks. */
   void holdKeeper(Hold hold, long first, long end, Need need, HoldCallback done) {
     Optional<Snapshots.Kept> newest = content.snapshots().newest();
     if (hold == null || newest.isEmpty() || need == Need.RAISE) {

@@ -8,22 +8,19 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * One replica's durable content. Loop thread only; callbacks come on the loop thread, never inside
- * the call.
+ * One replica's durable content. Loop thread only; callbacks never run inside the call.
  *
- * <p>What is read, peeked at and repaired may be of a snapshot: blocks are {@link
- * io.ashlar.model.Address}es there. A snapshot that is not here answers GONE.
+ * <p>Reads, peeks and repairs take {@link io.ashlar.model.Address}es, which may name a snapshot. An
+ * unknown snapshot gives GONE.
  *
- * <p>Applied means: in the log, found by reads, and safe from a kill of the process (the write was
- * handed to the kernel with O_DIRECT and completed). Durable means: safe from power loss, after
- * {@link #sync}. What is applied later is never durable "instead of" something applied earlier to
- * the same block.
+ * <p>An <i>applied</i> write is visible to reads and survives a process crash. It is
+ * <i>durable</i>, surviving power loss, after {@link #sync}. Writes to one block are never
+ * reordered.
  */
 public interface ReplicaStore {
   /**
-   * Outcome of an operation. NO_SPACE: a write that had nothing reserved found no room, and nothing
-   * changed. FAILED is final: no disk is used any more. GONE: it was about a part of the replica
-   * whose disk is gone; the replica is not complete, and knows it. Or the replica was deleted.
+   * NO_SPACE: an unreserved write did not fit, and nothing changed. FAILED: no working disk is
+   * left, which is final. GONE: the shard's disk has failed, or the replica was deleted.
    */
   enum Result {
     OK,
@@ -37,35 +34,31 @@ public interface ReplicaStore {
     void done(Result result);
   }
 
-  /** Receives the blocks; takes over the run's payload. */
+  /** Takes ownership of the run's payload. */
   interface ReadCallback {
     void done(Result result, BlockRun run);
   }
 
-  /** Memory of the last completed {@link #persistMeta}, or what was found at open. */
+  /** The metadata of the last completed {@link #persistMeta}, or from recovery. */
   ReplicaMeta meta();
 
   /**
-   * False while what was found at open is not yet the same on all disks; the next {@link
-   * #persistMeta} completes after it is, and no other operation may come before.
+   * False while recovery still reconciles the replica's disks. Until then only {@link #persistMeta}
+   * may be called, and it waits.
    */
   default boolean isSettled() {
     return true;
   }
 
   /**
-   * Whether every disk that has a part of the replica is there. If not, an attempt that {@link
-   * #persistMeta} begins ({@link ReplicaMeta#incomplete}) has what is gone made anew, on other
-   * disks.
+   * Whether all disks with shards of the replica work. If not, persisting a new resync attempt
+   * ({@link ReplicaMeta#incomplete}) reallocates the missing shards.
    */
   default boolean isComplete() {
     return true;
   }
 
-  /**
-   * First and end block of each range that was made anew, and lacks what was there until the
-   * attempt has joined; ascending.
-   */
+  /** First and end block of each reallocated range that the resync must copy in full, ascending. */
   default List<long[]> fresh() {
     return List.of();
   }
@@ -74,25 +67,24 @@ public interface ReplicaStore {
   void persistMeta(ReplicaMeta next, Callback done);
 
   /**
-   * Tells how far the volume has come, to be kept with the next batch that is written anyway. Both
-   * only grow (lower values are ignored). Never forces a write.
+   * Records progress, to be piggybacked on the next batch. Ignores lower values and never forces a
+   * write.
    */
   void noteProgress(long watermark, long durableVersion);
 
   /**
-   * Sets aside space for writing this many blocks, whatever else happens on the disk, so that an
-   * accepted write never fails for space. False if the disk cannot promise it (its reserve is kept
-   * for trims, metadata and collection).
+   * Reserves space, so that an accepted write of this many blocks cannot fail for lack of it.
+   * Returns false if only the space for trims, metadata and garbage collection is left.
    */
   boolean reserve(int blocks);
 
-  /** Gives back what was reserved and not used. */
+  /** Releases an unused reservation. */
   void unreserve(int blocks);
 
   /**
-   * Applies the DATA and TOMBSTONE blocks of the run, each only if its version is higher than what
-   * the block has here (equal means: it is the same, done). Takes over the payload. Uses up one
-   * reserved block for each DATA block if {@code reserved}; else it may answer NO_SPACE.
+   * Applies each DATA and TOMBSTONE block whose version is higher than the stored one; idempotent.
+   * Takes ownership of the payload. If {@code reserved}, each DATA block consumes a reserved block;
+   * otherwise the result may be NO_SPACE.
    */
   void applyIfNewer(BlockRun run, boolean reserved, Callback done);
 
@@ -103,48 +95,44 @@ public interface ReplicaStore {
   void applyRangeIfNewer(long firstBlock, long blocks, long version, Callback done);
 
   /**
-   * Makes every block of the run exactly what the run says (DATA, TOMBSTONE or UNMAPPED, version
-   * higher or lower), except blocks whose version here is at least {@code keepFrom}. For resync.
-   * Takes over the payload; may answer NO_SPACE.
+   * Overwrites blocks regardless of version, for a resync, except those stored with at least
+   * version {@code keepFrom}. Takes ownership of the payload; may give NO_SPACE.
    *
-   * <p>A CORRUPT block of which this replica has the same version stays, since it may be intact;
-   * else it is one here too from now on. One without a version changes nothing.
+   * <p>A CORRUPT block is stored as corrupt, unless it has no version or this replica has the same
+   * version, which may be intact.
    */
   void replace(BlockRun run, long keepFrom, Callback done);
 
   /**
-   * Rewrites a DATA block if and only if its version here equals the run's and its stored bytes
-   * fail their check; and any block of which the map was lost. Takes over the payload; may answer
-   * NO_SPACE.
+   * Read repair: rewrites blocks that have the run's version but fail their checksum, and blocks
+   * whose index page was lost. Takes ownership of the payload; may give NO_SPACE.
    */
   void repair(BlockRun run, Callback done);
 
-  /** Snapshots that are kept, oldest first; those on their way into the log too. */
+  /** The snapshots, including queued ones, oldest first. */
   List<Snapshot> snapshots();
 
   /**
-   * Keeps exactly these snapshots. One that is new holds everything that was asked for before this
-   * call and is not newer than its version. What nobody wants any more gives its space back by and
-   * by.
+   * Creates and deletes snapshots to match the list. A new one holds all earlier writes up to its
+   * version. A deleted one releases its space in the background.
    *
    * @param wanted oldest first
-   * @param done GONE: the copy is not what it should be, and lacks one that nobody can make now: it
-   *     is older than others, or something is left of another one that had its number
+   * @param done GONE if a snapshot cannot be created, because a newer one exists or its number is
+   *     still being merged
    */
   void keepSnapshots(List<Snapshot> wanted, Callback done);
 
   /**
-   * The same for a resync, which makes anew what was given up: waits until nothing is left of that.
-   * Nothing may be written meanwhile.
+   * Like {@link #keepSnapshots}, but waits for merges so that a resync can recreate deleted
+   * snapshots. No writes are allowed meanwhile.
    */
   void remakeSnapshots(List<Snapshot> wanted, Callback done);
 
-  /** Blocks of data that are there only for snapshots. */
+  /** Data blocks that only snapshots reference. */
   long snapshotBlocks();
 
   /**
-   * An extent in which something is damaged, so that another copy can make it good; another one
-   * each time, as far as there are several. Empty if none is known.
+   * An extent that needs repair from another replica, in round-robin order; empty if none is known.
    */
   OptionalLong damagedExtent();
 
@@ -152,14 +140,13 @@ public interface ReplicaStore {
   void sync(Callback done);
 
   /**
-   * Reads and checks blocks; a block whose bytes fail comes back as CORRUPT, without data, but with
-   * the checksum that they should have; with version 0 if nobody knows any more what it held.
+   * Reads and verifies blocks. A block that fails is returned as CORRUPT, with its expected
+   * checksum and no data, and with version 0 if its index page was lost.
    */
   void read(long firstBlock, int count, ReadCallback done);
 
   /**
-   * Kinds, versions and checksums of blocks from the map alone, without payload; CORRUPT only if
-   * the map does not know.
+   * Returns kinds, versions and checksums without reading data. CORRUPT means a lost index page.
    */
   void peek(long firstBlock, int count, ReadCallback done);
 
@@ -174,7 +161,7 @@ public interface ReplicaStore {
    */
   void above(long version, TailCallback done);
 
-  /** Lets go of tombstones with a version at or below this one: they become unmapped. */
+  /** Expires tombstones up to this version; they become unmapped. */
   void dropTombstones(long upToVersion);
 
   /**
@@ -189,12 +176,12 @@ public interface ReplicaStore {
   }
 
   /**
-   * Makes everything applied durable, and has the log say so: if it is damaged later, that is
-   * known, and not taken for a write that was torn in flight.
+   * Syncs, then appends a witness batch, so that recovery cannot mistake later corruption of the
+   * applied writes for a torn write.
    */
   void vouch(Callback done);
 
-  /** The highest version that was ever applied, as far as the log knows; 0 if none was. */
+  /** The highest version ever applied, or 0. */
   long highestVersion();
 
   /** Raises extents to at least these versions (resync); durable with the next sync. */
@@ -207,8 +194,8 @@ public interface ReplicaStore {
   long mappedBlocks();
 
   /**
-   * Bytes that this data takes on the disks, sealed; the little that tells of each block left out
-   * if it fills a page.
+   * Disk bytes of the volume's data after compression. Includes log entry overhead only for packed
+   * blocks.
    */
   long storedBytes();
 }

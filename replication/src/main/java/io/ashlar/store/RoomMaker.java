@@ -4,24 +4,23 @@ import io.ashlar.env.Timers;
 import io.ashlar.store.map.MapCache;
 
 /**
- * Decides when to collect and when to write a checkpoint: so that there are always some free
- * segments, that a crash has not too much of the log to read, and that nothing is done for nothing.
- * Loop thread only.
+ * Schedules garbage collection and checkpoints to keep segments free and bound log replay.
+ * Invariant: an idle disk eventually stops both. Loop thread only.
  */
 final class RoomMaker {
 
   private static final int WANTED_MAX = 64;
 
   /**
-   * Checkpoints that may make room although no segment is empty yet: the first one ends nodes that
-   * were written anew, the next ones free what only lost blocks kept ({@link Segments#forgetLost}).
+   * Checkpoints to try when no segment is empty. The first rewrites moved index pages; the others
+   * release space held by lost blocks.
    */
   private static final int CHECKPOINTS_WORTH_IT = 3;
 
-  /** Segments that a crash has to read at most: half a GiB, or a part of a small disk. */
+  /** Bounds replay to 512 MiB of log, or less on a small disk. */
   private static final int BEHIND_MAX = 8;
 
-  /** Entries of the log that a crash has to read, about: half a KiB of memory each. */
+  /** Bounds replay memory, at about 512 bytes per entry. */
   private static final int ENTRIES_MAX = 300_000;
 
   private final Timers timers;
@@ -39,8 +38,8 @@ final class RoomMaker {
   private boolean stopped;
 
   /**
-   * @param segmentAtCheckpoint the last one that the checkpoint on the disk knows of: what earlier
-   *     processes wrote after it has to be read again too
+   * @param segmentAtCheckpoint the last sequence in the recovered checkpoint; later segments count
+   *     towards the replay bound
    */
   RoomMaker(
       Timers timers,
@@ -60,7 +59,7 @@ final class RoomMaker {
     this.segmentAtCheckpoint = segmentAtCheckpoint;
   }
 
-  /** Something waits for a free segment. */
+  /** A writer is waiting for a free segment. */
   void needed() {
     needed = true;
     look();
@@ -72,21 +71,17 @@ final class RoomMaker {
     look();
   }
 
-  /** Something dead was let go of. */
+  /** Dead data was released. */
   void lessIsLive() {
     checkpointsWorthIt = CHECKPOINTS_WORTH_IT;
     look();
   }
 
-  /** Nothing is begun any more. */
   void stop() {
     stopped = true;
   }
 
-  /**
-   * The number of free segments, or what lives, has changed. Looked at in a turn of its own: who
-   * tells it may be in the middle of a batch.
-   */
+  /** Schedules a decision. Deferred, because the caller may be in the middle of a batch. */
   void look() {
     if (!due) {
       due = true;

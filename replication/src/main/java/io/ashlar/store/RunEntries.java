@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Turns the blocks of a run that are to be applied into entries, neighbours without data into one.
- * Indexes are offered in ascending order, each either taken or skipped.
+ * Converts the selected blocks of a run to log entries, merging adjacent blocks without data. Every
+ * index must be taken or skipped, in ascending order. Loop thread only.
  */
 final class RunEntries {
   private final int replica;
@@ -79,12 +79,12 @@ final class RunEntries {
     return entries.toArray(LogEntry[]::new);
   }
 
-  /** Where in the payload the bytes of each entry begin that has some. */
+  /** Offset of each entry's bytes in the payload. */
   int[] sources() {
     return sources;
   }
 
-  /** Blocks that need room for their bytes. */
+  /** Counts the entries that need space for a block. */
   static int countBlocks(LogEntry[] entries) {
     int count = 0;
     for (LogEntry entry : entries) {

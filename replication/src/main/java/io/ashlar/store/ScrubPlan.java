@@ -5,13 +5,13 @@ import static io.ashlar.model.Invariants.require;
 import java.time.Duration;
 
 /**
- * How fast a disk is read through for damage.
+ * The scrub throttle.
  *
- * @param roundNanos in which all of it should have been looked at; 0: it is not done at all
- * @param bytesPerSecondMax never faster than this, even if a round takes longer then
+ * @param roundNanos target duration of a full pass; 0 disables scrubbing
+ * @param bytesPerSecondMax the rate limit, which may lengthen a pass
  */
 public record ScrubPlan(long roundNanos, long bytesPerSecondMax) {
-  /** Every two weeks, and not more than a small part of what a slow disk can do. */
+  /** Every two weeks, at a fraction of a slow disk's throughput. */
   public static final ScrubPlan DEFAULT = new ScrubPlan(Duration.ofDays(14).toNanos(), 32L << 20);
 
   public static final ScrubPlan NEVER = new ScrubPlan(0, 1);
@@ -19,7 +19,7 @@ public record ScrubPlan(long roundNanos, long bytesPerSecondMax) {
   public ScrubPlan {
     require(
         roundNanos >= 0 && bytesPerSecondMax > 0,
-        "a scrub round of %s ns at %s bytes/s",
+        "Invalid scrub plan: roundNanos=%s bytesPerSecondMax=%s",
         roundNanos,
         bytesPerSecondMax);
   }
@@ -28,7 +28,7 @@ public record ScrubPlan(long roundNanos, long bytesPerSecondMax) {
     return roundNanos == 0;
   }
 
-  /** How long to wait after so many bytes of a disk of this size. */
+  /** The delay after reading this many bytes. */
   long pauseNanos(long bytes, long diskBytes) {
     double share = (double) bytes / diskBytes;
     double atMostSpeed = (double) bytes / bytesPerSecondMax * Duration.ofSeconds(1).toNanos();

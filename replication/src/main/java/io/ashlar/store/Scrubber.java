@@ -19,20 +19,18 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Reads the whole log again and again, slowly, and looks whether it is still what was written:
- * damage that nobody reads would else be found when the other copies are gone. Segment after
- * segment, with a pause after each piece. What is damaged and lives is told to the replica, which
- * has it repaired from another copy; damaged nodes are written anew if they are in memory, else
- * lost; a damaged checkpoint is replaced by a new one. Open segments are looked at once closed.
- * Loop thread only.
+ * Throttled background scrub of closed segments, which finds latent corruption while other replicas
+ * can still repair it. Corrupt live blocks are queued for repair; corrupt index pages are rewritten
+ * if cached and otherwise lost; a corrupt checkpoint is replaced. The segment being scrubbed is
+ * pinned against reuse. Loop thread only.
  */
 final class Scrubber {
-  /** What scrubbing needs from the engine. */
+  /** Callbacks into the engine. */
   interface Host {
-    /** The replica of this number, or null if it is gone. */
+    /** The replica with this number, or null if it was deleted. */
     LogReplica replica(int number);
 
-    /** A superblock or a piece of a checkpoint is damaged, perhaps of the last one. */
+    /** A superblock or checkpoint record, possibly the current one, is corrupt. */
     void checkpointDamaged();
   }
 
@@ -75,9 +73,9 @@ final class Scrubber {
   }
 
   /**
-   * Begins, and never ends.
+   * Scrubs until stopped.
    *
-   * @param at where to, so that restarts do not always look at the same part
+   * @param at the segment to resume at, so that restarts do not repeat the same range
    */
   void start(int at) {
     if (!plan.never()) {
@@ -86,7 +84,7 @@ final class Scrubber {
     }
   }
 
-  /** Which segment is looked at. */
+  /** The segment being scrubbed. */
   int position() {
     return Math.max(0, segment);
   }
@@ -152,7 +150,7 @@ final class Scrubber {
     }
   }
 
-  /** Pages of the segment; in a batch those of the entries do not follow the entries' order. */
+  /** A range of segment pages. Payloads within a batch are not in entry order. */
   private record Span(int from, int end) {
     static Span of(Span former, PlacedEntry more) {
       return former == null
@@ -165,7 +163,7 @@ final class Scrubber {
     }
   }
 
-  /** One piece may be larger than the others: an entry that alone is. */
+  /** A single large entry may exceed the usual read size. */
   private void read(List<PlacedEntry> some, Span span) {
     int from = span.from;
     int pages = Math.min(span.end, segments.segmentPages()) - from;
@@ -186,7 +184,7 @@ final class Scrubber {
   }
 
   /**
-   * @param bytes null: some of them cannot be read, so each that lives is looked at by itself
+   * @param bytes null after a read error; each live entry is then verified individually
    */
   private void check(PlacedEntry placed, ByteBuffer bytes, int firstPage) {
     LogEntry entry = placed.entry();
@@ -243,7 +241,7 @@ final class Scrubber {
     }
   }
 
-  /** A node that is not in memory is read by this, and found to be lost. */
+  /** Loading an uncached page marks it as lost. */
   private void nodeDamaged(PlacedEntry placed, NodeReader.Finding finding) {
     LogEntry entry = placed.entry();
     boolean above = entry.flag();

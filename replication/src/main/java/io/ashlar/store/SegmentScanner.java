@@ -8,22 +8,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads a segment that was not closed, batch by batch, up to the first one that is not whole.
+ * Scans an unclosed segment up to its first invalid batch, and tells a torn write from corruption.
  *
- * <p>What is not whole is either torn (it was in flight, or not synced, when the process or the
- * power went) or damaged later. The difference matters: torn ones are as if never written, damaged
- * ones were promised. A later batch that says that the log was durable beyond this page tells them
- * apart. A damaged payload costs its block only; a damaged header costs everything in the batch,
- * unknown what, and so the disk is refused.
+ * <p>Invariant: a batch is discarded as torn only if no later batch records it as durable. A
+ * corrupt payload costs one block. A corrupt header hides which blocks are affected, so the disk is
+ * refused. Blocks the opening thread.
  */
 final class SegmentScanner {
-  /** More than three of the largest batches, or one of a very large checkpoint. */
+  /** Covers three of the largest data batches, or one large checkpoint piece. */
   private static final int SOON_PAGES = 1024;
 
   /**
-   * What a scan found: nothing, if {@code entries} is empty.
+   * The result of a scan.
    *
-   * @param entries with batch marks, as in a summary
+   * @param entries with batch marks, as in a summary; empty if the segment is unused
    * @param metas payloads of the META entries, in order
    */
   record Scan(
@@ -47,9 +45,9 @@ final class SegmentScanner {
   private final List<ByteBuffer> metas = new ArrayList<>();
 
   /**
-   * @param lowest sequence of the filling that is looked for, as far as it is known
-   * @param highest sequence of it
-   * @param checkpointLsn batches up to here are in the checkpoint: their payload is not looked at
+   * @param lowest the lowest acceptable segment sequence
+   * @param highest the highest acceptable segment sequence
+   * @param checkpointLsn payloads up to this LSN are not verified
    */
   SegmentScanner(
       SegmentWindow window,
@@ -85,16 +83,15 @@ final class SegmentScanner {
   }
 
   /**
-   * Whether the segment still begins as an earlier filling began it, so that at most the disk has
-   * lost a write without saying so. Most of the segments that are looked at are like this: they are
-   * not read to their ends for it.
+   * Whether the segment still starts with a batch of an earlier use. It is then unused unless the
+   * disk silently lost a write, so a short search suffices.
    */
   private boolean untouched() throws IOException {
     BatchHeader oldest = first == null ? anyHeaderAt(0) : null;
     return oldest != null && oldest.sequence() < lowest;
   }
 
-  /** The header at this page if it is whole and of this filling, else null. */
+  /** The header at this page if it is valid and of the current use, otherwise null. */
   private BatchHeader headerAt(int at) throws IOException {
     BatchHeader header = anyHeaderAt(at);
     return header == null
@@ -105,7 +102,7 @@ final class SegmentScanner {
         : header;
   }
 
-  /** The header at this page if it is whole, else null. */
+  /** The header at this page if it is valid, otherwise null. */
   private BatchHeader anyHeaderAt(int at) throws IOException {
     ByteBuffer head = window.at(segment, at, 1);
     BatchHeader header =
@@ -117,7 +114,7 @@ final class SegmentScanner {
     return pages != null && header.sealed(pages, 0) ? header : null;
   }
 
-  /** Takes the entries of a batch if its payload is whole, or was once durable. */
+  /** Accepts a batch if its payloads are intact or it is known to have been durable. */
   private boolean takeBatch(BatchHeader header) throws IOException {
     ByteBuffer pages = window.at(segment, page, header.pages());
     if (pages == null) {
@@ -186,10 +183,7 @@ final class SegmentScanner {
     return ByteBuffer.allocate(length).put(from.slice(at, length)).flip();
   }
 
-  /**
-   * Whether a batch of this filling that begins before {@code end} says that the log was durable
-   * beyond this page.
-   */
+  /** Whether a later batch before {@code end} records this page as durable. */
   private boolean durableBeyond(int broken, int end) throws IOException {
     if (broken == 0 && first == null && isZero(0)) {
       return false;

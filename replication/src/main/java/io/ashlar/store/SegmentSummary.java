@@ -10,14 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a closed segment holds: all entries in log order, with a BATCH mark before those of each
- * batch. It fills the last pages of the segment. The very last page begins with this header and the
- * first entries; what does not fit there goes on in the pages before it, from the lowest one up.
+ * Encodes the summary in a closed segment's last pages: all entries in log order, with a BATCH mark
+ * before each batch. The last page holds the header and the first entries; the rest fill the
+ * preceding pages in ascending order. Stateless.
  *
  * <pre>
  * off size field          rule
  *   0    4 magic          0x53485341 ("ASHS")
- *   4    2 formatVersion  4
+ *   4    2 formatVersion  5
  *   6    2 pages          as many as the entries need
  *   8    4 entryCount     marks included
  *  12    4 endPage        the segment was closed here: no batch begins at or after this page
@@ -36,7 +36,7 @@ final class SegmentSummary {
   /** The header's fields. */
   record Header(int pages, int entryCount, int endPage, long sequence, long generation) {}
 
-  /** Names one filling of a segment; no two fillings of a disk have the same name. */
+  /** Uniquely identifies one use of a segment. */
   record Filling(long sequence, long generation) {}
 
   private SegmentSummary() {}
@@ -67,8 +67,8 @@ final class SegmentSummary {
   }
 
   /**
-   * Reads the header from a segment's last page; null if there is none of this disk. The checksum
-   * is {@link #decode}'s.
+   * Decodes the header in a segment's last page, or returns null. {@link #decode} verifies the
+   * checksum.
    */
   static Header header(ByteBuffer lastPage, long diskId, int segmentPages) {
     ByteBuffer page = Format.littleEndian(lastPage);

@@ -8,7 +8,7 @@ import io.ashlar.env.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Pages of a segment, read ahead in large pieces; blocking, for opening a disk. */
+/** A read-ahead buffer over segments, for recovery and inspection. Blocks the calling thread. */
 final class SegmentWindow implements AutoCloseable {
   private static final int WINDOW_PAGES = 1024;
 
@@ -30,8 +30,8 @@ final class SegmentWindow implements AutoCloseable {
   }
 
   /**
-   * The pages as a little-endian view, valid until the next call. The count is within one batch or
-   * summary of bounded size; null if the segment ends before.
+   * A little-endian view, valid until the next call; null if the range exceeds the segment or the
+   * window.
    */
   ByteBuffer at(int wantedSegment, int page, int count) throws IOException {
     if (page + count > segments.segmentPages() || count > windowPages) {

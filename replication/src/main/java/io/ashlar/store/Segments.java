@@ -9,19 +9,18 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The table of segments: state, sequence, what lives in each.
+ * The segment usage table and free list.
  *
  * <pre>
- * FREE     nothing that the last durable checkpoint knows of is in it
- * OPEN     a stream of the log ends here
+ * FREE     not referenced by the last durable checkpoint
+ * OPEN     a log stream appends to it
  * CLOSING  full; its summary is being written
- * CLOSED   full, or left by an older process
+ * CLOSED   full, or left by an earlier process
  * </pre>
  *
- * What lives is counted in units of 16 bytes: blocks that a map points at, nodes that a tree points
- * at, pieces of the last checkpoint. A closed segment in which nothing lives when a checkpoint
- * begins is free when that checkpoint is durable, and not before: until then a crash leads back to
- * the checkpoint before, which may need it.
+ * <p>Live blocks, index pages and checkpoint records are counted in units of 16 bytes. Invariant: a
+ * segment that is empty when a checkpoint begins is freed only once that checkpoint is durable,
+ * since recovery from the previous one may need it. Owned by the opening thread, then by the loop.
  */
 final class Segments {
   enum State {
@@ -33,12 +32,12 @@ final class Segments {
 
   static final int UNITS_A_PAGE = Format.PAGE_BYTES / NodeWord.UNIT_BYTES;
 
-  /** Fuller segments are left as they are: moving them would cost more than it gives. */
+  /** Cleaning fuller segments causes too much write amplification. */
   private static final double USED_MAX = 0.85;
 
   private static final double USED_MAX_AT_ONCE = 0.95;
 
-  /** Places are pages, in 32 bits: 16 TiB. */
+  /** Page numbers have 32 bits, which covers 16 TiB. */
   private static final long PAGES_MAX = 1L << 32;
 
   private final int segmentPages;
@@ -49,7 +48,7 @@ final class Segments {
   private int[] pins;
   private boolean[] left;
 
-  /** Where the log was when everything that lives in a segment had been moved; -1: it was not. */
+  /** The LSN at which each segment's cleaning finished, or -1. */
   private long[] emptiedAt;
 
   private final ArrayDeque<Integer> free = new ArrayDeque<>();
@@ -70,7 +69,7 @@ final class Segments {
     Arrays.fill(emptiedAt, -1);
   }
 
-  /** Segments of this size that a disk can have, however large it is. */
+  /** The largest addressable number of segments of this size. */
   static int countMax(int segmentPages) {
     return Math.toIntExact((PAGES_MAX - Format.DATA_PAGE) / segmentPages);
   }
@@ -104,12 +103,12 @@ final class Segments {
     return free.size();
   }
 
-  /** All of them in the order in which they will be opened. */
+  /** The free list, in allocation order. */
   List<Integer> free() {
     return List.copyOf(free);
   }
 
-  /** Units that live on the whole disk, pieces of checkpoints left out. */
+  /** Live units on the disk, excluding checkpoint records. */
   long liveTotal() {
     return liveTotal;
   }
@@ -126,12 +125,12 @@ final class Segments {
     return liveUnits[segment];
   }
 
-  /** A copy of {@link #liveUnits} of all. */
+  /** A copy of all live counts. */
   int[] liveTable() {
     return liveUnits.clone();
   }
 
-  /** Where the log was when the segment was closed. */
+  /** The LSN at which the segment was closed. */
   long closedAt(int segment) {
     return closedAt[segment];
   }
@@ -153,7 +152,7 @@ final class Segments {
     return Integer.toUnsignedLong(place(segment, page)) << Format.PAGE_SHIFT;
   }
 
-  /** A segment that a checkpoint tells of as closed or open, or that was written after it. */
+  /** Registers a used segment during recovery. */
   void found(int segment, long sequence, int units, long closedAtLsn) {
     states[segment] = State.CLOSED;
     sequences[segment] = sequence;
@@ -162,22 +161,26 @@ final class Segments {
     liveTotal += units;
   }
 
-  /** A segment that was opened while the checkpoint was written holds nodes of it. */
+  /** Counts a checkpoint's index pages in a segment that was opened while it was written. */
   void nodesIn(int segment, int units) {
     liveUnits[segment] += units;
     liveTotal += units;
   }
 
-  /** Once at open, when all were found: these are free, to be opened in this order. */
+  /** Sets the free list at the end of recovery. */
   void restoreFree(List<Integer> segments) {
     for (int segment : segments) {
-      check(states[segment] == State.FREE, "segment %s is free and %s", segment, states[segment]);
+      check(
+          states[segment] == State.FREE,
+          "Segment %s is on the free list, but is %s",
+          segment,
+          states[segment]);
       free.add(segment);
     }
   }
 
   int open(long sequence) {
-    check(!free.isEmpty(), "no free segment to open: the reserve was used up");
+    check(!free.isEmpty(), "No free segment: the reserve is exhausted");
     int segment = free.poll();
     states[segment] = State.OPEN;
     sequences[segment] = sequence;
@@ -195,33 +198,32 @@ final class Segments {
     closedAt[segment] = lsn;
   }
 
-  /** Collection has done with it what it can: it is not taken again. */
+  /** Excludes the segment from victim selection until it is reused. */
   void leave(int segment) {
     left[segment] = true;
   }
 
-  /** Whatever a map points at in it is elsewhere now, or will be with the next checkpoint. */
+  /** All live content has moved, or will with the next checkpoint. */
   void emptied(int segment, long lsn) {
     emptiedAt[segment] = lsn;
   }
 
-  /** A damaged node of a map was found: what it pointed at still counts as live. */
+  /** Records the loss of an index page, whose children still count as live. */
   void nodeWasLost() {
     nodesLost = true;
   }
 
-  /** Whether that has ever happened on this disk. */
+  /** Whether this disk has ever lost an index page. */
   boolean nodesLost() {
     return nodesLost;
   }
 
   /**
-   * What still counts in segments that were emptied before the last checkpoint began was lost with
-   * damaged nodes: nobody will ever ask for it, and a single block would keep its segment for good.
-   * To be called only while no dead node waits, which may point there. Where no node was ever lost
-   * nothing is forgotten: whatever counts is something that collection has missed.
+   * Releases space leaked by lost index pages: whatever still counts in segments that were cleaned
+   * before the last checkpoint. If no page was ever lost, such a remainder is data that cleaning
+   * missed, and stays. Call only when no dead subtree awaits reclamation.
    *
-   * @param checkpointLsn where the log was when that began, which is durable
+   * @param checkpointLsn of the last durable checkpoint
    */
   void forgetLost(long checkpointLsn) {
     for (int i = 0; nodesLost && i < states.length; i++) {
@@ -232,7 +234,7 @@ final class Segments {
     }
   }
 
-  /** A checkpoint is durable that needs none of these; those that are read now follow later. */
+  /** Frees the segments that were empty in the checkpoint that just became durable. */
   void release(Iterable<Integer> segments) {
     for (int segment : segments) {
       check(liveUnits[segment] == 0, "segment %s freed with live units", segment);
@@ -242,7 +244,7 @@ final class Segments {
     }
   }
 
-  /** Closed segments in which nothing lives and nobody reads. */
+  /** Closed segments without live data or readers. */
   List<Integer> empty() {
     List<Integer> found = new ArrayList<>();
     for (int i = 0; i < states.length; i++) {
@@ -258,7 +260,7 @@ final class Segments {
     liveTotal += units;
   }
 
-  /** A piece of a checkpoint: it keeps its segment, but nobody has to be promised room for it. */
+  /** Counts a checkpoint piece in its segment, but not in {@link #liveTotal}. */
   void piece(int place, int units) {
     liveUnits[segmentOf(place)] += units;
   }
@@ -289,18 +291,18 @@ final class Segments {
     return pins[segment] > 0;
   }
 
-  /** What a segment can hold, when it is full of blocks that were written many at a time. */
+  /** The payload capacity of a segment that is filled with large batches. */
   int payloadUnits() {
     int summary = SegmentSummary.pagesFor(segmentPages + segmentPages / 64 + 2);
     return (segmentPages - summary - Format.pagesFor(segmentPages)) * UNITS_A_PAGE;
   }
 
   /**
-   * The closed segment that is best to collect: most gain for what has to be moved, the older the
-   * better, because what is young may still die by itself (Rosenblum and Ousterhout, The design and
-   * implementation of a log-structured file system, 5.1); or only what gives most at once.
+   * Selects a victim by the cost-benefit policy of Rosenblum and Ousterhout (The Design and
+   * Implementation of a Log-Structured File System), which prefers old, mostly dead segments; or
+   * greedily.
    *
-   * @return -1 if none gives anything
+   * @return -1 if no segment is worth cleaning
    */
   int victim(long lsn, boolean atOnce) {
     int best = -1;

@@ -5,9 +5,9 @@ import io.ashlar.store.Snapshots.Kept;
 import java.util.LinkedHashSet;
 
 /**
- * Ends snapshots that nobody wants any more, one after the other: what an older one needs goes
- * there, the rest becomes free. It can be interrupted at any moment, and goes on at the next start.
- * Loop thread only.
+ * Merges deleted snapshots, one at a time: blocks that an older snapshot needs move to its map, and
+ * the rest are freed. Invariant: each phase is durable before the next starts, so a merge resumes
+ * after a crash. Loop thread only.
  */
 final class SnapshotFolder {
   private record Task(LogReplica replica, Kept kept) {}
@@ -21,11 +21,11 @@ final class SnapshotFolder {
     queue.clear();
   }
 
-  /** Something has changed with the snapshots of this replica. */
+  /** Queues the replica's deleted snapshots. */
   void look(LogReplica replica) {
     for (Kept kept : replica.content().snapshots().all()) {
       if (kept.folding()) {
-        queue.add(new Task(replica, kept)); // once
+        queue.add(new Task(replica, kept)); // ignores duplicates
       }
     }
     advance();
@@ -48,8 +48,8 @@ final class SnapshotFolder {
   }
 
   /**
-   * After a power loss the log may lack an entry and have later ones: a snapshot must be known to
-   * be given up before anything of it goes.
+   * A power loss can drop an entry and keep later ones, so the deletion must be durable before any
+   * block is removed.
    */
   private void begin(Task task) {
     task.replica.sync(
@@ -68,7 +68,7 @@ final class SnapshotFolder {
     }
   }
 
-  /** For the same reason older ones must durably have what they need before the rest goes. */
+  /** Older snapshots must hold their blocks durably before the rest is freed. */
   private void folded(Task task, Result result) {
     if (!stopped && result == Result.OK) {
       task.replica.sync(synced -> end(task, synced));

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Finds out what a snapshot holds of some blocks: has all maps that may tell in memory at one
- * moment, since data may go from one to the next while the others are read. Loop thread only.
+ * Resolves blocks of a snapshot through the chain of newer maps. Invariant: all of them are cached
+ * at the moment of the lookup, because blocks can move between maps during a load. Loop thread
+ * only.
  */
 final class SnapshotLook {
   private final ReplicaContent content;
@@ -25,7 +26,7 @@ final class SnapshotLook {
   private final List<Hold> holds = new ArrayList<>();
 
   /**
-   * @param failed told if the disk has failed, or with GONE if there is no such snapshot
+   * @param failed receives FAILED if the disk fails, or GONE if the snapshot does not exist
    */
   SnapshotLook(
       ReplicaContent content,

@@ -7,12 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Has a replica keep the snapshots that it is told to, on one disk: says in the log what changes. A
- * resync may make anew what was given up; then what is left of that has to go first. Loop thread
- * only.
+ * Turns a desired snapshot list into create and delete entries on one disk. Invariant: snapshots
+ * are created in order, and a number is reused only after its merge has finished. Loop thread only.
  */
 final class SnapshotOrders {
-  /** Writes entries behind everything that was asked before. */
+  /** Appends entries after all earlier operations. */
   interface Log {
     void append(List<LogEntry> entries, Callback done);
   }
@@ -21,10 +20,10 @@ final class SnapshotOrders {
   private final int replica;
   private final Log log;
 
-  /** Those that are wanted once everything queued is applied. */
+  /** The snapshots after all queued entries are applied. */
   private List<Snapshot> current;
 
-  /** What a resync makes anew once nothing is left of what it was. */
+  /** Resync requests that wait for a merge. */
   private final List<Runnable> waiting = new ArrayList<>();
 
   private boolean failed;
@@ -40,7 +39,7 @@ final class SnapshotOrders {
     return current;
   }
 
-  /** Whether something is left of what was given up. */
+  /** Whether a deleted snapshot is still being merged. */
   boolean isFolding() {
     return applied.all().stream().anyMatch(each -> !current.contains(each.snapshot));
   }
@@ -87,14 +86,14 @@ final class SnapshotOrders {
     }
   }
 
-  /** A snapshot that was given up is gone. */
+  /** A snapshot merge has finished. */
   void folded() {
     List<Runnable> all = List.copyOf(waiting);
     waiting.clear();
     all.forEach(Runnable::run);
   }
 
-  /** The disk has failed: nothing more will go from it, and the log answers whoever waits. */
+  /** No merge will finish on a failed disk; waiters retry and get the failure. */
   void failed() {
     failed = true;
     folded();

@@ -1,12 +1,12 @@
 package io.ashlar.store;
 
-/** What an entry of the log says of a snapshot. Codes are stored: append only. */
+/** Lifecycle steps in SNAPSHOT entries. The codes are stored on disk: append only. */
 enum SnapshotStep {
-  /** From here on what the volume holds is kept. */
+  /** Blocks replaced from now on are retained. */
   MADE(0),
-  /** Nobody wants it any more: what an older one needs of it goes there. */
+  /** Its blocks are being merged into older snapshots. */
   GIVEN_UP(1),
-  /** That is done; the rest is free. */
+  /** The merge is complete, and the remaining blocks are free. */
   GONE(2);
 
   private static final SnapshotStep[] VALUES = values();

@@ -11,20 +11,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The snapshots of one replica on one disk, as of the last applied entry of the log.
+ * The redirect-on-write snapshots of one replica on one disk. A replaced block moves to the map of
+ * the newest snapshot that contains it. A lookup tries the snapshot's map, then newer ones, then
+ * the volume's; a first hit newer than the snapshot is a hole.
  *
- * <p>Each has a map of what is there only for it and older ones: data goes there when something
- * else takes its place in the volume, to the newest snapshot that has it. So a snapshot costs
- * nothing when it is made, nobody counts references, and what a snapshot holds is found by looking
- * into its own map, then into those of the next newer ones, then into the volume's: what comes
- * first is it, or is newer than the snapshot, which held nothing then. All this follows from
- * versions alone, so the log has to say nothing of it.
- *
- * <p>A snapshot that is given up is <i>folding</i>: data that an older one needs goes there, extent
- * by extent; then its map goes, with the rest.
+ * <p>Invariant: each stored block is in exactly one map, determined by versions alone, so there are
+ * no reference counts and moves need no log entries. Owned by the opening thread, then by the loop.
  */
 final class Snapshots implements Keeper {
-  /** One of them. */
+  /** A snapshot and its map. */
   static final class Kept {
     final Snapshot snapshot;
     final VolumeMap map;
@@ -35,7 +30,7 @@ final class Snapshots implements Keeper {
       this.map = map;
     }
 
-    /** Nobody wants it any more. */
+    /** Whether it was deleted and is being merged. */
     boolean folding() {
       return folding;
     }
@@ -50,17 +45,17 @@ final class Snapshots implements Keeper {
     this.replica = replica;
   }
 
-  /** Folding ones too, oldest first. */
+  /** Oldest first, including those being merged. */
   Collection<Kept> all() {
     return all.values();
   }
 
-  /** Null if it is not there. */
+  /** Null if there is no such snapshot. */
   Kept get(int number) {
     return all.get(number);
   }
 
-  /** Those that somebody wants, oldest first. */
+  /** The snapshots that are not deleted, oldest first. */
   List<Snapshot> wanted() {
     List<Snapshot> wanted = new ArrayList<>();
     for (Kept kept : all.values()) {
@@ -71,7 +66,7 @@ final class Snapshots implements Keeper {
     return wanted;
   }
 
-  /** From here on what the volume holds now is kept. Returns its map, which is empty. */
+  /** Creates a snapshot and returns its empty map. */
   VolumeMap add(Snapshot snapshot) {
     int number = snapshot.number();
     Keeper older =
@@ -91,12 +86,12 @@ final class Snapshots implements Keeper {
     return kept.map;
   }
 
-  /** Nothing new is kept for it. */
+  /** Marks a snapshot as deleted; it receives no more blocks. */
   void fold(int number) {
     all.get(number).folding = true;
   }
 
-  /** It is gone, and with it what is still in its map. */
+  /** Removes a snapshot and frees its remaining blocks. */
   void remove(int number) {
     all.remove(number).map.drop();
   }
@@ -106,7 +101,7 @@ final class Snapshots implements Keeper {
     all.clear();
   }
 
-  /** The newest one that somebody wants and that is older than this number; null if none is. */
+  /** The newest undeleted snapshot below this number, or null. */
   private Kept newestBelow(int number) {
     var entry = all.lowerEntry(number);
     while (entry != null && entry.getValue().folding) {
@@ -135,8 +130,8 @@ final class Snapshots implements Keeper {
   }
 
   /**
-   * What takes the data's place may be older than the newest snapshots: a write that comes late, or
-   * what a resync brings. These have it already then, so they need nothing else.
+   * A late or resync write may be older than the newest snapshots. Those contain the new block, so
+   * they are skipped.
    */
   private VolumeMap keeper(Kept newest, long version, long by) {
     Kept kept = newest;
@@ -147,9 +142,8 @@ final class Snapshots implements Keeper {
   }
 
   /**
-   * Maps in which the block of a DATA or BAD entry may be by now, if it is not in the one that the
-   * entry names: the newest first, which gets what is replaced now. Data goes from the volume to
-   * any snapshot, and from a snapshot only to older ones.
+   * Other maps that the entry's block may have moved to, newest first. Blocks move only from the
+   * volume to snapshots, and from snapshots to older ones.
    */
   List<VolumeMap> mayHave(LogEntry entry) {
     List<VolumeMap> maps = new ArrayList<>();
@@ -162,14 +156,14 @@ final class Snapshots implements Keeper {
     return maps;
   }
 
-  /** Maps that tell what a snapshot holds, in the order in which they are to be asked. */
+  /** The snapshot maps to search, in lookup order. */
   List<VolumeMap> from(int number) {
     List<VolumeMap> maps = new ArrayList<>();
     all.tailMap(number, true).values().forEach(kept -> maps.add(kept.map));
     return maps;
   }
 
-  /** Blocks that are there only for snapshots. */
+  /** Data blocks that only snapshots reference. */
   long mappedBlocks() {
     long blocks = 0;
     for (Kept kept : all.values()) {

@@ -4,24 +4,23 @@ import static io.ashlar.model.Invariants.check;
 import static io.ashlar.store.Segments.UNITS_A_PAGE;
 
 /**
- * Counts what the disk has promised, in units of 16 bytes, so that lack of space is known before
- * anything is accepted.
+ * Admission control for thin provisioning: counts live, queued and reserved space in units of 16
+ * bytes.
  *
- * <p>The capacity leaves out the segments that the streams, collection and a checkpoint need to
- * make room, and takes of each other segment no more than leaves collection a gain: if all of the
- * capacity is live, some segment has less than its share, and moving its content frees more than it
- * takes. So collection always comes to an end, and every promise can be kept.
+ * <p>Invariant: capacity excludes the reserved segments and part of every other one, so even a full
+ * disk has a segment whose cleaning gains space, and every reservation can be honoured. Loop thread
+ * only.
  */
 final class SpaceBudget {
-  /** One open in each stream, and those that nobody but a checkpoint, maps or collection gets. */
+  /** One open segment per stream, plus the foreground {@link SegmentReserve}. */
   static final int SEGMENTS_KEPT_BACK = 8;
 
   private static final int FILL_PERCENT = 88;
 
-  /** What the map may need for a block, in its leaf and above it, if it is alone there. */
+  /** A block with its worst-case index overhead. */
   private static final int UNITS_A_BLOCK = UNITS_A_PAGE + 14;
 
-  /** Its META entries, its part of a checkpoint and of its nodes. */
+  /** A replica's metadata and its share of a checkpoint. */
   private static final int UNITS_A_REPLICA = 2 * UNITS_A_PAGE;
 
   private final Segments segments;
@@ -50,7 +49,7 @@ final class SpaceBudget {
     return 4 * Math.clamp(2 * record - segments.payloadUnits(), 0, record);
   }
 
-  /** Blocks of data that the disk can hold, if they are close to each other. */
+  /** Capacity in blocks, ignoring index overhead. */
   long capacityBlocks() {
     return capacityUnits() / UNITS_A_PAGE;
   }
@@ -60,9 +59,9 @@ final class SpaceBudget {
   }
 
   /**
-   * Blocks that can still be promised.
+   * Blocks that can still be reserved.
    *
-   * @param deadUnits that count as live and are not
+   * @param deadUnits dead space that still counts as live
    */
   long freeBlocks(long deadUnits) {
     long used =
@@ -74,7 +73,7 @@ final class SpaceBudget {
   }
 
   boolean reserve(int blocks, long deadUnits) {
-    check(blocks >= 0, "%s blocks to reserve", blocks);
+    check(blocks >= 0, "Negative reservation: %s blocks", blocks);
     if (blocks > freeBlocks(deadUnits)) {
       return false;
     }
@@ -83,7 +82,7 @@ final class SpaceBudget {
   }
 
   void unreserve(int blocks) {
-    check(blocks <= reserved, "%s blocks given back of %s reserved", blocks, reserved);
+    check(blocks <= reserved, "Released %s blocks, but only %s are reserved", blocks, reserved);
     reserved -= blocks;
   }
 

@@ -2,10 +2,7 @@ package io.ashlar.store;
 
 import io.ashlar.store.map.LostNode;
 
-/**
- * What an engine has done since the disk was opened that nobody asked for: its upkeep, and what the
- * disk turned out not to have kept. Loop thread only.
- */
+/** Counts a disk's background work and corruption since it was opened. Loop thread only. */
 public final class StoreCounters {
   private long corruptBlocks;
   private long repairedBlocks;
@@ -16,27 +13,27 @@ public final class StoreCounters {
   private long collectedBlocks;
   private String lastLoss = "";
 
-  /** Blocks that were read and failed their check, each time they were. */
+  /** Block reads that failed their checksum. */
   public long corruptBlocks() {
     return corruptBlocks;
   }
 
-  /** Blocks that another copy has made good. */
+  /** Blocks repaired from another replica. */
   public long repairedBlocks() {
     return repairedBlocks;
   }
 
-  /** Nodes of maps that were damaged; what they told of is lost until it is repaired. */
+  /** Corrupt index pages. Their blocks are lost until repaired. */
   public long lostNodes() {
     return lostNodes;
   }
 
-  /** Segments whose list of content is damaged; the next start of the node makes a new one. */
+  /** Corrupt segment summaries found by scrubbing. */
   public long damagedSummaries() {
     return damagedSummaries;
   }
 
-  /** Bytes of the log that scrubbing has looked at. */
+  /** Bytes that scrubbing has read. */
   public long scrubbedBytes() {
     return scrubbedBytes;
   }
@@ -46,12 +43,12 @@ public final class StoreCounters {
     return checkpoints;
   }
 
-  /** Blocks that collection has written anew. */
+  /** Blocks moved by garbage collection. */
   public long collectedBlocks() {
     return collectedBlocks;
   }
 
-  /** The last node that was lost, for an operator; empty if none was. */
+  /** Describes the last lost index page; empty if there is none. */
   public String lastLoss() {
     return lastLoss;
   }

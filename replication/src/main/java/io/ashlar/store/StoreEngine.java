@@ -7,13 +7,13 @@ import java.util.Optional;
 
 /** The replicas on the disks of a node. Loop thread only. */
 public interface StoreEngine extends AutoCloseable {
-  /** Is told what nobody asked for. */
+  /** Receives disk failure notifications. */
   interface Listener {
-    /** A disk with a part of this volume's replica is gone; the rest of it goes on. */
+    /** A disk with part of this volume's replica has failed. */
     void partLost(VolumeId volume);
   }
 
-  /** Takes the place of an earlier listener. */
+  /** Replaces the listener. */
   void listen(Listener listener);
 
   Collection<? extends ReplicaStore> replicas();
@@ -21,27 +21,26 @@ public interface StoreEngine extends AutoCloseable {
   Optional<? extends ReplicaStore> replica(VolumeId volume);
 
   /**
-   * Makes an empty replica, durably. One a volume: a second one is refused as {@link
-   * IllegalStateException}. The callback gets FAILED when the disk does, NO_SPACE when it is full;
-   * the replica exists after OK.
+   * Durably creates an empty replica. The result is FAILED on a failed disk and NO_SPACE on a full
+   * one.
+   *
+   * @throws IllegalStateException if the volume already has a replica here
    */
   void create(ReplicaMeta meta, ReplicaStore.Callback done);
 
-  /**
-   * Deletes a replica durably; its space comes back by collection. Unknown ones are done already.
-   */
+  /** Durably deletes a replica; garbage collection reclaims its space. Idempotent. */
   void delete(VolumeId volume, ReplicaStore.Callback done);
 
   Space space();
 
-  /** True after an I/O error or a failed sync, if there is no other disk: final. */
+  /** Whether no working disk is left. */
   boolean failed();
 
   /**
-   * Bytes on the disks that are there.
+   * Space on the working disks.
    *
-   * @param freeBytes what new writes can still get
-   * @param reservedBytes promised by {@link ReplicaStore#reserve} and not used yet
+   * @param freeBytes available to new writes
+   * @param reservedBytes reserved by {@link ReplicaStore#reserve} and not yet used
    */
   record Space(long totalBytes, long freeBytes, long reservedBytes, long liveBytes) {}
 

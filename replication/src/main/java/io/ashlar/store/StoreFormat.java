@@ -7,7 +7,10 @@ import io.ashlar.env.Disk;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Formats disks. Blocking; nothing else may use the disk meanwhile. */
+/**
+ * Identifies and formats disks. Invariant: only {@link #formatAnew} overwrites a disk that is not
+ * blank. Blocks the calling thread, which needs exclusive use of the disk.
+ */
 public final class StoreFormat {
   /** Segment size for real disks. */
   public static final int SEGMENT_BYTES_DEFAULT = 64 << 20;
@@ -32,10 +35,10 @@ public final class StoreFormat {
   }
 
   /**
-   * Formats a blank disk, or leaves one as it is that is already of this cluster, node and pool.
+   * Formats a blank disk, or accepts one of the same cluster, node and pool.
    *
-   * @param identity of the disk if it is blank; else only its disk id is not looked at
-   * @throws StoreOpenException if the disk holds anything else; it is not touched then
+   * @param identity for a blank disk; a formatted one keeps its disk id
+   * @throws StoreOpenException if the disk holds anything else; it is left untouched
    */
   public static DiskIdentity formatIfBlank(
       Disk disk, PayloadPool pool, DiskIdentity identity, int segmentBytes) throws IOException {
@@ -48,9 +51,9 @@ public final class StoreFormat {
   }
 
   /**
-   * What {@link #formatIfBlank} would find; changes nothing.
+   * A dry run of {@link #formatIfBlank}.
    *
-   * @return the identity of the disk; empty if it would be formatted
+   * @return the disk's identity, or empty if it is blank
    * @throws StoreOpenException if it would be refused
    */
   public static Optional<DiskIdentity> usable(
@@ -73,10 +76,10 @@ public final class StoreFormat {
   }
 
   /**
-   * Formats a disk whatever it holds. What others, and older stores of ours, know a disk by goes
-   * first, so that a crash leaves either nothing or a whole format.
+   * Formats a disk regardless of its content. Wipes signatures first, so that a crash leaves it
+   * blank or formatted.
    *
-   * @throws StoreOpenException if the disk is too small; it is not touched then
+   * @throws StoreOpenException if the disk is too small; it is left untouched
    */
   public static void formatAnew(
       Disk disk, PayloadPool pool, DiskIdentity identity, int segmentBytes) throws IOException {
@@ -119,8 +122,8 @@ public final class StoreFormat {
   }
 
   /**
-   * Formats without looking at what is there; {@link #usable} has looked. Segments are wiped first,
-   * then come the superblocks, A before B, each synced: a disk with a B was formatted to the end.
+   * Wipes the segments, then writes superblocks A and B, syncing after each step. A disk with B is
+   * completely formatted.
    */
   private static void format(Disk disk, PayloadPool pool, DiskIdentity identity, int segmentBytes)
       throws IOException {
@@ -128,7 +131,7 @@ public final class StoreFormat {
         segmentBytes % Format.PAGE_BYTES == 0
             && segmentBytes >>> Format.PAGE_SHIFT >= Format.SEGMENT_PAGES_MIN
             && segmentBytes >>> Format.PAGE_SHIFT <= Format.SEGMENT_PAGES_MAX,
-        "a segment of %s bytes: want a multiple of 4096 and at least 65536",
+        "Invalid segment size %s: expected a multiple of 4096, at least 65536",
         segmentBytes);
     int count = segmentCount(disk, segmentBytes);
     Superblock superblock =
@@ -141,7 +144,7 @@ public final class StoreFormat {
     disk.syncNow();
   }
 
-  /** All that signatures could be in must be zero, the place of the first superblock apart. */
+  /** All signature areas must be zero, except for superblock A. */
   private static void checkNothingElse(Disk disk, PayloadPool pool) throws IOException {
     var piece = pool.lease(LOOK_BYTES);
     try {

@@ -2,7 +2,7 @@ package io.ashlar.store;
 
 import java.io.IOException;
 
-/** A disk cannot be opened; the message says what was found and what an operator can do. */
+/** A disk cannot be opened. The message gives the reason and the remedy. */
 public final class StoreOpenException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -1,14 +1,13 @@
 package io.ashlar.store;
 
 /**
- * How a disk's engine is to behave.
+ * Tuning of one disk's engine.
  *
- * @param mapCacheBytes memory for maps; kept approximately, and a few dozen KiB are used anyway
- * @param largeEntries so many entries of the log, of a block each, do not wait until what is being
- *     written is there
+ * @param mapCacheBytes a soft limit on cached index pages, at least a few dozen KiB
+ * @param largeEntries the number of queued blocks that starts a batch while another is in flight
  */
 public record StoreOptions(long mapCacheBytes, ScrubPlan scrub, int largeEntries) {
-  /** The halves in which large requests come. */
+  /** Large requests arrive in parts of 512 KiB. */
   private static final int LARGE_ENTRIES = 128;
 
   public static final StoreOptions DEFAULT = new StoreOptions(64L << 20, ScrubPlan.DEFAULT);

@@ -11,17 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The first thing on a disk, twice (offsets 0 and 64 KiB); the valid one with the higher generation
- * counts. One page:
+ * The root of a disk: one page, stored at offsets 0 and 64 KiB. The valid copy with the higher
+ * generation wins. Immutable.
  *
  * <pre>
  * off size field          rule
  *   0    8 magic          "ASHLARDK"
- *   8    4 formatVersion  3
+ *   8    4 formatVersion  5
  *  12    4 segmentBytes   multiple of 4096, 16 to 2^20 pages
  *  16    8 generation     grows with each change
  *  24    8 diskId         random, not 0
- *  32    4 segmentCount   at least 8
+ *  32    4 segmentCount   at least 12
  *  36   24 reserved       zero
  *  60    4 crc32c         over the page without this field
  *  64    2 clusterBytes   1 to 64
@@ -45,9 +45,9 @@ record Superblock(
     int segmentCount,
     Checkpoint checkpoint) {
   /**
-   * Where the record of the last checkpoint is.
+   * The location of the last checkpoint record.
    *
-   * @param lsn of the last batch that is part of it
+   * @param lsn of the last batch it covers
    */
   record Checkpoint(long lsn, List<NodeLog.Piece> pieces) {
     static final Checkpoint NONE = new Checkpoint(0, List.of());
@@ -72,9 +72,12 @@ record Superblock(
     return new Superblock(identity, generation + 1, segmentBytes, segmentCount, checkpoint);
   }
 
-  /** The next superblock, which leads to this checkpoint. */
+  /** The next generation, pointing at this checkpoint. */
   Superblock withCheckpoint(Checkpoint next) {
-    check(next.pieces.size() <= PIECES_MAX, "a checkpoint of %s pieces", next.pieces.size());
+    check(
+        next.pieces.size() <= PIECES_MAX,
+        "Too many checkpoint pieces for the superblock: %s",
+        next.pieces.size());
     return new Superblock(identity, generation + 1, segmentBytes, segmentCount, next);
   }
 
@@ -126,12 +129,12 @@ record Superblock(
             == Format.crcWithHole(page, 0, PAGE_BYTES, HEADER_CRC_OFFSET);
   }
 
-  /** Of a page that is a whole superblock; another superblock has another one. */
+  /** The stored checksum, which identifies a valid superblock. */
   static int checksumIn(ByteBuffer page) {
     return Format.littleEndian(page).getInt(HEADER_CRC_OFFSET);
   }
 
-  /** The superblock in this page, or null if it is not a whole one. */
+  /** Returns null if the magic or checksum is wrong. */
   static Superblock decode(ByteBuffer source) throws StoreOpenException {
     if (!isWhole(source)) {
       return null;

@@ -9,9 +9,12 @@ import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import java.io.IOException;
 
-/** The two superblocks of a disk; a new one always goes where the current one is not. Blocking. */
+/**
+ * Reads and alternately writes the two superblock copies. Invariant: an update never overwrites the
+ * current copy. Blocks the calling thread.
+ */
 final class SuperblockPair {
-  /** What is at the beginning of a disk. */
+  /** Classifies the start of a disk. */
   enum State {
     /** Zeros, or a format that was interrupted before anything could be stored. */
     BLANK,
@@ -42,7 +45,7 @@ final class SuperblockPair {
     this.checksum = checksum;
   }
 
-  /** Looks at the disk without judging. */
+  /** Reads both copies without rejecting blank, foreign or corrupt disks. */
   static SuperblockPair look(Disk disk, PayloadPool pool) throws IOException {
     if (disk.sizeBytes() < Format.DATA_OFFSET) {
       throw new StoreOpenException(
@@ -81,7 +84,7 @@ final class SuperblockPair {
     return ours ? State.DAMAGED : State.FOREIGN;
   }
 
-  /** The superblocks of a disk that can be opened. */
+  /** Reads both copies and rejects a disk that cannot be opened. */
   static SuperblockPair read(Disk disk, PayloadPool pool) throws IOException {
     SuperblockPair pair = look(disk, pool);
     switch (pair.state) {
@@ -106,12 +109,11 @@ final class SuperblockPair {
     return current;
   }
 
-  /** Whether it was read from the first of the two places. */
   boolean currentIsA() {
     return currentIsA;
   }
 
-  /** Of the page that the current one is in. */
+  /** The checksum of the current copy. */
   int checksum() {
     return checksum;
   }
@@ -141,7 +143,7 @@ final class SuperblockPair {
     }
   }
 
-  /** Writes over the older one, without a sync. */
+  /** Overwrites the older copy, without a sync. */
   void write(Superblock next) throws IOException {
     write(next, currentIsA ? SUPERBLOCK_B_OFFSET : SUPERBLOCK_A_OFFSET);
   }

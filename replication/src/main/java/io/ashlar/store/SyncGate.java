@@ -5,15 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Merges syncs: at most one runs, everybody who asks meanwhile shares the next one. Loop thread
- * only.
+ * Group commit: one sync runs at a time, and requests that arrive meanwhile share the next.
+ * Invariant: a request never joins a sync that has already started. Loop thread only.
  */
 final class SyncGate {
-  /** What the gate needs from the engine. */
+  /** Callbacks into the engine. */
   interface Host {
-    /**
-     * Ends of what is applied now, one of each stream; given back when they have become durable.
-     */
+    /** Each stream's applied position, passed to {@link #durable} after the sync. */
     long[] appliedMarks();
 
     void durable(long[] marks);
@@ -32,7 +30,7 @@ final class SyncGate {
     this.host = host;
   }
 
-  /** Asks for a sync of everything written before; not to be called once {@link #fail} was. */
+  /** Requests a sync of all completed writes. Must not be called after {@link #fail}. */
   void request(Append.Done done) {
     waiting.add(done);
     if (running == null) {
@@ -40,7 +38,7 @@ final class SyncGate {
     }
   }
 
-  /** Answers everybody with a failure; a sync that still runs is not waited for. */
+  /** Fails all requests without waiting for a running sync. */
   void fail() {
     failed = true;
     List<Append.Done> all = new ArrayList<>();

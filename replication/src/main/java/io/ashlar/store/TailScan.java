@@ -12,7 +12,10 @@ import io.ashlar.store.map.VolumeMap;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects everything above a version, loading nodes as it comes to them. Loop thread only. */
+/**
+ * Lists the blocks and tombstones above a version for a coordinator takeover, loading index pages
+ * on demand. Loop thread only.
+ */
 final class TailScan extends Steps {
   private final ReplicaContent content;
   private final VolumeMap map;

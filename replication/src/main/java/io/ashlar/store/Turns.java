@@ -4,21 +4,21 @@ import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
 
 /**
- * Operations act in the order in which they came, though what they need in memory may arrive in
- * another. Loop thread only.
+ * A reorder buffer: operations run in submission order although their index pages load in any
+ * order. Loop thread only.
  */
 final class Turns {
   private final ArrayDeque<Turn> queue = new ArrayDeque<>();
   private boolean acting;
 
-  /** A place in the order. */
+  /** An operation's position in the queue. */
   final class Turn {
     private BooleanSupplier action;
 
     /**
-     * Acts as soon as everybody before has, perhaps at once.
+     * Runs the action after all earlier ones, possibly inside the call.
      *
-     * @param action returns false if it has to wait for something else first, and will say so again
+     * @param action returns false to keep its position until this method is called again
      */
     void ready(BooleanSupplier action) {
       this.action = action;
@@ -42,7 +42,7 @@ final class Turns {
       BooleanSupplier action = head.action;
       head.action = null;
       if (!action.getAsBoolean()) {
-        continue; // it is ready again already, or will be
+        continue; // it has called ready() again, or will
       }
       queue.poll();
     }

@@ -3,11 +3,11 @@ package io.ashlar.store;
 import java.util.ArrayDeque;
 
 /**
- * Knows when everything of a kind, such as writes, that had begun by some moment is over. Loop
- * thread only.
+ * A barrier over in-flight operations: waits for those started before it, but not for later ones.
+ * Loop thread only.
  */
 public final class UnderWay {
-  /** What began between two questions. */
+  /** The operations started between two barriers. */
   private static final class Span {
     int count;
     Runnable whenOver;
@@ -19,7 +19,7 @@ public final class UnderWay {
     spans.add(new Span());
   }
 
-  /** One begins; what is returned has to run once, when it is over. */
+  /** Registers an operation. Run the result exactly once, when it completes. */
   public Runnable begin() {
     Span mine = spans.getLast();
     mine.count++;
@@ -29,10 +29,7 @@ public final class UnderWay {
     };
   }
 
-  /**
-   * Runs the task once everything begun before is over, perhaps at once. What begins meanwhile is
-   * not waited for: under a steady load something is always under way.
-   */
+  /** Runs the task once all earlier operations have completed, possibly inside the call. */
   public void afterThese(Runnable task) {
     spans.getLast().whenOver = task;
     spans.add(new Span());

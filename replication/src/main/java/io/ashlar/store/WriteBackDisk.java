@@ -18,25 +18,24 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * A disk that answers small writes when they are in memory that outlives the process ({@link
- * KeptWrites}), and does them soon after, several at a time. That is what {@link Disk} promises: a
- * write that was answered survives the process, and power loss once it was synced. Loop thread
- * only, but for opening.
+ * A write-back cache: acknowledges small writes from shared memory ({@link KeptWrites}) and flushes
+ * them in coalesced runs. Invariant, as for any {@link Disk}: an acknowledged write survives a
+ * process crash, and survives power loss once synced. Loop thread only, after opening.
  */
 public final class WriteBackDisk implements Disk {
-  /** To copy more than this takes as long as it saves. */
+  /** Copying a larger write costs as much latency as it saves. */
   private static final int KEPT_BYTES_MAX = 64 << 10;
 
-  /** So much is done at once, without waiting for more. */
+  /** Buffered bytes that trigger a flush. */
   private static final int DUE_BYTES = 128 << 10;
 
-  /** Nothing waits longer in memory, or for a disk that is idle. */
+  /** The longest delay before a flush. */
   private static final long DUE_NANOS = 2_000_000;
 
-  /** Who syncs after each few writes is expected to go on so. */
+  /** If the last sync followed at most this many writes, the next one is issued speculatively. */
   private static final int WRITES_A_SYNC_MAX = 4;
 
-  /** Something that goes on when the disk has all that came before it. */
+  /** A callback that waits until all earlier buffered writes are on disk. */
   private record Waiting(long upTo, Callback next) {}
 
   private final Disk disk;
@@ -44,21 +43,21 @@ public final class WriteBackDisk implements Disk {
   private final Timers timers;
   private final ArrayDeque<Kept> fresh = new ArrayDeque<>();
 
-  /** By offset; they never overlap. */
+  /** Buffered writes by disk offset. They never overlap. */
   private final TreeMap<Long, Kept> missing = new TreeMap<>();
 
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
   private int freshBytes;
 
-  /** Writes that the disk has had, and how many of them a sync has covered: not the first ones. */
+  /** Completed disk writes. Starts at 1, because earlier processes' writes may be unsynced. */
   private long had = 1;
 
   private long synced;
 
-  /** Writes that the sync under way covers; negative if there is none. */
+  /** The write count that the running sync covers, or -1. */
   private long syncing = -1;
 
-  /** For this sync, and for another one after it. */
+  /** Waiters for the running sync. */
   private List<Callback> awaitSync = new ArrayList<>();
 
   private List<Callback> awaitNext = new ArrayList<>();
@@ -76,17 +75,17 @@ public final class WriteBackDisk implements Disk {
     this.timers = timers;
   }
 
-  /** The disk that may lack something that is in this memory; empty if there is none. */
+  /** The id of the disk that has unflushed writes in this memory, if any. */
   public static OptionalLong leftBy(ByteBuffer memory) {
     KeptWrites kept = new KeptWrites(memory);
     return kept.left().isEmpty() ? OptionalLong.empty() : OptionalLong.of(kept.diskId());
   }
 
   /**
-   * Brings to a formatted disk what an earlier process had answered, if that was for this disk.
-   * Blocking. The memory belongs to the result.
+   * Replays the previous process's buffered writes if they belong to this disk. Blocking. Takes
+   * ownership of the memory.
    *
-   * @param memory whole pages, of zeros at first; it lives as long as the machine has power
+   * @param memory whole pages, initially zero, that last until the machine loses power
    * @throws IOException if the disk cannot be read or written
    */
   public static WriteBackDisk open(Disk disk, ByteBuffer memory, PayloadPool pool, Timers timers)
@@ -154,7 +153,7 @@ public final class WriteBackDisk implements Disk {
     return true;
   }
 
-  /** What is being read may be missing on the disk: all of it is in one piece then, as a rule. */
+  /** Serves a read from the buffer if one write covers it; flushes first on a partial overlap. */
   @Override
   public void read(long offsetBytes, ByteBuffer into, Callback done) {
     if (!overlaps(offsetBytes, into.remaining())) {
@@ -198,7 +197,7 @@ public final class WriteBackDisk implements Disk {
     }
   }
 
-  /** There may be nothing to do, or it is being done. */
+  /** Skips a redundant sync, or joins a running one that covers all writes. */
   private void syncDisk(Callback done) {
     if (synced == had) {
       answer(done);
@@ -244,9 +243,9 @@ public final class WriteBackDisk implements Disk {
     }
   }
 
-  // ---- to the disk
+  // ---- flushing
 
-  /** Calls when the disk has everything that was kept until now, or has failed. */
+  /** Calls back when all writes buffered so far are on disk, or the disk has failed. */
   private void whenDone(Callback next) {
     if (failure != 0) {
       timers.after(0, () -> finish(next, failure));
@@ -289,7 +288,7 @@ public final class WriteBackDisk implements Disk {
     freshBytes = 0;
   }
 
-  /** Everything is durable now if all before it was; it says nothing of other writes. */
+  /** A synchronous write leaves the disk fully synced only if it was before. */
   private void writtenSynced(List<Kept> run, int errno) {
     if (errno == 0 && synced == had) {
       synced++;
@@ -320,7 +319,7 @@ public final class WriteBackDisk implements Disk {
     }
   }
 
-  // ---- before anything is served, and after
+  // ---- blocking I/O
 
   @Override
   public void readNow(long offsetBytes, ByteBuffer into) throws IOException {
@@ -341,7 +340,7 @@ public final class WriteBackDisk implements Disk {
     };
   }
 
-  /** To what was read, what the disk does not have yet. */
+  /** Overlays buffered writes on data read from the disk. */
   private void addMissing(long offsetBytes, ByteBuffer into) {
     long end = offsetBytes + into.remaining();
     for (Kept one : missing.headMap(end).values()) {
@@ -356,7 +355,7 @@ public final class WriteBackDisk implements Disk {
 
   @Override
   public void writeNow(long offsetBytes, ByteBuffer from) throws IOException {
-    check(missing.isEmpty(), "a blocking write while others are under way");
+    check(missing.isEmpty(), "Blocking write while writes are buffered");
     if (offsetBytes < Format.DATA_OFFSET) {
       noteSuperblock(from);
     }
@@ -366,7 +365,7 @@ public final class WriteBackDisk implements Disk {
 
   @Override
   public void syncNow() throws IOException {
-    check(missing.isEmpty(), "a blocking sync while writes are under way");
+    check(missing.isEmpty(), "Blocking sync while writes are buffered");
     disk.syncNow();
   }
 
@@ -379,7 +378,7 @@ public final class WriteBackDisk implements Disk {
     disk.discard(offsetBytes, lengthBytes);
   }
 
-  /** What the disk does not have then is left to whoever opens it next. */
+  /** Unflushed writes stay in the buffer for the next open. */
   @Override
   public void close() {
     closed = true;

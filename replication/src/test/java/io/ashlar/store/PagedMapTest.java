@@ -189,7 +189,7 @@ final class PagedMapTest {
     assertThat(found.kinds()).containsExactly(CORRUPT);
     assertThat(found.versions()).containsExactly(0);
     assertThat(fixture.store.counters().lostNodes()).isEqualTo(1);
-    assertThat(fixture.store.counters().lastLoss()).contains("is damaged");
+    assertThat(fixture.store.counters().lastLoss()).contains("is corrupt");
     assertThat(fixture.store.failed()).isFalse();
     int shift = above ? 14 : 6;
     for (Map.Entry<Long, Long> one : written.entrySet()) {

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** Text whose first line names its format and whose last one is the checksum of the others. */
+/** A text format with a version header and a checksum trailer. Stateless. */
 final class CheckedLines {
   private static final String CHECK = "crc32c ";
 
@@ -18,9 +18,9 @@ final class CheckedLines {
   }
 
   /**
-   * The lines between the first and the last one.
+   * Returns the lines between header and trailer.
    *
-   * @throws IllegalArgumentException saying what is wrong with the text
+   * @throws IllegalArgumentException if either is wrong
    */
   static List<String> read(byte[] content, String head) {
     String text = new String(content, UTF_8);
@@ -36,9 +36,9 @@ final class CheckedLines {
   }
 
   /**
-   * What stands behind the word at the beginning of a line.
+   * Strips a prefix.
    *
-   * @throws IllegalArgumentException if the line begins otherwise
+   * @throws IllegalArgumentException if the line lacks it
    */
   static String after(String word, String line) {
     if (!line.startsWith(word)) {

@@ -7,9 +7,9 @@ import java.util.regex.Pattern;
 /**
  * A block device.
  *
- * @param path such as {@code /dev/sdb}, which may be another disk's after the next boot
- * @param links such as {@code /dev/disk/by-id/...}, which stay the same
- * @param holders names of devices that the kernel has made of this one, such as {@code dm-0}
+ * @param path such as {@code /dev/sdb}, which may change with a reboot
+ * @param links stable names such as {@code /dev/disk/by-id/...}
+ * @param holders devices stacked on this one, such as {@code dm-0}
  */
 record Device(Path path, List<Path> links, List<String> holders) {
   Device {
@@ -17,7 +17,7 @@ record Device(Path path, List<Path> links, List<String> holders) {
     holders = List.copyOf(holders);
   }
 
-  /** Whether one of its names matches from the first to the last character. */
+  /** Whether the filter matches its whole path or a whole link. */
   boolean matches(Pattern filter) {
     return filter.matcher(path.toString()).matches()
         || links.stream().anyMatch(link -> filter.matcher(link.toString()).matches());

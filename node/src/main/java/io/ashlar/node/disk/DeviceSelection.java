@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Picks the devices that a filter means: every one that matches and is this node's already, or
- * blank. What is neither is left alone, and told with its reason.
+ * Selects the devices that match a filter and are blank or already this node's. Never writes to a
+ * device. Blocks the calling thread.
  */
 public final class DeviceSelection {
-  /** Looks at a device without changing it. */
+  /** A read-only probe of a device. */
   @FunctionalInterface
   public interface Look {
     /**
@@ -26,10 +26,10 @@ public final class DeviceSelection {
   }
 
   /**
-   * What was found, in the order of the devices' paths.
+   * The selection, ordered by path.
    *
    * @param usable at least one
-   * @param refused devices that match and cannot be used, with what {@link Look} said
+   * @param refused matching devices that are unusable, with the reason
    */
   public record Found(List<Path> usable, Map<Path, IOException> refused) {}
 
@@ -43,11 +43,10 @@ public final class DeviceSelection {
   }
 
   /**
-   * The devices among all of this machine. Blocking.
+   * Selects among this machine's devices.
    *
-   * @param filter has to match the whole of a path in /dev, or of a link in /dev/disk/by-*
-   * @throws NoDeviceException if there is none that can be used; it says what was looked at, and
-   *     has the refusals as suppressed exceptions
+   * @param filter must match a whole path in /dev or /dev/disk/by-*
+   * @throws NoDeviceException if none is usable, with the refusals as suppressed exceptions
    * @throws IOException if the devices cannot be listed
    */
   public static Found select(Pattern filter, Look look) throws IOException {
@@ -86,7 +85,9 @@ public final class DeviceSelection {
     }
   }
 
-  /** The same bytes may well look like ours; but then the device made of it is the one to use. */
+  /**
+   * A RAID or multipath member may show our superblock, but the stacked device is the one to use.
+   */
   private static void refusePart(Device device) throws IOException {
     if (!device.holders().isEmpty()) {
       throw new IOException("it is part of " + String.join(", ", device.holders()));

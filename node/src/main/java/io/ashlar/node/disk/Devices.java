@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The machine's block devices, partitions among them, as the kernel and udev name them. */
+/** Lists block devices and partitions from sysfs, with their udev links. Blocking. */
 final class Devices {
   /** What lies behind a volume's loop or NBD device: TAG@VOLUME@GENERATION. */
   private static final Pattern VOLUME_FILE = Pattern.compile("(.*/)?[A-Za-z0-9-]+@vol-[^/]*");
@@ -23,13 +23,13 @@ final class Devices {
     this(Path.of("/sys/class/block"), Path.of("/dev"));
   }
 
-  /** Of a copy of these folders. */
+  /** Reads other directories, for tests. */
   Devices(Path sysBlock, Path dev) {
     this.sysBlock = sysBlock;
     this.dev = dev;
   }
 
-  /** In the order of their paths. Volumes that are attached here are not among them. */
+  /** Ordered by path; excludes attached Ashlar volumes. */
   List<Device> list() throws IOException {
     Map<Path, List<Path>> links = links();
     List<Device> found = new ArrayList<>();
@@ -47,7 +47,7 @@ final class Devices {
     return found;
   }
 
-  /** A raw volume reads as blank, and a disk that it is put on would wait for itself. */
+  /** A raw volume looks blank, and a pool on top of it would deadlock. */
   private static boolean isVolume(Path entry) throws IOException {
     Path disk = Files.exists(entry.resolve("partition")) ? entry.toRealPath().getParent() : entry;
     // sysfs does not tell who serves a ublk device.

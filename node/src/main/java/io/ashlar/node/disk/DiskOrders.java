@@ -17,22 +17,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What operators have ordered about a node's disks, beside its configuration; kept in the state
- * directory:
+ * The persistent effect of "ashlar disk" commands, stored in the state directory. Immutable.
  *
  * <pre>
  * ashlar disk orders 1
- * added 0123456789abcdef /dev/disk/by-id/x    a line each; use this one too
- * removed 0123456789abcdef /dev/sdb           do not use this one, whatever finds it
- * draining 0123456789abcdef                   nothing new goes there, and what it has goes elsewhere
+ * added 0123456789abcdef /dev/disk/by-id/x   use it besides the configured disks
+ * removed 0123456789abcdef /dev/sdb          skip it even if configured
+ * draining 0123456789abcdef                  resume its drain
  * crc32c 89abcdef
  * </pre>
  *
- * <p>If the file is lost, added disks have to be added again, and removed ones that are configured
- * are used again; no data depends on it.
+ * <p>If the file is lost, the commands must be repeated.
  *
- * @param added by the disks' ids
- * @param removed by the disks' ids
+ * @param added paths by disk id
+ * @param removed paths by disk id
  */
 public record DiskOrders(Map<Long, Path> added, Map<Long, Path> removed, Set<Long> draining) {
   public static final DiskOrders NONE = new DiskOrders(Map.of(), Map.of(), Set.of());
@@ -51,14 +49,14 @@ public record DiskOrders(Map<Long, Path> added, Map<Long, Path> removed, Set<Lon
 
   // ---- changes
 
-  /** The disk is to be used from now on; what was ordered of others in that place is over. */
+  /** Adds a disk, replacing earlier entries for its path. */
   public DiskOrders adding(long id, Path path) {
     Map<Long, Path> nextAdded = without(added, path);
     nextAdded.put(id, path);
     return new DiskOrders(nextAdded, without(removed, path), draining);
   }
 
-  /** A disk that was to be added could not be used. */
+  /** Undoes a failed addition. */
   public DiskOrders forgetting(long id) {
     Map<Long, Path> nextAdded = new TreeMap<>(added);
     nextAdded.remove(id);
@@ -100,9 +98,9 @@ public record DiskOrders(Map<Long, Path> added, Map<Long, Path> removed, Set<Lon
   // ---- the file
 
   /**
-   * Reads the file; without one nothing was ordered. Blocking.
+   * Reads the file, or returns {@link #NONE} if it is missing. Blocking.
    *
-   * @throws DiskOrdersDamagedException if it is not what was written
+   * @throws DiskOrdersDamagedException if it is corrupt
    */
   public static DiskOrders read(Path file) throws IOException {
     byte[] content;
@@ -142,7 +140,7 @@ public record DiskOrders(Map<Long, Path> added, Map<Long, Path> removed, Set<Lon
     return Long.parseUnsignedLong(text, 16);
   }
 
-  /** Keeps them durably. Blocking. */
+  /** Replaces the file durably. Blocking. */
   public void write(Path file) throws IOException {
     List<String> lines = new ArrayList<>();
     added.forEach((id, path) -> lines.add("%s%016x %s".formatted(ADDED, id, path)));

@@ -3,7 +3,7 @@ package io.ashlar.node.disk;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The file with what operators ordered about disks cannot be believed; it was left as it is. */
+/** The {@link DiskOrders} file is corrupt. It is left untouched. */
 public final class DiskOrdersDamagedException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -3,7 +3,7 @@ package io.ashlar.node.disk;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The file that says which disks were in use last cannot be believed; it was left as it is. */
+/** The roster file is corrupt. It is left untouched. */
 public final class RosterDamagedException extends IOException {
   private static final long serialVersionUID = 1;
 

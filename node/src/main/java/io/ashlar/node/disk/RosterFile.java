@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The roster as a small file ({@link RosterText}) in the node's state directory, which nobody else
- * changes while the directory is locked.
+ * Stores the roster in the locked state directory ({@link RosterText}). Updates are written in
+ * order on a background thread and complete on the loop.
  */
 public final class RosterFile implements Roster, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RosterFile.class);
@@ -25,7 +25,7 @@ public final class RosterFile implements Roster, AutoCloseable {
   private final Optional<Known> known;
   private final Executor loop;
 
-  /** One thread: what is kept later is written later. */
+  /** A single thread keeps updates in order. */
   private final ExecutorService writer =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("roster").daemon().factory());
 
@@ -36,10 +36,10 @@ public final class RosterFile implements Roster, AutoCloseable {
   }
 
   /**
-   * Reads the file, if there is one. Blocking.
+   * Reads the file if it exists. Blocking.
    *
-   * @param loop of the store, for {@link #keep}
-   * @throws RosterDamagedException if it is not what was written
+   * @param loop runs the callbacks of {@link #keep}
+   * @throws RosterDamagedException if it is corrupt
    * @throws IOException if it cannot be read
    */
   public static RosterFile open(Path file, Executor loop) throws IOException {
@@ -69,9 +69,8 @@ public final class RosterFile implements Roster, AutoCloseable {
   }
 
   /**
-   * A failure is thrown on the loop, which ends the process: what is written without a disk must
-   * not count as long as the file names that disk. Without any disk nothing is written, and the
-   * process is still of use to volumes with copies elsewhere.
+   * A failure ends the process, because no change may be acknowledged without a disk that the
+   * roster still lists. If all disks have failed, the process continues, to serve remote replicas.
    */
   @Override
   public void keep(Known next, Runnable done) {
@@ -99,7 +98,7 @@ public final class RosterFile implements Roster, AutoCloseable {
         failed);
   }
 
-  /** Waits for what is being written; its {@code done} may still come. */
+  /** Waits for pending writes, whose callbacks may still run. */
   @Override
   public void close() {
     writer.shutdown();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 
 /**
- * What the roster's file looks like:
+ * Encodes the roster file. Stateless.
  *
  * <pre>
  * ashlar disks 1            version of this format
@@ -37,7 +37,7 @@ final class RosterText {
   }
 
   /**
-   * @param file where it is from, for the message
+   * @param file named in error messages
    */
   static Known read(byte[] text, Path file) throws RosterDamagedException {
     try {

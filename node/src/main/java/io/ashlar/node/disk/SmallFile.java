@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** A file that is replaced as a whole: after a crash it is the old one or the new one. */
+/** Atomic file replacement: a crash leaves the old or the new content. */
 public final class SmallFile {
   private SmallFile() {}
 
-  /** Writes the new one beside it, syncs it, renames it, and syncs the folder. Blocking. */
+  /** Writes and syncs a temporary file, renames it, and syncs the directory. Blocking. */
   public static void replace(Path file, byte[] content) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".new");
     try (FileChannel out =

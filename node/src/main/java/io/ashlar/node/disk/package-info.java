@@ -1,5 +1,5 @@
 /**
- * Which disks are the node's: finds them among the machine's block devices, reading only, and keeps
- * which were in use last. Knows no store.
+ * Block device discovery, and the files that record which disks the node uses. Independent of the
+ * store.
  */
 package io.ashlar.node.disk;

@@ -11,7 +11,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Opens disks that are added while the node is in use. */
+/** Creates, formats and opens disks that are added online. Blocking; never on the loop. */
 final class AddedDisk {
   private final DiskOpener opener;
 
@@ -20,18 +20,17 @@ final class AddedDisk {
   }
 
   /**
-   * What is to be added.
+   * A request to add a disk.
    *
-   * @param fileBytes size of the file to make if there is none; 0: there has to be something
-   * @param erase whatever is on the disk may be lost
+   * @param fileBytes size of the file to create if the path is missing; 0 if it must exist
+   * @param erase whether to discard the disk's content
    */
   record Wanted(Path path, long fileBytes, boolean erase) {}
 
   /**
-   * Opens a disk, formatting it if it is blank, if it was taken out of use by an order, or if it
-   * may be erased. Blocking; not on the loop.
+   * Opens a disk, formatting it if it is blank, was removed from this node, or is to be erased.
    *
-   * @param disks that will be in use with it
+   * @param disks the pool's disk count including this one
    */
   Ready open(Wanted wanted, DiskOrders orders, int disks) throws IOException, DiskRefusal {
     Path path = wanted.path();

@@ -26,34 +26,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes of a node's disks in use, for operators. The methods wait for what they do, on any thread
- * but the loop; one disk is added or removed at a time. What is ordered is durable when they
- * return.
+ * Lists, adds, drains and removes disks online. Invariant: a change is durable when its method
+ * returns, and one add or removal runs at a time. Blocking; any thread but the loop.
  */
 public final class DiskChanges {
   private static final Logger LOG = LoggerFactory.getLogger(DiskChanges.class);
 
   private static final int PATH_CHARS_MAX = 4095;
 
-  /** What a disk is doing. */
+  /** A disk's lifecycle state. */
   public enum State {
     IN_USE,
-    /** What it has is going elsewhere. */
+    /** Its shards are moving to other disks. */
     DRAINING,
-    /** Nothing of any volume is on it: it can be removed. */
+    /** It holds no shards and can be removed. */
     DRAINED,
     FAILED,
-    /** It is here, or was named, and cannot be used. */
+    /** It is configured, but could not be opened. */
     LEFT_OUT
   }
 
   /**
-   * One disk, as operators see it.
+   * A disk's status.
    *
-   * @param id 16 hex digits; empty if it is left out
-   * @param totalBytes for data; 0 if it is left out
-   * @param shards of volumes' copies on it
-   * @param detail why it is left out, has failed, or does not drain; may be empty
+   * @param id 16 hex digits; empty if left out
+   * @param totalBytes usable capacity; 0 if left out
+   * @param shards the number of shards on it
+   * @param detail why it is left out, has failed or cannot drain; may be empty
    */
   public record View(
       String id,
@@ -71,7 +70,7 @@ public final class DiskChanges {
   private final DiskDrains drains;
   private final ReentrantLock changing = new ReentrantLock();
 
-  /** Out of use, but the next start does not know that yet; for whoever holds the lock. */
+  /** Disks whose removal is not yet persisted. Guarded by {@link #changing}. */
   private final Map<Long, NodeDisk> halfRemoved = new HashMap<>();
 
   DiskChanges(NodeDisks disks, OrderBook orders, AddedDisk adding, DataLoop loop) {
@@ -82,7 +81,7 @@ public final class DiskChanges {
     this.drains = new DiskDrains(disks.pool(), loop);
   }
 
-  // ---- what there is
+  // ---- list
 
   public List<View> list() throws InterruptedException {
     return onLoop(
@@ -122,10 +121,10 @@ public final class DiskChanges {
   // ---- add
 
   /**
-   * Takes a disk into use, now and at every start from now on.
+   * Adds a disk permanently.
    *
-   * @param fileBytes size of the file to make if there is none; 0: there has to be something
-   * @param erase whatever is on the disk may be lost
+   * @param fileBytes size of the file to create if the path is missing; 0 if it must exist
+   * @param erase whether to discard the disk's content
    */
   public View add(Path path, long fileBytes, boolean erase)
       throws DiskRefusal, InterruptedException {
@@ -213,8 +212,8 @@ public final class DiskChanges {
   }
 
   /**
-   * Before anything is on it: a next start that does not know of the disk would go on without what
-   * it has, and nobody could add it again. If the order cannot be kept, the disk is let go.
+   * Persists the addition before the disk receives data, or a restart would not open it. Closes the
+   * disk on failure.
    */
   private void keepFirst(NodeDisk disk) throws DiskRefusal, InterruptedException {
     try {
@@ -231,7 +230,7 @@ public final class DiskChanges {
 
   // ---- drain
 
-  /** Moves everything off the disk, or lets it be used again; goes on after this, and restarts. */
+  /** Starts or cancels a drain, which runs in the background and survives restarts. */
   public View drain(long id, boolean drain) throws DiskRefusal, InterruptedException {
     NodeDisk disk = known(id);
     if (drain && onLoop(() -> disks.pool().size()) == 1) {
@@ -253,7 +252,7 @@ public final class DiskChanges {
         });
   }
 
-  /** Goes on with the drains that were ordered. Loop thread only. */
+  /** Resumes persisted drains. Loop thread only. */
   void resumeDrains() {
     orders.now().draining().forEach(drains::begin);
   }
@@ -270,7 +269,7 @@ public final class DiskChanges {
 
   // ---- remove
 
-  /** Takes a disk out of use that has nothing of any volume, now and at every start from now on. */
+  /** Permanently removes a drained or failed disk. */
   public void remove(long id) throws DiskRefusal, InterruptedException {
     oneAtATime(
         () -> {
@@ -308,7 +307,7 @@ public final class DiskChanges {
         });
   }
 
-  /** A removal that did not succeed leaves the disk as it was ordered. */
+  /** Restores the disk's drain state after a failed removal. */
   private boolean used(long id) {
     boolean stays = !orders.now().draining().contains(id);
     if (stays) {
@@ -338,7 +337,7 @@ public final class DiskChanges {
     return Optional.empty();
   }
 
-  // ---- how
+  // ---- helpers
 
   private interface Change<T> {
     T run() throws DiskRefusal, InterruptedException;
@@ -380,7 +379,7 @@ public final class DiskChanges {
     return got(CompletableFuture.supplyAsync(task, loop));
   }
 
-  /** Begins something on the loop and waits for its result. */
+  /** Starts an operation on the loop and waits for its result. */
   private Result awaited(Consumer<CompletableFuture<Result>> begin) throws InterruptedException {
     CompletableFuture<Result> done = new CompletableFuture<>();
     loop.execute(() -> begin.accept(done));

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Drains under way; one that cannot go on is tried again. Loop thread only. */
+/** Runs at most one drain per disk, and retries those that stall. Loop thread only. */
 final class DiskDrains {
   private static final Logger LOG = LoggerFactory.getLogger(DiskDrains.class);
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -17,7 +17,7 @@ final class DiskDrains {
   private final DiskPool pool;
   private final Timers timers;
 
-  /** What keeps a drain from going on, by disk; empty while it goes on. */
+  /** Why each running drain is stalled; an empty string if it is not. */
   private final Map<Long, String> underWay = new HashMap<>();
 
   DiskDrains(DiskPool pool, Timers timers) {
@@ -25,7 +25,7 @@ final class DiskDrains {
     this.timers = timers;
   }
 
-  /** Once for each disk, however often it is ordered. */
+  /** Idempotent. */
   void begin(long id) {
     if (underWay.putIfAbsent(id, "") == null) {
       run(id);
@@ -64,7 +64,7 @@ final class DiskDrains {
     }
   }
 
-  /** The disk is used again; what has begun to move still does. */
+  /** A shard move in progress still completes. */
   void cancel(long id) {
     pool.stays(id);
   }
@@ -73,7 +73,7 @@ final class DiskDrains {
     underWay.remove(id);
   }
 
-  /** What keeps the disk's drain from going on; empty if nothing does. */
+  /** Why the drain is stalled, or an empty string. */
   String hindrance(long id) {
     return underWay.getOrDefault(id, "");
   }

@@ -13,16 +13,16 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Opens single disks, each with buffers and timers of its own, so that several threads may open one
- * each while the loop is in use. Blocking; not on the loop.
+ * Opens one disk with its own buffer pool and deferred timers, so that disks can open in parallel
+ * while the loop runs. Blocking; never on the loop.
  */
 final class DiskOpener {
-  /** Freed buffers that all disks together keep, for each size: what a busy loop has in flight. */
+  /** Cached buffer bytes per size class, for all disks together. */
   private static final long BUFFER_BYTES_PER_CLASS = 16L << 20;
 
   private static final long BUFFER_BYTES_PER_CLASS_MIN = 4L << 20;
 
-  /** Looks at a disk that is held, before anything is changed. */
+  /** Examines a locked disk before it is modified. */
   @FunctionalInterface
   interface Check {
     /**
@@ -33,7 +33,7 @@ final class DiskOpener {
     boolean at(DataDisk disk, DiskIdentity ours) throws IOException;
   }
 
-  /** An opened store that does nothing yet; {@code timers} are to be released when it may. */
+  /** An open store that stays idle until its timers are released. */
   record Ready(NodeDisk disk, HeldTimers timers) {}
 
   private final DiskSettings settings;
@@ -43,8 +43,8 @@ final class DiskOpener {
   private final Optional<KeptMemory> memory;
 
   /**
-   * @param random for ids of blank disks; any thread
-   * @param memory for writes that disks do not have yet
+   * @param random generates disk ids; thread-safe
+   * @param memory for write-back buffers
    */
   DiskOpener(
       DiskSettings settings,
@@ -60,10 +60,10 @@ final class DiskOpener {
   }
 
   /**
-   * Opens what is there, formatting it if it is blank.
+   * Opens a disk, formatting it if blank.
    *
-   * @param disks that share what the node has for them
-   * @return empty if the check says so
+   * @param disks the number of disks that share the memory budgets
+   * @return empty if the check declines it
    */
   Optional<Ready> open(Path path, int disks, Check check) throws IOException {
     AlignedPool buffers =

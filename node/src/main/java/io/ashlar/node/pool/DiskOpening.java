@@ -38,9 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the node's data disks and opens them, all at once, as one pool. A disk that cannot be used
- * is left out as long as there is another one: what it had is made anew from other nodes. A node
- * that has never had a disk, and whose filter matches none, gets an empty pool: it is compute-only.
+ * Discovers the node's disks and opens them in parallel as one pool. An unusable disk is left out
+ * if another works, and its replicas are rebuilt. A node that never had a disk and whose filter
+ * matches none is compute-only. Blocks the starting thread.
  */
 public final class DiskOpening {
   private static final Logger LOG = LoggerFactory.getLogger(DiskOpening.class);
@@ -52,13 +52,13 @@ public final class DiskOpening {
   private static final String ORDERS = "disk-orders";
 
   /**
-   * Whose disks they are.
+   * The owner recorded in each superblock.
    *
    * @param cluster id of the cluster
    * @param pool name of the pool on the node
    */
   public record Owner(String cluster, NodeId node, String pool) {
-    /** A disk of theirs, with an id of its own if it is blank. */
+    /** The identity for a blank disk. */
     DiskIdentity disk(LongSupplier random) {
       return new DiskIdentity(cluster, node, pool, random.getAsLong() | 1);
     }
@@ -76,9 +76,8 @@ public final class DiskOpening {
   private final Map<Path, IOException> leftOut = new LinkedHashMap<>();
 
   /**
-   * @param payloads for the pool; nobody else uses them until {@link #open} is over, then they are
-   *     the loop's
-   * @param memory for writes that disks do not have yet; stays the caller's
+   * @param payloads used exclusively until {@link #open} returns, then owned by the loop
+   * @param memory for write-back buffers; the caller keeps ownership
    */
   public DiskOpening(
       Path stateDir,
@@ -99,12 +98,11 @@ public final class DiskOpening {
   }
 
   /**
-   * Opens all disks; what came of each is in the log. Blocking, once; afterwards the pool belongs
-   * to the loop.
+   * Opens all disks and hands the pool to the loop. Call once.
    *
-   * @throws DiskInUseException if another process has one of the disks: going on without it would
-   *     have what it holds made anew for nothing
-   * @throws IOException if no disk can be used, or the pool refuses them; none is open then
+   * @throws DiskInUseException if another process holds a disk; leaving it out would cause a
+   *     needless rebuild
+   * @throws IOException if no disk is usable or the pool refuses them; all are closed
    * @throws IllegalArgumentException if a disk is named twice
    */
   public NodeDisks open() throws IOException, InterruptedException {
@@ -132,7 +130,7 @@ public final class DiskOpening {
     }
   }
 
-  // ---- which ones
+  // ---- discovery
 
   private List<Path> paths(DiskOrders orders, RosterFile roster) throws IOException {
     List<Path> there =
@@ -156,7 +154,7 @@ public final class DiskOpening {
     List<Path> there = new ArrayList<>();
     for (Path disk : settings.paths()) {
       if (orders.removed().containsValue(disk) && !Files.exists(disk)) {
-        continue; // its file may well have been deleted since
+        continue; // do not recreate the file of a removed disk
       }
       try {
         makeIfMissing(disk);
@@ -169,7 +167,7 @@ public final class DiskOpening {
     return there;
   }
 
-  /** A device that is missing is no file yet to be made, nor is what a link should lead to. */
+  /** Never creates a file in place of a missing device or a dangling link. */
   private void makeIfMissing(Path disk) throws IOException {
     if (!Files.exists(disk, LinkOption.NOFOLLOW_LINKS) && !disk.toAbsolutePath().startsWith(DEV)) {
       FileDisk.createFile(disk, settings.fileBytes());
@@ -186,7 +184,7 @@ public final class DiskOpening {
     }
   }
 
-  /** The same for all names of a file or device. */
+  /** A key that is equal for all paths to one file or device. */
   private static String whatItIs(Path disk) throws IOException {
     Map<String, Object> found = Files.readAttributes(disk, "unix:dev,ino,rdev");
     return Files.isRegularFile(disk)
@@ -246,7 +244,7 @@ public final class DiskOpening {
 
   // ---- opening
 
-  /** All at once: a restart waits for the slowest one, not for their sum. */
+  /** In parallel, so that a restart waits only for the slowest disk. */
   private void openAll(List<Path> disks, DiskOrders orders)
       throws IOException, InterruptedException {
     Map<Path, Opening<Optional<Ready>>> opening = new LinkedHashMap<>();
@@ -286,7 +284,7 @@ public final class DiskOpening {
                 Remedies.explain(failed)));
   }
 
-  /** Not one that was taken out, nor another one where one was added. */
+  /** Skips a removed disk, and refuses a different disk at an added disk's path. */
   private static boolean isWanted(Path path, DataDisk disk, DiskOrders orders) throws IOException {
     Optional<Long> id = disk.found().map(DiskIdentity::diskId);
     if (id.isPresent() && orders.removed().containsKey(id.get())) {

@@ -1,19 +1,19 @@
 package io.ashlar.node.pool;
 
-/** An order about disks that cannot be followed: what failed, why, and what to do. */
+/** A rejected disk operation. The message gives the reason and the remedy. */
 public final class DiskRefusal extends Exception {
   private static final long serialVersionUID = 1;
 
-  /** Why. */
+  /** The category, which determines the status code. */
   public enum Kind {
-    /** What is asked for makes no sense, whatever the state. */
+    /** The request is invalid in any state. */
     INVALID,
     UNKNOWN_DISK,
-    /** Not now, or not with this disk. */
+    /** The state of the disk or pool does not allow it. */
     WRONG_STATE,
-    /** Something else is being done. */
+    /** Another change is running. */
     IN_PROGRESS,
-    /** The disk itself fails. */
+    /** An I/O error. */
     DISK
   }
 

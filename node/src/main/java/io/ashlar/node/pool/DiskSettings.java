@@ -24,10 +24,10 @@ public record DiskSettings(
     long fileBytes,
     StoreOptions store,
     boolean growFiles) {
-  /** Twelve segments of the store's log, and what comes before them. */
+  /** Twelve segments and the superblock area. */
   static final long FILE_BYTES_MIN = StoreFormat.diskBytesMin(StoreFormat.SEGMENT_BYTES_DEFAULT);
 
-  /** Memory for the maps of one disk at least. */
+  /** The smallest index page cache of a disk. */
   public static final long MAP_CACHE_BYTES_MIN = 8L << 20;
 
   public DiskSettings {
@@ -56,7 +56,7 @@ public record DiskSettings(
         FILE_BYTES_MIN >> 20);
   }
 
-  /** For one of so many disks: the memory for maps is for all together. */
+  /** One disk's options, with its share of the index page cache. */
   StoreOptions storeOfOne(int disks) {
     long share = store.mapCacheBytes() / Math.max(1, disks);
     return new StoreOptions(Math.max(share, MAP_CACHE_BYTES_MIN), store.scrub());

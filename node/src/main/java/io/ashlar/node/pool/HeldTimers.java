@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Timers of the loop that begin later: what disks want done when they are open waits until all of
- * them are. Until then buffers belong to the thread that opens disks.
+ * Defers loop timers until all disks are open, because their buffers belong to the opening thread
+ * until then.
  */
 final class HeldTimers implements Timers {
   private record Task(long delayNanos, Runnable task) {}
@@ -29,7 +29,7 @@ final class HeldTimers implements Timers {
     }
   }
 
-  /** On the opening thread, which leaves everything to the loop now. */
+  /** Hands over to the loop. Called on the opening thread. */
   void release() {
     released = true;
     held.forEach(each -> timers.after(each.delayNanos, each.task));

@@ -4,12 +4,12 @@ import io.ashlar.store.LogStore;
 import java.nio.file.Path;
 
 /**
- * A disk of the pool, and where it was found.
+ * A pool disk and its path.
  *
  * @param store loop thread only
  */
 record NodeDisk(Path path, LogStore store) {
-  /** A disk's id as people see it. */
+  /** Formats a disk id. */
   static String name(long id) {
     return "%016x".formatted(id);
   }

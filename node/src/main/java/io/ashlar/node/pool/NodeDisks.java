@@ -20,7 +20,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The node's data disks in use, and what operators hear of each. Loop thread only, once opened. */
+/**
+ * The node's open disks, with their metrics and failure logging. Loop thread only, after opening.
+ */
 public final class NodeDisks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeDisks.class);
 
@@ -33,7 +35,7 @@ public final class NodeDisks implements AutoCloseable {
   private final Set<NodeDisk> failuresTold = new HashSet<>();
   private Optional<NodeMetrics> metrics = Optional.empty();
 
-  /** Takes pool and roster over; belongs to the loop from then on. */
+  /** Takes ownership of the pool and the roster. */
   NodeDisks(
       DiskPool pool,
       List<NodeDisk> disks,
@@ -63,12 +65,12 @@ public final class NodeDisks implements AutoCloseable {
     return changes;
   }
 
-  /** Goes on with what was ordered before the start. */
+  /** Resumes drains from before the restart. */
   public void start() {
     changes.resumeDrains();
   }
 
-  // ---- which ones
+  // ---- membership
 
   /** The disks that have not failed, by id. */
   public Map<Long, Path> workingPaths() {
@@ -85,7 +87,7 @@ public final class NodeDisks implements AutoCloseable {
     return disks.stream().filter(disk -> disk.id() == id).findFirst();
   }
 
-  /** Disks that were found at the start, or named, and could not be used; with the reason. */
+  /** Disks that could not be opened, with the reason. */
   Map<Path, String> leftOut() {
     return new LinkedHashMap<>(leftOut);
   }
@@ -100,11 +102,9 @@ public final class NodeDisks implements AutoCloseable {
     metrics.ifPresent(seen -> seen.forgetDisk(disk.name()));
   }
 
-  // ---- what is seen of them
+  // ---- monitoring
 
-  /**
-   * Copies what can be seen of the disks, and logs what has happened to them since the last call.
-   */
+  /** Updates the metrics and logs new failures. */
   public void observe(NodeMetrics into) {
     metrics = Optional.of(into);
     for (NodeDisk disk : disks) {
@@ -141,14 +141,14 @@ public final class NodeDisks implements AutoCloseable {
     }
   }
 
-  // ---- the end
+  // ---- shutdown
 
   /** Closes the disks. */
   public void stop() {
     pool.close();
   }
 
-  /** After {@link #stop}, on any thread: waits for what is being noted of the disks. */
+  /** Waits for pending roster writes. Call after {@link #stop}, on any thread. */
   @Override
   public void close() {
     roster.close();

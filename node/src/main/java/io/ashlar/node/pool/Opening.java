@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/** Something that is opened by a thread of its own meanwhile. */
+/** A future for a start-up task that runs on its own thread. */
 public final class Opening<T> {
   private final FutureTask<T> task;
 
@@ -22,7 +22,7 @@ public final class Opening<T> {
     return new Opening<>(task);
   }
 
-  /** Waits for it; what it throws is thrown here. */
+  /** Waits for the task and rethrows its exception. */
   public T result() throws IOException, InterruptedException {
     try {
       return task.get();

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 
-/** The orders that are in force, as they are in the file. Any thread. */
+/** A write-through cache of the {@link DiskOrders} file. Thread-safe. */
 final class OrderBook {
   private final Path file;
   private DiskOrders now;
@@ -18,7 +18,7 @@ final class OrderBook {
   /**
    * Reads the file. Blocking.
    *
-   * @throws DiskOrdersDamagedException if it is not what was written
+   * @throws DiskOrdersDamagedException if it is corrupt
    */
   static OrderBook open(Path file) throws IOException {
     return new OrderBook(file, DiskOrders.read(file));
@@ -28,7 +28,7 @@ final class OrderBook {
     return now;
   }
 
-  /** Changes them, durably. Blocking; if it fails they stay as they are. */
+  /** Applies a change durably, or not at all. Blocking. */
   synchronized void change(UnaryOperator<DiskOrders> step) throws IOException {
     DiskOrders next = step.apply(now);
     if (!next.equals(now)) {

@@ -1,2 +1,2 @@
-/** The node's data disks as one pool: opening them, and changing them in use. */
+/** Opens the node's disks as one pool, and adds, drains and removes them online. */
 package io.ashlar.node.pool;

@@ -7,17 +7,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The maps as they were when a checkpoint began. Nodes that are changed before they are written
- * leave an image of how they were; leaves are written first, then, with the words that this gave,
- * the nodes above them. Loop thread only.
+ * A copy-on-write image of all block maps at the start of a checkpoint. Invariant: leaves are
+ * written before the interior pages that reference them. Loop thread only.
  */
 public final class FrozenMaps {
-  /** What lives where on the disk, as the checkpoint sees it. */
+  /** The checkpoint's own live counts. */
   public interface LiveTable {
     void nodeLive(long word, int sign);
   }
 
-  /** A map as it was. */
+  /** A map's roots and counters at the start of the checkpoint. */
   public record FrozenMap(
       int replica,
       int snapshot,
@@ -61,7 +60,7 @@ public final class FrozenMaps {
     (node.isLeaf() ? leaves : mids).add(node);
   }
 
-  /** Keeps how the node is now. */
+  /** Saves the page's content before it changes. */
   static void keep(Node node) {
     if (node instanceof Leaf leaf) {
       NodeBuffer bytes =
@@ -76,7 +75,7 @@ public final class FrozenMaps {
     }
   }
 
-  /** Puts the next nodes into the buffer; none: others have to be written first, or all are. */
+  /** Encodes the next pages. Returns none when finished, or while waiting for leaf writes. */
   public List<NodeWrite> take(NodeBuffer into) {
     List<NodeWrite> writes = new ArrayList<>();
     takeFrom(leaves, NodeCodec.LEAF_BYTES_MAX, into, writes);
@@ -98,12 +97,12 @@ public final class FrozenMaps {
     }
   }
 
-  /** All nodes are on the disk. */
+  /** Whether all pages are written. */
   public boolean done() {
     return leaves.isEmpty() && mids.isEmpty() && outstanding == 0;
   }
 
-  /** Notes the new word where the checkpoint will find it. */
+  /** Stores a written page's reference in the checkpoint's image of its parent. */
   void written(NodeWrite write, long word) {
     outstanding--;
     long former;
@@ -123,7 +122,7 @@ public final class FrozenMaps {
     }
   }
 
-  /** If the parent has no image of its own, {@link MapCache} changes the word in memory. */
+  /** A parent without a saved image is updated in the cache instead. */
   private static long patch(Leaf leaf, long word) {
     byte[] image = leaf.mid.frozen;
     if (image == null) {

@@ -5,11 +5,11 @@ import static io.ashlar.model.Invariants.check;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Nodes that stay in memory until they are let go of. */
+/** Pins index pages in the cache until released. Loop thread only. */
 public final class Hold {
   private final List<Node> nodes = new ArrayList<>(4);
 
-  /** All of them in one; they are empty then. */
+  /** Transfers the pins of several holds to a new one. */
   public static Hold of(List<Hold> holds) {
     Hold all = new Hold();
     for (Hold hold : holds) {
@@ -26,7 +26,7 @@ public final class Hold {
 
   public void release() {
     for (Node node : nodes) {
-      check(node.pins > 0, "a node let go of twice");
+      check(node.pins > 0, "Index page unpinned twice");
       node.pins--;
     }
     nodes.clear();

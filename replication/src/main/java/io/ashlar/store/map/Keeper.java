@@ -1,6 +1,6 @@
 package io.ashlar.store.map;
 
-/** Says who needs the data that a map lets go of: snapshots that were taken while it was there. */
+/** Selects the snapshot that retains a replaced block. */
 public interface Keeper {
   /** There are no snapshots. */
   Keeper NONE =
@@ -16,14 +16,14 @@ public interface Keeper {
         }
       };
 
-  /** Whether nothing is ever kept: then nobody has to look at what goes. */
+  /** Whether no snapshot retains blocks, so that subtrees can be dropped unread. */
   boolean isEmpty();
 
   /**
-   * The map that data of this version goes to, or null if nobody needs it.
+   * The map that receives a replaced block, or null if the block is freed.
    *
-   * @param version 0 if that is not known any more
-   * @param by what takes its place: a version, or 0 if the block becomes as if never written
+   * @param version of the replaced block; 0 if it is lost
+   * @param by the replacing version; 0 for an unmap
    */
   VolumeMap keeperOf(long version, long by);
 }

@@ -8,14 +8,13 @@ import io.ashlar.block.Codec;
 import java.nio.ByteBuffer;
 
 /**
- * Blocks of one extent. In its slot: 64 versions, 64 disk pages, 64 checksums; in a wide slot,
- * which it needs once one of them is sealed, also 64 details, key ids and tags. A page of 0 means
- * no data: a tombstone if there is a version, else unmapped. {@link Place#LOST}: there may be data,
- * but the node that told of it is damaged. Such a block has no version, so whatever is written
- * replaces it.
+ * The leaf index page of one extent: 64 versions, disk pages and checksums. Once a block is encoded
+ * (compressed or encrypted), a wide slot adds details, key ids and tags. Disk page 0 means a
+ * tombstone, or unmapped if the version is 0. A {@link Place#LOST} block has no version, so any
+ * write replaces it. Loop thread only.
  *
  * <pre>
- * detail, 0 for a block that is stored as it is:
+ * detail, 0 for a raw block:
  * bits  0-7   offset in the page, in units of 16 bytes
  * bits  8-11  codec
  * bits 12-24  stored bytes
@@ -39,7 +38,7 @@ final class Leaf extends Node {
   final Mid mid;
   final int index;
 
-  /** Blocks with data in what is {@link #frozen}. */
+  /** The number of data blocks in {@link #frozen}. */
   int frozenMapped;
 
   Leaf(Mid mid, int index, SlotMemory slots, int slot) {
@@ -52,7 +51,7 @@ final class Leaf extends Node {
     return slotBytes() == WIDE_SLOT_BYTES;
   }
 
-  /** Goes on in a wide slot; the former one is the caller's to give back. */
+  /** Moves to a wide slot. The caller frees the old one. */
   void widen(SlotMemory slots, int wideSlot) {
     ByteBuffer wide = slots.memory(wideSlot);
     int at = slots.offset(wideSlot);
@@ -96,7 +95,7 @@ final class Leaf extends Node {
     return wide() ? memory.getLong(base + TAGS + i * 16 + Long.BYTES) : 0;
   }
 
-  /** Null if the block is stored as it is, or has no data. */
+  /** The block's encoding; null if it is raw or has no data. */
   BlockSeal seal(int i) {
     int detail = detail(i);
     return detail == 0
@@ -109,7 +108,7 @@ final class Leaf extends Node {
             tagLow(i));
   }
 
-  /** What the block's data counts for in its segment. */
+  /** The block's contribution to its segment's live count. */
   int liveUnits(int i) {
     return unitsOf(detail(i));
   }
@@ -118,7 +117,7 @@ final class Leaf extends Node {
     return Place.liveUnits(detail == 0 ? BLOCK_BYTES : detail >>> BYTES_SHIFT);
   }
 
-  /** Whether a detail that was read from a disk can be one. */
+  /** Validates a detail field read from disk. */
   static boolean isDetail(int detail) {
     int bytes = detail >>> BYTES_SHIFT;
     int codec = (detail >>> CODEC_SHIFT) & CODEC_MASK;
@@ -126,7 +125,7 @@ final class Leaf extends Node {
     return Codec.isCode(codec) && (raw ? bytes == BLOCK_BYTES : bytes > 0 && bytes < BLOCK_BYTES);
   }
 
-  /** A block that is stored as it is, or has no data. */
+  /** Sets a raw block, or one without data. */
   void set(int i, long version, int page, int crc) {
     memory.putLong(base + i * Long.BYTES, version);
     memory.putInt(base + PAGES + i * Integer.BYTES, page);
@@ -136,7 +135,7 @@ final class Leaf extends Node {
     }
   }
 
-  /** A block with data; the slot is wide if it is sealed. */
+  /** Sets a data block. An encoded one needs a wide slot. */
   void set(int i, long version, long place, int crc, BlockSeal seal) {
     set(i, version, Place.page(place), crc);
     if (seal != null) {
@@ -155,7 +154,7 @@ final class Leaf extends Node {
     memory.putLong(base + TAGS + i * 16 + Long.BYTES, tagLow);
   }
 
-  /** The block's data lies elsewhere now; all else is as it was. */
+  /** Changes only the block's location. */
   void move(int i, long place) {
     memory.putInt(base + PAGES + i * Integer.BYTES, Place.page(place));
     int detail = detail(i);
@@ -164,14 +163,14 @@ final class Leaf extends Node {
     }
   }
 
-  /** All blocks alike, without data. */
+  /** Makes all blocks tombstones, or unmapped for version 0. */
   void fill(long version) {
     for (int i = 0; i < EXTENT_BLOCKS; i++) {
       set(i, version, 0, 0);
     }
   }
 
-  /** Nobody knows what the blocks hold. */
+  /** Marks all blocks as lost. */
   void lose() {
     for (int i = 0; i < EXTENT_BLOCKS; i++) {
       set(i, 0, (int) Place.LOST, 0);

@@ -4,14 +4,14 @@ import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
 
 /**
- * A node of a map that is not what was written, or cannot be read.
+ * A corrupt or unreadable index page.
  *
  * @param replica number of the replica
- * @param name which one of its level, and of which snapshot: {@link Address}
- * @param page of the disk where it lies
+ * @param name its snapshot and its number within its level, as an {@link Address}
+ * @param page its disk page
  */
 public record LostNode(int replica, boolean leaf, long name, int page) {
-  /** Address of the first extent that it told of. */
+  /** Address of the first extent that it covered. */
   public long firstExtent() {
     long number = Address.block(name);
     long extent = leaf ? number : VolumeMap.firstExtentOf(number);
@@ -23,11 +23,11 @@ public record LostNode(int replica, boolean leaf, long name, int page) {
     return leaf ? 1 : VolumeMap.EXTENTS_IN_NODE;
   }
 
-  /** For an operator. */
+  /** A description for logs and reports. */
   public String describe() {
     int snapshot = Address.snapshot(name);
     return String.format(
-        "the map's %s %s of replica number %s%s, at page %s, is damaged",
+        "the map's %s %s of replica number %s%s, at page %s, is corrupt",
         leaf ? "leaf" : "node",
         Address.block(name),
         replica,

@@ -20,31 +20,28 @@ import java.util.Set;
  * only.
  */
 public final class MapCache {
-  /** What somebody is going to do with a range of blocks. */
+  /** The kind of access, which decides what to load. */
   public enum Need {
-    /** Look things up. */
+    /** Look up blocks. */
     READ,
-    /** Give single blocks new places. */
+    /** Update individual blocks. */
     WRITE,
-    /** {@link VolumeMap#assign}: whole nodes need not be here. */
+    /** {@link VolumeMap#assign}, which skips fully covered pages. */
     ASSIGN,
-    /** Change versions of extents: only the nodes above leaves. */
+    /** Update extent versions; needs only interior pages. */
     RAISE,
-    /** Look at the nodes above leaves. */
+    /** Read interior pages. */
     ABOVE
   }
 
-  /**
-   * Told once everything is here; the hold is the caller's to release. Null: the disk has failed
-   * ({@link MapCache#fail}).
-   */
+  /** Receives a hold that the caller must release, or null after {@link MapCache#fail}. */
   public interface HoldCallback {
     void done(Hold hold);
   }
 
   private static final int EVICTION_TRIES = 64;
 
-  /** Part of the budget for nodes above leaves. */
+  /** Interior pages get one quarter of the budget. */
   private static final int MIDS_SHARE = 4;
 
   private final NodeStore store;
@@ -66,13 +63,13 @@ public final class MapCache {
 
   private record LoadKey(VolumeMap map, boolean leaf, long number) {}
 
-  /** One node on its way into memory, and who waits for it. */
+  /** The waiters for one page read. */
   private static final class Loading {
     final List<Acquire> waiters = new ArrayList<>();
   }
 
   /**
-   * @param budgetBytes of memory for nodes; at least what a few operations need is taken anyway
+   * @param budgetBytes memory for index pages; raised to the minimum that a few operations need
    */
   public MapCache(NodeStore store, long budgetBytes) {
     this.store = store;
@@ -85,25 +82,25 @@ public final class MapCache {
     return store;
   }
 
-  /** Bytes of nodes in memory. */
+  /** Bytes of cached index pages. */
   public long usedBytes() {
     return leafSlots.usedBytes() + wideSlots.usedBytes() + midSlots.usedBytes();
   }
 
-  /** Most that a checkpoint has to write now. */
+  /** An upper bound on the index bytes that a checkpoint would write now. */
   public long dirtyBytes() {
     return dirtyLeaves.bytes() * NodeCodec.LEAF_BYTES_MAX_OF_SLOT / 16
         + (long) dirtyMids.size() * NodeCodec.MID_BYTES_MAX;
   }
 
-  /** No callback comes any more. */
+  /** Drops all waiters without calling them. */
   public void stop() {
     stopped = true;
     waiting.clear();
     loading.clear();
   }
 
-  /** Whoever waits for something is told that it will not come; the same for whoever asks later. */
+  /** Fails all current and future waiters. */
   public void fail() {
     stopped = true;
     Set<Acquire> all = new LinkedHashSet<>(waiting);
@@ -113,13 +110,11 @@ public final class MapCache {
     all.forEach(Acquire::give);
   }
 
-  // ---- having things here
-
   /**
-   * Sees to it that what is needed of these blocks is in memory, and stays there until the hold is
-   * released. Calls back inside the call if it is there already.
+   * Loads and pins the index pages of a block range. Calls back inside the call on a cache hit.
+   * Writers wait while too many pages are dirty (backpressure).
    *
-   * @param version what {@link VolumeMap#assign} will be told; else unused
+   * @param version the version for {@link VolumeMap#assign}; otherwise unused
    */
   public void hold(
       VolumeMap map, long firstBlock, long endBlock, Need need, long version, HoldCallback done) {
@@ -132,13 +127,13 @@ public final class MapCache {
     }
   }
 
-  /** For those who make room: they must not wait for room. */
+  /** Bypasses backpressure, for garbage collection. */
   public void holdAtOnce(
       VolumeMap map, long firstBlock, long endBlock, Need need, HoldCallback done) {
     new Acquire(map, firstBlock, endBlock, need, 0, done).advance();
   }
 
-  /** Has one node above leaves here, if it is on the disk; for those who make room. */
+  /** Loads and pins one interior page if it exists, bypassing backpressure. */
   public void holdMid(VolumeMap map, long number, HoldCallback done) {
     long first = number << Mid.LEAVES_SHIFT << io.ashlar.model.Blocks.EXTENT_SHIFT;
     new Acquire(map, first, first + 1, Need.ABOVE, 0, done).advance();
@@ -169,7 +164,7 @@ public final class MapCache {
       this.done = done;
     }
 
-    /** What is here stays here from now on; what is missing is loaded, and then looked at again. */
+    /** Pins cached pages and loads missing ones, repeating until all are present. */
     void advance() {
       if (stopped) {
         give();
@@ -189,7 +184,7 @@ public final class MapCache {
       }
     }
 
-    /** What it waits for will not come. */
+    /** Fails the request, once. */
     void give() {
       if (!given) {
         given = true;
@@ -199,10 +194,9 @@ public final class MapCache {
     }
 
     /**
-     * Looks at a part of one node above leaves: holds what is here, and starts to load what is
-     * missing.
+     * Pins or starts to load the pages of a range within one interior page.
      *
-     * @param create nothing is missing: what is not on the disk either is made
+     * @param create whether to create pages that do not exist yet
      */
     private void look(long from, long until, boolean create) {
       long extent = MapWalk.extent(from);
@@ -275,7 +269,7 @@ public final class MapCache {
       return;
     }
     if (!isStillThere(key, word)) {
-      // It was written anew, trimmed or created meanwhile: they look again.
+      // The page was rewritten, trimmed or created during the read, so the waiters retry.
       List.copyOf(done.waiters).forEach(Acquire::loaded);
       return;
     }
@@ -302,7 +296,7 @@ public final class MapCache {
         && mid.word(VolumeMap.indexInMid(key.number)) == word;
   }
 
-  /** What the node told of is lost, and can be written anew; everything else is as it was. */
+  /** Marks the blocks of a corrupt page as lost; they can be overwritten or repaired. */
   private void lost(LoadKey key, long word, Node node) {
     if (node instanceof Leaf leaf) {
       key.map.lost(leaf, word);
@@ -336,7 +330,7 @@ public final class MapCache {
     return mid;
   }
 
-  /** The leaf, read by a blocking call if it is on the disk; created if it is not. */
+  /** Returns the leaf, creating it or reading it with blocking I/O if needed. */
   Leaf leafNow(VolumeMap map, long extent) {
     Mid mid = map.mid(extent) != null ? map.mid(extent) : midNow(map, extent);
     Leaf leaf = mid.leaf(VolumeMap.indexInMid(extent));
@@ -386,10 +380,7 @@ public final class MapCache {
     }
   }
 
-  /**
-   * Extents whose leaves are going to be needed, at most as many as can be in memory together with
-   * the nodes above them.
-   */
+  /** A set of extents to prefetch, limited to what fits in the cache. */
   public final class Wanted {
     private final Set<LoadKey> leavesWanted = new LinkedHashSet<>();
     private final Set<LoadKey> midsWanted = new LinkedHashSet<>();
@@ -410,7 +401,7 @@ public final class MapCache {
     return new Wanted();
   }
 
-  /** Reads them; blocking, for opening a disk. */
+  /** Prefetches with blocking I/O, during recovery. */
   public void loadNow(Wanted wanted) {
     Map<LoadKey, Long> above = new LinkedHashMap<>();
     for (LoadKey key : wanted.midsWanted) {
@@ -453,8 +444,6 @@ public final class MapCache {
     node.pins--;
   }
 
-  // ---- letting go
-
   private void shrink() {
     shrink(leaves, leafBytesMax);
     shrink(mids, (long) midsMax * Mid.SLOT_BYTES);
@@ -475,7 +464,7 @@ public final class MapCache {
     return node.pins == 0 && !node.dirty && !node.inCheckpoint && !node.writing && node.childless();
   }
 
-  /** The node is not in memory any more; a running checkpoint keeps what it needs of it. */
+  /** Removes a page from the cache, saving its image if the running checkpoint needs it. */
   void forget(Node node) {
     if (node.inCheckpoint && node.frozen == null) {
       FrozenMaps.keep(node);
@@ -500,7 +489,7 @@ public final class MapCache {
     return leaf.wide() ? wideSlots : leafSlots;
   }
 
-  /** The leaf gets room for seals. */
+  /** Moves a leaf to a slot with space for block encodings. */
   void widen(Leaf leaf) {
     int former = leaf.slot;
     leaves.remove(leaf);
@@ -515,9 +504,7 @@ public final class MapCache {
     }
   }
 
-  // ---- what is to be written
-
-  /** To be called before each change of a node. */
+  /** Marks a page dirty. Must be called before each change. */
   void modify(Node node) {
     if (node.inCheckpoint && node.frozen == null) {
       FrozenMaps.keep(node);
@@ -532,8 +519,8 @@ public final class MapCache {
   }
 
   /**
-   * So many leaves have changed since the last checkpoint that having all of them in memory again,
-   * as a start after a crash does, would take much more than the budget.
+   * Whether so many leaves have changed since the last checkpoint that replay would far exceed the
+   * memory budget.
    */
   public boolean wantsCheckpoint() {
     return leavesCleaned > leavesMax;
@@ -544,7 +531,7 @@ public final class MapCache {
     (node.isLeaf() ? dirtyLeaves : dirtyMids).remove(node);
   }
 
-  /** Whether {@link #takeToClean} has something to give. */
+  /** Whether dirty pages should be flushed with {@link #takeToClean}. */
   public boolean needsCleaning() {
     return checkpoint.isEmpty() && (manyDirtyLeaves() || dirtyMids.size() > midsMax / 2);
   }
@@ -553,14 +540,11 @@ public final class MapCache {
     return dirtyLeaves.bytes() > leafBytesMax / 4;
   }
 
-  /**
-   * Writes into the buffer what should be written of nodes now, to have room for others; returns
-   * what was put there, in order.
-   */
+  /** Encodes the oldest dirty pages into the buffer, so that they can be evicted once written. */
   public List<NodeWrite> takeToClean(NodeBuffer into) {
     List<NodeWrite> writes = new ArrayList<>();
     if (checkpoint.isPresent()) {
-      return writes; // it writes them all
+      return writes; // the checkpoint writes them all
     }
     Node node = manyDirtyLeaves() ? dirtyLeaves.oldest() : null;
     while (node != null && into.hasRoom(NodeCodec.LEAF_BYTES_MAX)) {
@@ -587,7 +571,7 @@ public final class MapCache {
     }
   }
 
-  /** The node is on the disk, in a batch that is part of the log. */
+  /** Completes a page write and updates the parent's reference. */
   public void written(NodeWrite write, long word) {
     Node node = write.node();
     node.writing = false;
@@ -610,7 +594,7 @@ public final class MapCache {
 
   private void setWord(Node node, long word, boolean ofCheckpoint) {
     if (node instanceof Leaf leaf && !ofCheckpoint) {
-      // A checkpoint patches its own image of the parent, which stays as clean as it was.
+      // A checkpoint patches its own image of the parent instead of dirtying it.
       modify(leaf.mid);
     }
     node.setWord(word);
@@ -622,16 +606,13 @@ public final class MapCache {
     }
   }
 
-  // ---- checkpoints
-
   /**
-   * Everything as it is now is to be written: what changes from here on is not part of it. The
-   * caller writes what the result gives out, one after the other. No node is being written now.
+   * Captures all dirty pages for a checkpoint. No page write may be in flight.
    *
-   * @param live told what the checkpoint's nodes take and give back on the disk
+   * @param live receives the changes in live space that the checkpoint's pages cause
    */
   public FrozenMaps freeze(Iterable<VolumeMap> maps, FrozenMaps.LiveTable live) {
-    check(checkpoint.isEmpty(), "a checkpoint begins while another one runs");
+    check(checkpoint.isEmpty(), "A checkpoint is already running");
     for (Node leaf = dirtyLeaves.oldest(); leaf != null; leaf = dirtyLeaves.after(leaf)) {
       modify(((Leaf) leaf).mid);
     }
@@ -646,14 +627,14 @@ public final class MapCache {
   private void takeAll(NodeChain chain, FrozenMaps frozen) {
     while (chain.size() > 0) {
       Node node = chain.oldest();
-      check(!node.writing, "a checkpoint begins while a node is written");
+      check(!node.writing, "Checkpoint started during an index page write");
       clean(node);
       node.inCheckpoint = true;
       frozen.add(node);
     }
   }
 
-  /** It is durable, or given up. */
+  /** Ends the checkpoint and admits waiting writers. */
   public void thawed() {
     checkpoint = Optional.empty();
     shrink();

@@ -3,11 +3,11 @@ package io.ashlar.store.map;
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 import static io.ashlar.model.Blocks.EXTENT_SHIFT;
 
-/** Cuts ranges of blocks at the borders of nodes. */
+/** Splits block ranges at index page boundaries. Stateless. */
 final class MapWalk {
   private static final int MID_SHIFT = EXTENT_SHIFT + Mid.LEAVES_SHIFT;
 
-  /** A part of a range that lies within one node above leaves. */
+  /** Receives a subrange within one interior page. */
   interface Part {
     void part(long first, long end);
   }

@@ -1,8 +1,9 @@
 package io.ashlar.store.map;
 
 /**
- * The extents of 64 MiB: for each its version, which is at least that of every block ever applied
- * in it, and the word of its leaf. In its slot: 256 times version and word.
+ * An interior index page, covering 64 MiB: a version and a leaf reference for each of 256 extents.
+ * Invariant: an extent's version is at least that of every block ever applied in it. Loop thread
+ * only.
  */
 final class Mid extends Node {
   static final int LEAVES_SHIFT = 8;
@@ -63,7 +64,7 @@ final class Mid extends Node {
     leavesHere--;
   }
 
-  /** Blocks below that hold data, by the words: exact if no leaf in memory is dirty. */
+  /** Data blocks according to the leaf references; exact if no leaf is dirty. */
   int mappedBlocks() {
     int count = 0;
     for (int i = 0; i < LEAVES; i++) {

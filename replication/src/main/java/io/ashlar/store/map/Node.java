@@ -4,14 +4,13 @@ import io.ashlar.model.Address;
 import java.nio.ByteBuffer;
 
 /**
- * A node in memory. Its content is in a slot; what is said of it here is how that relates to the
- * disk.
+ * A cached index page, with its content in an off-heap slot. Loop thread only.
  *
  * <pre>
- * dirty          memory differs from what its parent's word points at
- * inCheckpoint   the running checkpoint has still to write it, as it was when that began
- * frozen         how it was then, if it has changed since
- * dead           its replica was deleted meanwhile: only the checkpoint still needs it
+ * dirty         differs from the copy that its parent references
+ * inCheckpoint  the running checkpoint has yet to write it
+ * frozen        its content at the start of that checkpoint, if changed since
+ * dead          removed from the cache; only the checkpoint may still need it
  * </pre>
  */
 abstract class Node {
@@ -21,7 +20,7 @@ abstract class Node {
   int slot;
   int base;
 
-  /** Whoever relies on its being here, across callbacks; 0: it may be evicted if it is clean. */
+  /** A pinned page is not evicted. */
   int pins;
 
   boolean dirty;
@@ -30,7 +29,7 @@ abstract class Node {
   boolean writing;
   byte[] frozen;
 
-  /** Neighbours in {@link NodeChain}s: by last use, and of the dirty ones. */
+  /** Links for the LRU and dirty {@link NodeChain}s. */
   final Node[] older = new Node[NodeChain.KINDS];
 
   final Node[] newer = new Node[NodeChain.KINDS];
@@ -40,7 +39,7 @@ abstract class Node {
     moveTo(slots, slot);
   }
 
-  /** Its content is in this slot from now on. */
+  /** Points the page at another slot. */
   final void moveTo(SlotMemory slots, int slotThere) {
     slot = slotThere;
     slotBytes = slots.slotBytes();
@@ -54,19 +53,19 @@ abstract class Node {
 
   abstract boolean isLeaf();
 
-  /** Number of the node among those of its level in the map. */
+  /** The page's number within its level. */
   abstract long number();
 
-  /** The same, told apart from the nodes of the replica's other maps: see {@link Address}. */
+  /** The number combined with the snapshot, as an {@link Address}. */
   final long name() {
     return Address.of(map.snapshot(), number());
   }
 
-  /** The parent's word for it: where it is on the disk. */
+  /** The parent's reference to this page; see {@link NodeWord}. */
   abstract long word();
 
   abstract void setWord(long word);
 
-  /** Nothing below it is in memory. */
+  /** Whether none of its children is cached. */
   abstract boolean childless();
 }

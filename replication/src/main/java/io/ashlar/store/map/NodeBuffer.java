@@ -2,7 +2,7 @@ package io.ashlar.store.map;
 
 import java.nio.ByteBuffer;
 
-/** Where nodes are put one behind the other to be written in one go. Borrows the memory. */
+/** Packs encoded index pages for one batch into borrowed memory. Loop thread only. */
 public final class NodeBuffer {
   private final ByteBuffer bytes;
   private final int nodesMax;
@@ -30,7 +30,7 @@ public final class NodeBuffer {
     return bytes;
   }
 
-  /** Where they begin. */
+  /** Accounts for an encoded page and returns its offset. */
   int added(int lengthBytes) {
     int at = end;
     end += lengthBytes;

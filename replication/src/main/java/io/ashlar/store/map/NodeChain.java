@@ -1,8 +1,8 @@
 package io.ashlar.store.map;
 
 /**
- * A list of nodes that are linked by their own fields: entering and leaving costs nothing. Nodes
- * that are in one keep their slot.
+ * An intrusive doubly linked list of index pages. A page must not change its slot while listed.
+ * Loop thread only.
  */
 final class NodeChain {
   static final int BY_USE = 0;
@@ -23,7 +23,7 @@ final class NodeChain {
     return size;
   }
 
-  /** Bytes of the nodes' slots. */
+  /** Total size of the pages' slots. */
   long bytes() {
     return bytes;
   }

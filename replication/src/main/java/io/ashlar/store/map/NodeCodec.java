@@ -7,11 +7,11 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Nodes as they lie on the disk, little-endian.
+ * The run-length encoding of index pages on disk, little-endian. Stateless.
  *
  * <pre>
  * off size field     rule
- *   0    4 crc32c    over the rest of the node
+ *   0    4 crc32c    over the rest of the page
  *   4    4 replica   number of the replica on this disk
  *   8    8 name      bits 0-39: which one of its level, from block 0 on; bits 40-62: the snapshot whose
  *                   map it is part of; bit 63: not a leaf
@@ -21,19 +21,19 @@ import java.util.zip.CRC32C;
  *   0    1 first     block in the extent
  *   1    1 count     minus 1
  *   2    1 kind      1 data, consecutive pages and versions; 2 tombstones of one version; 3 lost;
- *                   4 sealed without a key, 5 sealed with one, consecutive versions; 0: no more
+ *                   4 encoded without a key, 5 encoded with one, consecutive versions; 0: no more
  *   3    1 reserved  0
- *   4    4 page      of the first block's data; 0 for tombstones and sealed, 1 for lost blocks
+ *   4    4 page      of the first block's data; 0 for tombstones and encoded, 1 for lost blocks
  *   8    8 version   of the first block; 0 for lost blocks
  *  16   ..           of each block: nothing, or
- *         4 crc32c   of the stored bytes; data and sealed
- *         4 page     sealed
- *         4 detail   sealed: offset in the page in units of 16 bytes (bits 0-7), codec (8-11),
+ *         4 crc32c   of the stored bytes; data and encoded
+ *         4 page     encoded
+ *         4 detail   encoded: offset in the page in units of 16 bytes (bits 0-7), codec (8-11),
  *                    stored bytes (12-24)
- *         4 keyId    sealed with a key
- *        16 tag      sealed with a key
+ *         4 keyId    encoded with a key
+ *        16 tag      encoded with a key
  *
- * body of a node above leaves: number of runs 2, then runs of extents that are alike; what no run
+ * body of an interior page: number of runs 2, then runs of equal extents; what no run
  * tells of is empty
  *   0    1 first     extent in the node
  *   1    1 count     minus 1
@@ -44,15 +44,14 @@ import java.util.zip.CRC32C;
 final class NodeCodec {
   static final int LEAF_BYTES_MAX = 16 + EXTENT_BLOCKS * 48 + 16;
 
-  /** Most that a leaf takes on the disk for 16 bytes of its slot, wide or not. */
+  /** The largest encoded size of a leaf per 16 bytes of its slot. */
   static final int LEAF_BYTES_MAX_OF_SLOT = 21;
 
   static final int MID_BYTES_MAX = 16 + 2 + Mid.LEAVES * 18 + 16;
 
-  /** In a node's number: it is not a leaf. */
+  /** The bit in a page's name that marks an interior page. */
   static final long ABOVE = 1L << 63;
 
-  /** Length of a leaf that says nothing. */
   static final int EMPTY_LEAF_BYTES = 16;
 
   private static final int HEAD_BYTES = 16;
@@ -123,7 +122,7 @@ final class NodeCodec {
     };
   }
 
-  /** What a run has for each of its blocks. */
+  /** Bytes per block in a run of this kind. */
   private static int bytesOfBlock(int kind) {
     return switch (kind) {
       case DATA -> 4;
@@ -149,7 +148,7 @@ final class NodeCodec {
         : later == i - first && (kind != DATA || leaf.page(i) == leaf.page(first) + i - first);
   }
 
-  /** Whether the bytes, which may be damaged, tell of sealed blocks. */
+  /** Whether an unverified leaf lists encoded blocks. */
   static boolean tellsOfSeals(ByteBuffer from) {
     for (int at = HEAD_BYTES; isRun(from, at); at = endOfRun(from, at)) {
       if (from.get(at + 2) >= SEALED) {
@@ -171,7 +170,7 @@ final class NodeCodec {
     return Byte.toUnsignedInt(from.get(run + 1)) + 1;
   }
 
-  /** False if the bytes are not those of this leaf, which is wide if they tell of seals. */
+  /** Returns false if the page is corrupt or misdirected. Encoded blocks need a wide leaf. */
   static boolean decode(ByteBuffer from, Leaf leaf) {
     if (!isWhole(from, leaf.map.replica(), leaf.name())) {
       return false;
@@ -223,7 +222,7 @@ final class NodeCodec {
     return Leaf.isDetail(detail);
   }
 
-  /** Writes a node above leaves from the bytes of its slot; returns its length. */
+  /** Encodes an interior page from its slot content and returns the length. */
   static int encode(Mid mid, ByteBuffer content, int base, ByteBuffer into, int at) {
     int runs = 0;
     int end = at + HEAD_BYTES + Short.BYTES;
@@ -251,12 +250,12 @@ final class NodeCodec {
     return finish(mid.map.replica(), mid.name() | ABOVE, into, at, end);
   }
 
-  /** Told of extents that are alike. */
+  /** Receives a run of equal extents. */
   private interface MidRun {
     void run(int first, int count, long version, long word);
   }
 
-  /** False if the bytes are not those of this node; some runs may have been told then. */
+  /** Returns false if the page is invalid, possibly after visiting some runs. */
   private static boolean readMid(ByteBuffer from, int replica, long number, MidRun visitor) {
     if (!isWhole(from, replica, number | ABOVE)) {
       return false;
@@ -278,7 +277,7 @@ final class NodeCodec {
     return true;
   }
 
-  /** False if the bytes are not those of this node. */
+  /** Returns false if the page is corrupt or misdirected. */
   static boolean decode(ByteBuffer from, Mid mid) {
     mid.fill(0, NodeWord.NONE);
     return readMid(
@@ -293,7 +292,7 @@ final class NodeCodec {
         });
   }
 
-  /** False if the bytes are not those of this leaf. */
+  /** Returns false if the page is corrupt or misdirected. */
   static boolean visitLeaf(ByteBuffer from, DeadNode node, NodeReader.Visitor visitor) {
     if (!isWhole(from, node.replica(), node.name())) {
       return false;
@@ -309,7 +308,7 @@ final class NodeCodec {
     return true;
   }
 
-  /** False if the bytes are not those of this node. */
+  /** Returns false if the page is corrupt or misdirected. */
   static boolean visitMid(ByteBuffer from, DeadNode node, NodeReader.Visitor visitor) {
     return readMid(
         from,
@@ -350,7 +349,7 @@ final class NodeCodec {
     return lost[0] ? NodeReader.Finding.LOST : NodeReader.Finding.WHOLE;
   }
 
-  /** Whether these are the bytes of that node. */
+  /** Verifies the page's checksum and identity. */
   private static boolean isWhole(ByteBuffer from, int replica, long number) {
     return from.limit() > HEAD_BYTES
         && from.getInt(4) == replica

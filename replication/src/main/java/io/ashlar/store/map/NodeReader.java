@@ -2,20 +2,20 @@ package io.ashlar.store.map;
 
 import java.nio.ByteBuffer;
 
-/** Looks through a node's bytes without having it in memory as one. */
+/** Verifies and traverses encoded index pages without caching them. Stateless. */
 public final class NodeReader {
-  /** Told what a node points at. */
+  /** Receives a page's children. */
   public interface Visitor {
-    /** The data of a block begins in this page, and counts for so much in its segment. */
+    /** A block that starts in this disk page, with its live units. */
     void block(int page, int liveUnits);
 
     void node(DeadNode child);
   }
 
-  /** What a node's bytes turn out to be. */
+  /** The result of verifying a page. */
   public enum Finding {
     WHOLE,
-    /** As written, and it tells of blocks that are lost. */
+    /** Intact, but lists lost blocks. */
     LOST,
     DAMAGED
   }
@@ -28,7 +28,7 @@ public final class NodeReader {
         : NodeCodec.checkMid(bytes, replica, number);
   }
 
-  /** False if the bytes are not those of the node; nobody was told anything then. */
+  /** Returns false, without visiting anything, if the page fails verification. */
   public static boolean read(ByteBuffer bytes, DeadNode node, Visitor visitor) {
     return node.leaf()
         ? NodeCodec.visitLeaf(bytes, node, visitor)

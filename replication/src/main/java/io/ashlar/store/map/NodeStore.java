@@ -2,40 +2,40 @@ package io.ashlar.store.map;
 
 import java.nio.ByteBuffer;
 
-/** What the map needs of the log. Loop thread only. */
+/** The block map's port to the log: index page reads and space accounting. Loop thread only. */
 public interface NodeStore {
-  /** Receives a node's bytes, little-endian, valid during the call; null if they cannot be read. */
+  /** Receives a page's little-endian bytes, valid during the call; null after a read error. */
   interface ReadCallback {
     void done(ByteBuffer bytes);
   }
 
-  /** Reads the bytes of a node; the callback never comes inside the call. */
+  /** Reads an index page. The callback never runs inside the call. */
   void readNode(long word, ReadCallback done);
 
-  /** Receives the bytes of one of several nodes, as {@link ReadCallback} does. */
+  /** Like {@link ReadCallback}, for one of several pages. */
   interface NodeReceiver {
     void node(int index, ByteBuffer bytes);
   }
 
-  /** Reads several, for opening a disk: each is received, in any order, before this returns. */
+  /** Reads several pages with blocking I/O, delivering them in any order. */
   void readNodesNow(long[] words, NodeReceiver receiver);
 
   /**
-   * The map points at a block that begins in this page, or does so no more.
+   * Accounts for a block that starts in this disk page.
    *
-   * @param units what it counts for, of 16 bytes; negative if it is gone
+   * @param units of 16 bytes; negative when the block is released
    */
   void blockLive(int page, int units);
 
-  /** The same for the bytes of a node. */
+  /** Accounts for an index page. */
   void nodeLive(long word, int sign);
 
-  /** Nothing points at a node any more; what it points at is to be let go of by and by. */
+  /** Queues an unreferenced subtree for reclamation. */
   void reclaim(DeadNode node);
 
-  /** Too many nodes are dirty: some should be written ({@link MapCache#takeToClean}). */
+  /** Requests a flush of dirty pages ({@link MapCache#takeToClean}). */
   void cleaningNeeded();
 
-  /** A node is not what was written: what it told of is lost. */
+  /** Reports a corrupt index page. */
   void nodeLost(LostNode node);
 }

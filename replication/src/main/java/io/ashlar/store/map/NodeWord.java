@@ -3,7 +3,7 @@ package io.ashlar.store.map;
 import static io.ashlar.model.Invariants.check;
 
 /**
- * Where a node lies on the disk, and how many blocks below it hold data, in one long.
+ * A reference to an index page, packed into a long.
  *
  * <pre>
  * bits  0-31  disk page
@@ -12,16 +12,16 @@ import static io.ashlar.model.Invariants.check;
  * bits 49-63  blocks that hold data
  * </pre>
  *
- * Page 0 is a superblock: {@link #NONE} means that nothing below was ever written, or is known any
- * more; {@link #TOMBSTONES} that all blocks below are tombstones of the version that stands beside
- * the word; {@link #LOST} that nobody knows what is below, as the node above was damaged.
+ * Disk page 0 marks special values: {@link #NONE} for an unmapped subtree, {@link #TOMBSTONES} for
+ * one trimmed at the version stored with the reference, and {@link #LOST} for one whose parent was
+ * corrupt.
  */
 public final class NodeWord {
   public static final long NONE = 0;
   public static final long TOMBSTONES = 1L << 32;
   public static final long LOST = 2L << 32;
 
-  /** Nodes begin and end at multiples of this many bytes. */
+  /** The alignment of index pages and packed blocks. */
   public static final int UNIT_BYTES = 16;
 
   private static final int OFFSET_SHIFT = 32;
@@ -33,7 +33,7 @@ public final class NodeWord {
 
   private NodeWord() {}
 
-  /** Units that so many bytes take. */
+  /** Units needed for this many bytes. */
   public static int units(int bytes) {
     return (bytes + UNIT_BYTES - 1) / UNIT_BYTES;
   }
@@ -50,7 +50,7 @@ public final class NodeWord {
             && length > 0
             && length <= LENGTH_UNITS_MAX
             && mappedBlocks <= MAPPED_MAX,
-        "a node at page %s+%s of %s bytes with %s blocks",
+        "Invalid index page reference: page=%s offset=%s length=%s blocks=%s",
         place,
         offsetBytes,
         lengthBytes,
@@ -61,7 +61,7 @@ public final class NodeWord {
         | (long) mappedBlocks << MAPPED_SHIFT;
   }
 
-  /** Whether there is a node on the disk. */
+  /** Whether the reference points at a stored page. */
   public static boolean isNode(long word) {
     return (int) word != 0;
   }
@@ -78,7 +78,7 @@ public final class NodeWord {
     return ((int) (word >>> LENGTH_SHIFT) & LENGTH_UNITS_MAX) * UNIT_BYTES;
   }
 
-  /** Blocks below that held data when the node was written. */
+  /** Data blocks in the subtree when the page was written. */
   public static int mappedBlocks(long word) {
     return isNode(word) ? (int) (word >>> MAPPED_SHIFT) : 0;
   }

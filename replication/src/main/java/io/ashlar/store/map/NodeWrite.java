@@ -4,10 +4,10 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * A node as it is being written.
+ * An index page write in flight.
  *
  * @param offsetBytes in the {@link NodeBuffer}
- * @param lengthBytes 0 if there is nothing to write: the node is empty
+ * @param lengthBytes 0 for an empty page, which is not stored
  */
 public record NodeWrite(
     Node node, int offsetBytes, int lengthBytes, int mappedBlocks, boolean ofCheckpoint) {
@@ -38,7 +38,7 @@ public record NodeWrite(
     return new NodeWrite(leaf, into.added(length), length, mapped, ofCheckpoint);
   }
 
-  /** Length of the leaf's bytes; 0 if nothing has to be remembered of it. */
+  /** Encodes a leaf and returns its length, or 0 if it is empty. */
   static int encoded(Leaf leaf, ByteBuffer into, int at) {
     int length = NodeCodec.encode(leaf, leaf.map.letGo(), into, at);
     return length == NodeCodec.EMPTY_LEAF_BYTES ? 0 : length;

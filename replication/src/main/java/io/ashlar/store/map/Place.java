@@ -1,26 +1,26 @@
 package io.ashlar.store.map;
 
 /**
- * Where the stored bytes of a block lie on the disk, in one long, as in a {@link NodeWord}.
+ * The disk location of a block, packed into a long.
  *
  * <pre>
  * bits  0-31  disk page
  * bits 32-39  offset in it, in units of 16 bytes; 0 for what fills a page
  * </pre>
  *
- * What does not fill a page may go on in the next one. Pages 0 and 1 never hold a block.
+ * A packed block may cross a page boundary. Pages 0 and 1 never hold a block.
  */
 public final class Place {
   /** No data. */
   public static final long NONE = 0;
 
-  /** There may be data, but the node that told of it is damaged. */
+  /** Unknown, because the block's index page was corrupt. */
   public static final long LOST = 1;
 
   private static final int UNIT_SHIFT = 32;
   private static final int UNITS_IN_PAGE = 256;
 
-  /** What the entry of a packed block takes, once in its batch and once in the summary. */
+  /** The size of a block's entries in its batch and the summary. */
   private static final int UNITS_OF_ENTRIES = 6;
 
   private Place() {}
@@ -45,15 +45,14 @@ public final class Place {
     return (int) (place >>> UNIT_SHIFT);
   }
 
-  /** Whether a block's bytes lie there. */
+  /** Whether this is a real location. */
   public static boolean isData(long place) {
     return place != NONE && place != LOST;
   }
 
   /**
-   * What a block of this stored length counts for in its segment, in units of 16 bytes. A block
-   * that fills a page leaves room for its entries, as {@code payloadUnits} knows; one that is
-   * packed with others does not.
+   * A block's live size in units of 16 bytes. Packed blocks are charged for their entries; for full
+   * pages, the segment's payload capacity already allows for them.
    */
   public static int liveUnits(int storedBytes) {
     return storedBytes == UNITS_IN_PAGE * NodeWord.UNIT_BYTES

@@ -1,9 +1,9 @@
 package io.ashlar.store.map;
 
 /**
- * 4 GiB of a volume: always in memory, and written as a whole with every checkpoint. Of each of its
- * 64 nodes the highest version below, and the word. A copy shares both until one of the two is
- * changed: most of the shards of snapshots never are.
+ * The root of 4 GiB of a block map: the highest version and the reference of 64 interior pages.
+ * Always in memory, and stored in every checkpoint. Copies are copy-on-write, since most snapshot
+ * roots never change. Loop thread only.
  */
 public final class Shard {
   static final int MIDS_SHIFT = 6;
@@ -18,7 +18,7 @@ public final class Shard {
   private long[] words;
   private boolean shared;
 
-  /** What is in memory below it; null for as long as nothing ever was. */
+  /** Cached children, allocated lazily. */
   private Mid[] mids;
 
   public Shard(int number) {
@@ -31,7 +31,7 @@ public final class Shard {
     this.words = words;
   }
 
-  /** Without what is in memory below it. */
+  /** Excludes cached children. */
   Shard copy() {
     Shard copy = new Shard(number, versions, words);
     copy.shared = true;

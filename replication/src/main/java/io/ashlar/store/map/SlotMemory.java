@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Memory outside the heap in slots of one size, taken and given back. Grows, never shrinks. */
+/** An off-heap slab allocator for slots of one size. Never shrinks. Loop thread only. */
 final class SlotMemory {
   private static final int CHUNK_BYTES = 1 << 20;
 
@@ -42,7 +42,7 @@ final class SlotMemory {
   }
 
   void give(int slot) {
-    check(used > 0, "a slot given back twice");
+    check(used > 0, "Slot freed twice");
     used--;
     push(slot);
   }

@@ -1,16 +1,14 @@
 package io.ashlar.store.map;
 
 /**
- * Runs steps one after the other, each of which may be over at once or later, without going deeper
- * into the stack for those that are over at once.
+ * A trampoline: runs steps in sequence without growing the stack when they complete synchronously.
+ * Loop thread only.
  */
 public abstract class Steps {
   private boolean running;
   private boolean over;
 
-  /**
-   * Begins a step; false if there is none left. The step tells {@link #stepped} when it is over.
-   */
+  /** Starts a step, which calls {@link #stepped} on completion. Returns false if none is left. */
   protected abstract boolean step();
 
   public final void start() {

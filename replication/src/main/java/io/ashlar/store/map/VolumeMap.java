@@ -13,14 +13,13 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * A map of one replica as of the last applied entry of the log: a tree of three levels with fixed
- * places, {@link Shard}, {@link Mid} and {@link Leaf}. One tells what the volume holds now, and one
- * more for each snapshot what is there only for that: data that was replaced goes from the former
- * to the latter ({@link Keeper}). The methods here need what they touch to be in memory ({@link
- * MapCache#hold}); only {@link #assign} creates it where it can.
+ * The block map of a volume or snapshot: a three-level radix tree of {@link Shard}, {@link Mid} and
+ * {@link Leaf}. Replaced blocks move to the map that the {@link Keeper} selects. Invariant: it
+ * reflects exactly the applied log entries. Callers pin the pages they use ({@link MapCache#hold}).
+ * Loop thread only.
  */
 public final class VolumeMap {
-  /** Extents that a node above leaves tells of. */
+  /** Extents per interior page. */
   public static final int EXTENTS_IN_NODE = Mid.LEAVES;
 
   private static final int MID_BLOCKS_SHIFT = EXTENT_SHIFT + Mid.LEAVES_SHIFT;
@@ -38,8 +37,8 @@ public final class VolumeMap {
 
   /**
    * @param replica its number on this disk
-   * @param snapshot number of the snapshot that has what is here; 0: the volume
-   * @param keeper of what goes from here
+   * @param snapshot the owning snapshot; 0 for the volume
+   * @param keeper selects the snapshot for replaced blocks
    */
   public VolumeMap(MapCache cache, int replica, int snapshot, Keeper keeper) {
     this.cache = cache;
@@ -56,7 +55,7 @@ public final class VolumeMap {
     return snapshot;
   }
 
-  /** Tells the maps on a disk apart. */
+  /** Unique among the maps of a disk. */
   long id() {
     return Address.of(snapshot, replica);
   }
@@ -66,20 +65,17 @@ public final class VolumeMap {
     return mappedBlocks;
   }
 
-  /**
-   * What the data takes on the disk, in units of 16 bytes; what was trimmed or deleted as a whole
-   * counts until the reclaimer has been there.
-   */
+  /** Disk usage in units of 16 bytes, including dead subtrees that await reclamation. */
   public long storedUnits() {
     return storedUnits;
   }
 
-  /** Whether any block was ever sealed. */
+  /** Whether any block was ever compressed or encrypted. */
   boolean sealed() {
     return sealed;
   }
 
-  /** Data that was trimmed as a whole has been let go of. */
+  /** Accounts for reclaimed data of a dead subtree. */
   public void reclaimed(int units) {
     storedUnits -= units;
   }
@@ -89,7 +85,7 @@ public final class VolumeMap {
     return highestVersion;
   }
 
-  /** Tombstones up to this version are as good as unmapped. */
+  /** The tombstone horizon: tombstones up to this version count as unmapped. */
   public long letGo() {
     return letGo;
   }
@@ -98,7 +94,7 @@ public final class VolumeMap {
     letGo = Math.max(letGo, upToVersion);
   }
 
-  /** What a checkpoint has kept. */
+  /** Restores the state from a checkpoint. */
   public void restore(FrozenMaps.FrozenMap kept) {
     mappedBlocks = kept.mappedBlocks();
     highestVersion = kept.highestVersion();
@@ -112,7 +108,7 @@ public final class VolumeMap {
     return shards.values();
   }
 
-  // ---- where things are
+  // ---- navigation
 
   static int indexInMid(long extent) {
     return (int) extent & (Mid.LEAVES - 1);
@@ -130,7 +126,7 @@ public final class VolumeMap {
     return (int) midNumber & (Shard.MIDS - 1);
   }
 
-  /** The node above this extent if it is in memory, else null. */
+  /** The extent's interior page if cached, otherwise null. */
   Mid mid(long extent) {
     long number = extent >>> Mid.LEAVES_SHIFT;
     Shard shard = shard(number);
@@ -142,24 +138,26 @@ public final class VolumeMap {
     return mid == null ? null : mid.leaf(indexInMid(extent));
   }
 
-  /** Word of the node above this extent. */
+  /** The reference to the extent's interior page. */
   public long midWord(long extent) {
     long number = extent >>> Mid.LEAVES_SHIFT;
     Shard shard = shard(number);
     return shard == null ? NodeWord.NONE : shard.word(indexInShard(number));
   }
 
-  /** First extent of a node above leaves. */
+  /** The first extent of an interior page. */
   public static long firstExtentOf(long mid) {
     return mid << Mid.LEAVES_SHIFT;
   }
 
-  /** Which node above leaves the extent is in. */
+  /** The number of the extent's interior page. */
   public static long midOf(long extent) {
     return extent >>> Mid.LEAVES_SHIFT;
   }
 
-  /** How many extents from this one on are tombstones of one version by one word; 0 if not so. */
+  /**
+   * The extents from this one to the end of an interior page that was trimmed whole; otherwise 0.
+   */
   public long wholeTombstones(long extent) {
     boolean whole = mid(extent) == null && midWord(extent) == NodeWord.TOMBSTONES;
     return whole ? ((midOf(extent) + 1) << Mid.LEAVES_SHIFT) - extent : 0;
@@ -171,7 +169,7 @@ public final class VolumeMap {
     return shard == null ? 0 : shard.version(indexInShard(number));
   }
 
-  /** Word of this extent's leaf; the node above is in memory, or is none. */
+  /** The reference to the extent's leaf. A stored interior page must be cached. */
   public long leafWord(long extent) {
     Mid mid = mid(extent);
     return mid == null ? midWord(extent) : mid.word(indexInMid(extent));
@@ -186,10 +184,7 @@ public final class VolumeMap {
   /** Blocks {@code first} to {@code end} - 1. */
   public record Range(long first, long end) {}
 
-  /**
-   * The parts of a range, of one node above leaves each, in which there may be a block with a
-   * version above this one; all others need not be looked at.
-   */
+  /** The subranges, one per interior page, that may hold blocks above this version. */
   public List<Range> maybeAbove(long firstBlock, long endBlock, long version) {
     List<Range> found = new ArrayList<>();
     MapWalk.over(
@@ -204,8 +199,8 @@ public final class VolumeMap {
   }
 
   /**
-   * First extent at or after this one that may have a version above: it has, if the node above is
-   * in memory or says so of all its extents; -1 if there is none.
+   * The next extent that may be above this version, or -1. Exact if its interior page is cached or
+   * uniform.
    */
   public long nextExtentAbove(long version, long fromExtent) {
     long extent = fromExtent;
@@ -227,7 +222,7 @@ public final class VolumeMap {
     }
   }
 
-  /** Within one node. */
+  /** Searches one interior page. */
   private long extentOrLater(long extent, long version) {
     Mid mid = mid(extent);
     if (mid == null) {
@@ -243,9 +238,7 @@ public final class VolumeMap {
 
   // ---- reading
 
-  /**
-   * Of the block's data: {@link Place#NONE} if it has none, {@link Place#LOST} if that was lost.
-   */
+  /** The block's location, {@link Place#NONE} or {@link Place#LOST}. */
   public long place(long block) {
     long extent = block >>> EXTENT_SHIFT;
     Leaf leaf = leaf(extent);
@@ -255,13 +248,13 @@ public final class VolumeMap {
     return leafWord(extent) == NodeWord.LOST ? Place.LOST : Place.NONE;
   }
 
-  /** Null if the block is stored as it is, or has no data. */
+  /** The block's encoding; null if it is raw or has no data. */
   public BlockSeal seal(long block) {
     Leaf leaf = leaf(block >>> EXTENT_SHIFT);
     return leaf == null ? null : leaf.seal(inLeaf(block));
   }
 
-  /** Nobody knows what the block holds, because a node of the map was damaged. */
+  /** Whether the block's index page was corrupt. */
   public boolean isLost(long block) {
     return place(block) == Place.LOST;
   }
@@ -289,7 +282,7 @@ public final class VolumeMap {
     return (int) block & (EXTENT_BLOCKS - 1);
   }
 
-  /** Whether everything that there is to know of these blocks is in memory. */
+  /** Whether these blocks can be looked up without I/O. */
   public boolean isHere(long firstBlock, long endBlock) {
     for (long extent = firstBlock >>> EXTENT_SHIFT;
         extent <= (endBlock - 1) >>> EXTENT_SHIFT;
@@ -301,7 +294,7 @@ public final class VolumeMap {
     return true;
   }
 
-  /** Has these blocks' map in memory by blocking reads: for opening a disk, and for tests. */
+  /** Loads the blocks' index pages with blocking I/O. */
   public void loadNow(long firstBlock, long endBlock) {
     for (long extent = firstBlock >>> EXTENT_SHIFT;
         extent <= (endBlock - 1) >>> EXTENT_SHIFT;
@@ -315,12 +308,12 @@ public final class VolumeMap {
     }
   }
 
-  /** Told of every block of a shard that is not unmapped. */
+  /** Receives every block that is not unmapped. */
   public interface BlockVisitor {
     void block(long block, long version, long place);
   }
 
-  /** Goes through a shard by blocking reads: for looking at a disk. */
+  /** Traverses a shard with blocking I/O, for inspection. */
   public void visitNow(int shardNumber, BlockVisitor visitor) {
     Shard shard = shards.get(shardNumber);
     for (int i = 0; i < Shard.MIDS; i++) {
@@ -343,9 +336,9 @@ public final class VolumeMap {
     }
   }
 
-  // ---- changing
+  // ---- updates
 
-  /** The block's data is here now; {@code seal} is null if it is stored as it is. */
+  /** Maps a block to a location; {@code seal} is null for a raw block. */
   public void put(long block, long version, long place, int crc, BlockSeal seal) {
     long extent = block >>> EXTENT_SHIFT;
     Leaf leaf = leafForWrite(extent);
@@ -367,7 +360,7 @@ public final class VolumeMap {
     raise(leaf.mid, leaf.index, version);
   }
 
-  /** Gives the block's data, which is about to go, to the snapshot that needs it. */
+  /** Passes a block that is being replaced to the snapshot that needs it. */
   private static void keep(Keeper keeper, Leaf leaf, int i, long by) {
     VolumeMap other = leaf.page(i) == 0 ? null : keeper.keeperOf(leaf.version(i), by);
     if (other != null) {
@@ -381,16 +374,16 @@ public final class VolumeMap {
   }
 
   /**
-   * Nobody knows what the block holds, unless something is here.
+   * Marks a block as lost unless it has data.
    *
-   * @param extentVersion of where it was: an extent without one is taken for empty when the
-   *     snapshot is given up or its shard moves, and older snapshots would read zeros
+   * @param extentVersion from the source map. Merges and shard moves skip extents without a
+   *     version, after which older snapshots would read zeros
    */
   public void putLost(long block, long extentVersion) {
     Leaf leaf = leafForWrite(block >>> EXTENT_SHIFT);
     cache.modify(leaf);
     int i = inLeaf(block);
-    if (leaf.page(i) == 0) { // else it is known what the snapshot holds
+    if (leaf.page(i) == 0) { // otherwise the snapshot's block is known
       mappedBlocks++;
       leaf.set(i, 0, (int) Place.LOST, 0);
       raise(leaf.mid, leaf.index, Math.max(Version.NONE + 1, extentVersion));
@@ -409,7 +402,7 @@ public final class VolumeMap {
     cache.store().blockLive(leaf.page(i), units);
   }
 
-  /** The block's data has moved, unless it is not there any more; all else is as it was. */
+  /** Relocates a block if it is still at {@code from}. */
   public boolean move(long block, long from, long to) {
     if (place(block) != from) {
       return false;
@@ -423,20 +416,20 @@ public final class VolumeMap {
     return true;
   }
 
-  /** The same when the log is read again, which does not say where the data was. */
+  /** Relocates a block by version during replay, where the old location is unknown. */
   public boolean moveVersion(long block, long version, long to) {
     long from = place(block);
     return Place.isData(from) && version(block) == version && move(block, from, to);
   }
 
-  /** A leaf that was not known to hold lost blocks does, instead of what its word said. */
+  /** Marks all blocks of a leaf as lost and corrects the block count. */
   void lost(Leaf leaf, long word) {
     leaf.lose();
     mappedBlocks += EXTENT_BLOCKS - NodeWord.mappedBlocks(word);
     cache.modify(leaf);
   }
 
-  /** All that is known of a node above leaves is the version in the shard. */
+  /** Marks all leaves of an interior page as lost; only the version in the root survives. */
   void lost(Mid mid, long word) {
     mid.fill(mid.shard.version(mid.index), NodeWord.LOST);
     mappedBlocks -= NodeWord.mappedBlocks(word);
@@ -450,7 +443,7 @@ public final class VolumeMap {
 
   private void raise(Mid mid, int index, long version) {
     if (version > mid.version(index) && mid.word(index) == NodeWord.TOMBSTONES) {
-      // The word's tombstones have the extent's version: from now on they need a leaf of their own.
+      // Implicit tombstones share the extent's version, so they need a leaf before it rises.
       cache.modify(cache.leafNow(this, mid.firstExtent() + index));
     }
     note(mid, index, version);
@@ -467,7 +460,7 @@ public final class VolumeMap {
     highestVersion = Math.max(highestVersion, version);
   }
 
-  /** The extents have at least this version. */
+  /** Raises extents to at least this version. */
   public void raise(long firstExtent, long endExtent, long version) {
     for (long extent = firstExtent; extent < endExtent; extent++) {
       Mid mid = mid(extent);
@@ -476,15 +469,14 @@ public final class VolumeMap {
   }
 
   /**
-   * All blocks of the range become tombstones of this version, or unmapped if it is 0. Whole nodes
-   * are looked into only if snapshots may need what they tell of: their words say it, and what they
-   * pointed at is reclaimed later.
+   * Makes the range tombstones of this version, or unmapped for 0. Fully covered subtrees are
+   * detached unread and reclaimed later, unless a snapshot may need their blocks.
    */
   public void assign(long first, long end, long version) {
     assign(keeper, first, end, version);
   }
 
-  /** All blocks of the range become unmapped, and no snapshot gets what they held. */
+  /** Unmaps a range without passing its blocks to snapshots. */
   public void forget(long first, long end) {
     assign(Keeper.NONE, first, end, 0);
   }
@@ -503,7 +495,7 @@ public final class VolumeMap {
     highestVersion = Math.max(highestVersion, version);
   }
 
-  /** A whole node that is not in memory; false if its extents have to be looked at. */
+  /** Trims an uncached interior page whole; returns false if it must be loaded. */
   private boolean assignMid(Keeper to, long firstExtent, long version) {
     long word = midWord(firstExtent);
     if (mid(firstExtent) != null || !fitsWhole(firstExtent, version) || looksBelow(to, word)) {
@@ -520,7 +512,7 @@ public final class VolumeMap {
     return true;
   }
 
-  /** Whether a range may be noted in the word of a whole node, as far as versions go. */
+  /** Whether the versions allow one reference to represent the whole trimmed page. */
   private boolean fitsWhole(long firstExtent, long version) {
     return version == 0
         ? midWord(firstExtent) == NodeWord.NONE
@@ -532,19 +524,19 @@ public final class VolumeMap {
     return !to.isEmpty() && (data || word == NodeWord.LOST);
   }
 
-  /** Whether {@link #assign} does all extents of the node above this one without any of them. */
+  /** Whether {@link #assign} can skip loading this interior page. */
   boolean assignsWholeMid(long firstExtent, long version) {
     return fitsWhole(firstExtent, version) && !looksBelow(keeper, midWord(firstExtent));
   }
 
-  /** Whether {@link #assign} does a whole extent without the leaf that has this word. */
+  /** Whether {@link #assign} can skip loading this leaf. */
   boolean assignsWholeLeaf(long word) {
     return !looksBelow(keeper, word);
   }
 
   /**
-   * How far {@link #assign} should go at once: to the end of this node above leaves if snapshots
-   * may need what is there, else to the first one where they may.
+   * The end of the next {@link #assign} step: one interior page if snapshots may need its blocks,
+   * otherwise everything up to the next such page.
    */
   public long assignedAtOnce(long first, long end) {
     if (keeper.isEmpty()) {
@@ -560,7 +552,7 @@ public final class VolumeMap {
     return extent < 0 ? end : Math.min(end, firstExtentOf(midOf(extent)) << EXTENT_SHIFT);
   }
 
-  /** Whether snapshots may need something of what the node above this extent tells of. */
+  /** Whether snapshots may need blocks under this extent's interior page. */
   public boolean mayBeKept(long extent) {
     return !keeper.isEmpty() && (mid(extent) != null || looksBelow(keeper, midWord(extent)));
   }
@@ -615,12 +607,12 @@ public final class VolumeMap {
   }
 
   /**
-   * Has a node written anew if it lies there; it, or the node above a leaf, is held in memory, or
-   * is not there any more.
+   * Marks an index page dirty if it is stored at this location. The caller has pinned it, if it
+   * exists.
    *
-   * @param above not a leaf
-   * @param number which one of its level
-   * @return whether it lies there
+   * @param above whether it is an interior page
+   * @param number within its level
+   * @return whether it is stored there
    */
   public boolean rewriteIfAt(boolean above, long number, int place, int offsetBytes) {
     Node node = nodeAt(above, number, place, offsetBytes);
@@ -630,7 +622,7 @@ public final class VolumeMap {
     return node != null;
   }
 
-  /** Whether a node lies there, under the same conditions. */
+  /** Like {@link #rewriteIfAt}, without marking the page. */
   public boolean isAt(boolean above, long number, int place, int offsetBytes) {
     return nodeAt(above, number, place, offsetBytes) != null;
   }
@@ -647,7 +639,7 @@ public final class VolumeMap {
     return there ? node : null;
   }
 
-  /** The replica or the snapshot is deleted: nothing that is here is live any more. */
+  /** Releases all blocks and index pages of a deleted replica or snapshot. */
   public void drop() {
     for (Shard shard : shards.values()) {
       for (int i = 0; i < Shard.MIDS; i++) {

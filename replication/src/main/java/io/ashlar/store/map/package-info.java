@@ -1,6 +1,6 @@
 /**
- * The map of a replica: where each block is, in nodes that lie in the log and are cached in memory
- * within a budget. Knows nothing of segments and batches: what it needs of the log is {@link
+ * The block map: a radix tree of index pages ("nodes" in the public types), stored in the log and
+ * cached within a memory budget. It reaches the log only through {@link
  * io.ashlar.store.map.NodeStore}. Loop thread only.
  */
 package io.ashlar.store.map;

@@ -8,9 +8,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Moves everything off a disk, shard after shard. A replica that cannot move one keeps no other
- * from it: where there is no room for a shard, or while a copy is being brought in sync. Ends
- * before that if the disk goes, or stays. Loop thread only.
+ * Evacuates a disk one shard at a time, until it is empty, fails or the drain is cancelled. A
+ * replica that is resyncing or does not fit elsewhere never blocks the others. Loop thread only.
  */
 final class DiskDrain {
   private static final long RETRY_NANOS = 1_000_000_000L;
@@ -19,11 +18,11 @@ final class DiskDrain {
   private final PoolDisk disk;
   private final ReplicaStore.Callback done;
 
-  /** They have a shard for which there is no room. */
+  /** Replicas with a shard that fits on no other disk. */
   private final Set<PoolReplica> stuck = new HashSet<>();
 
   /**
-   * @param done as of {@link DiskPool#drain}
+   * @param done see {@link DiskPool#drain}
    */
   DiskDrain(DiskPool pool, PoolDisk disk, ReplicaStore.Callback done) {
     this.pool = pool;
@@ -35,7 +34,7 @@ final class DiskDrain {
     return !disk.isGone() && disk.isDraining();
   }
 
-  /** First call, and after each shard. */
+  /** Starts the next move, or finishes. */
   void goOn() {
     Deque<PoolReplica> there = new ArrayDeque<>(pool.thatNeed(disk));
     if (!isWanted() || there.isEmpty()) {
@@ -46,7 +45,7 @@ final class DiskDrain {
     }
   }
 
-  /** It may be wanted again since. */
+  /** A cancelled drain may have been resumed meanwhile. */
   private void end() {
     if (isWanted() && !pool.thatNeed(disk).isEmpty()) {
       stuck.clear();
@@ -56,7 +55,7 @@ final class DiskDrain {
     }
   }
 
-  /** The disk may have gone with what the one before had there, or stay by now. */
+  /** The disk may have failed, or the drain been cancelled, during the previous attempt. */
   private void moveOneOf(Deque<PoolReplica> left) {
     left.removeIf(replica -> !pool.has(replica));
     if (!isWanted()) {

@@ -36,7 +36,7 @@ import java.util.TreeSet;
  * is the only one that comes back. Loop thread only.
  */
 public final class DiskPool implements StoreEngine {
-  /** Disks in a pool at most. */
+  /** The largest number of disks in a pool. */
   public static final int DISKS_MAX = Spread.DISKS_MAX;
 
   private static final long CREATION_NANOS = 10_000_000L;
@@ -50,7 +50,7 @@ public final class DiskPool implements StoreEngine {
   private final PoolOptions options;
   private Known kept;
 
-  /** Until then replicas may not have noted yet what disks that had all failed have forgotten. */
+  /** Until recovery ends, replicas may not have recorded that failed disks lost unsynced writes. */
   private boolean settled;
 
   private boolean keeping;
@@ -66,10 +66,10 @@ public final class DiskPool implements StoreEngine {
   }
 
   /**
-   * Takes opened disks over; the caller closes them if this fails. Blocking.
+   * Takes ownership of the stores on success. Blocking.
    *
-   * @throws StoreOpenException if disks are missing of which nobody knows whether they have newer
-   *     data, or there are too many, or two with the same id
+   * @throws StoreOpenException if missing disks may hold newer data, there are too many disks, or
+   *     two have the same id
    */
   public static DiskPool open(
       List<LogStore> stores,
@@ -119,7 +119,7 @@ public final class DiskPool implements StoreEngine {
     timers.after(0, this::settle);
   }
 
-  /** Disks that were not in use become so once every replica has its state on them. */
+  /** New and returning disks enter the roster once every replica's metadata is on them. */
   private void settle() {
     List<PoolReplica> waiting =
         replicas.values().stream().filter(replica -> !replica.isSettled()).toList();
@@ -140,13 +140,11 @@ public final class DiskPool implements StoreEngine {
     keepRoster();
   }
 
-  // ---- the disks
-
   private List<Long> ids() {
     return disks.stream().filter(disk -> !disk.isGone()).map(PoolDisk::id).toList();
   }
 
-  /** Disks that are there. */
+  /** The working disks. */
   List<PoolDisk> disks() {
     return disks.stream().filter(disk -> !disk.isGone()).toList();
   }
@@ -155,7 +153,7 @@ public final class DiskPool implements StoreEngine {
     return ids();
   }
 
-  /** An operation on the disk has failed. */
+  /** Takes a failed or removed disk out of service. */
   void diskFailed(PoolDisk disk) {
     if (disk.isGone() || closed) {
       return;
@@ -163,7 +161,7 @@ public final class DiskPool implements StoreEngine {
     disk.goes();
     keepRoster();
     for (PoolReplica replica : List.copyOf(replicas.values())) {
-      // Where it had no shard, a flush or the copy of one may still have waited for it.
+      // A flush or shard move may have depended on a disk that held no shard.
       if (replica.diskGone(disk) || disk.store().failed()) {
         listener.partLost(replica.meta().volume());
       }
@@ -171,9 +169,9 @@ public final class DiskPool implements StoreEngine {
   }
 
   /**
-   * Takes another disk into use, which has nothing of ours on it; takes it over.
+   * Adds a disk without replicas, taking ownership of it.
    *
-   * @param done OK: it is in use. Else it is not, and closed
+   * @param done OK if the disk is in use; otherwise it is closed
    */
   public void add(LogStore store, ReplicaStore.Callback done) {
     PoolDisk disk = new PoolDisk(store);
@@ -200,7 +198,7 @@ public final class DiskPool implements StoreEngine {
     came.done(Result.OK);
   }
 
-  /** One that has failed meanwhile is let go, so that it can be added again. */
+  /** Closes a disk that failed while being added, so that it can be added again. */
   private void added(PoolDisk disk, ReplicaStore.Callback done) {
     if (disk.isGone()) {
       close(disk, closed -> done.done(Result.FAILED));
@@ -210,10 +208,10 @@ public final class DiskPool implements StoreEngine {
   }
 
   /**
-   * Moves everything off a disk, in use; it gets nothing new from now on, until {@link #stays}.
+   * Moves all shards off a disk, online. It receives no new ones until {@link #stays}.
    *
-   * @param done OK: no replica has anything there, or it stays. NO_SPACE: the other disks have no
-   *     room for it. GONE: it has failed, or is unknown
+   * @param done OK if the disk is empty or the drain was cancelled, NO_SPACE if the other disks are
+   *     full, GONE if the disk has failed or is unknown
    */
   public void drain(long id, ReplicaStore.Callback done) {
     Optional<PoolDisk> disk = disk(id);
@@ -225,7 +223,7 @@ public final class DiskPool implements StoreEngine {
     whenEverywhere(() -> new DiskDrain(this, disk.get(), done).goOn());
   }
 
-  /** Replicas that were made while a disk was full get their state there, if it has room by now. */
+  /** First retries creating the replica parts that did not fit on a full disk. */
   private void whenEverywhere(Runnable task) {
     Map<PoolReplica, List<PoolDisk>> lacking = new LinkedHashMap<>();
     replicas.values().forEach(replica -> lacking.put(replica, replica.lacking()));
@@ -235,22 +233,22 @@ public final class DiskPool implements StoreEngine {
     came.done(Result.OK);
   }
 
-  /** The disk gets nothing new, as if a drain had begun, and one that was to end goes on. */
+  /** Marks the disk as draining, which also resumes a cancelled drain that has not yet ended. */
   public void drains(long id) {
     disk(id).ifPresent(disk -> disk.drains(true));
   }
 
-  /** A drain ends where it is, and the disk is used again. */
+  /** Cancels a drain. */
   public void stays(long id) {
     disk(id).ifPresent(disk -> disk.drains(false));
   }
 
-  /** Whether it works, and gets nothing new. */
+  /** Whether the disk works and is draining. */
   public boolean isDraining(long id) {
     return disk(id).filter(PoolDisk::isDraining).isPresent();
   }
 
-  /** Whether it works, and a replica has something there, or on its way there. */
+  /** Whether the disk works, and holds or is receiving a shard. */
   public boolean isNeeded(long id) {
     return disk(id).filter(this::isNeeded).isPresent();
   }
@@ -259,12 +257,12 @@ public final class DiskPool implements StoreEngine {
     return !thatNeed(disk).isEmpty();
   }
 
-  /** Replicas that have something on the disk, or on its way there. */
+  /** Replicas with a shard on the disk or moving to it. */
   List<PoolReplica> thatNeed(PoolDisk disk) {
     return replicas.values().stream().filter(replica -> replica.needs(disk)).toList();
   }
 
-  /** Whether it was not deleted. */
+  /** Whether the replica still exists. */
   boolean has(PoolReplica replica) {
     return replicas.get(replica.meta().volume()) == replica;
   }
@@ -281,9 +279,9 @@ public final class DiskPool implements StoreEngine {
   }
 
   /**
-   * Takes a disk out of use, and closes it; one that has failed too.
+   * Removes and closes a drained or failed disk.
    *
-   * @param done OK: it is out. GONE: it still has shards (drain it), is unknown, or is the last one
+   * @param done GONE if it still has shards, is unknown, or is the last one
    */
   public void remove(long id, ReplicaStore.Callback done) {
     Optional<PoolDisk> failed =
@@ -304,11 +302,11 @@ public final class DiskPool implements StoreEngine {
   private void removeOncePlaced(PoolDisk disk, ReplicaStore.Callback done) {
     List<PoolReplica> all = List.copyOf(replicas.values());
     Gather placed = new Gather(all.size() + 1, ignored -> removeUnused(disk, done));
-    all.forEach(replica -> replica.respread(old -> old, placed)); // what was being placed is now
+    all.forEach(replica -> replica.respread(old -> old, placed)); // waits for pending placements
     placed.done(Result.OK);
   }
 
-  /** A replica that is being made may get a part there, and waits for that. */
+  /** Waits for replica creations, which may put a part on the disk. */
   private void removeUnused(PoolDisk disk, ReplicaStore.Callback done) {
     if (!creating.isEmpty()) {
       after(CREATION_NANOS, () -> removeUnused(disk, done));
@@ -323,7 +321,7 @@ public final class DiskPool implements StoreEngine {
     whenRosterIsKept(() -> close(disk, done));
   }
 
-  /** Closed at once it would leave flushes, and changes of a replica's state, without an answer. */
+  /** Waits for in-flight operations, which a closed disk would never complete. */
   private void close(PoolDisk disk, ReplicaStore.Callback done) {
     disk.afterAnswers(
         () ->
@@ -335,7 +333,10 @@ public final class DiskPool implements StoreEngine {
                 }));
   }
 
-  /** The last disk stays in it, as one that has failed: nobody has anything newer. */
+  /**
+   * Persists changes. If all disks have failed, the last ones stay listed: they have the newest
+   * data.
+   */
   private void keepRoster() {
     List<Long> inUse = disks().stream().filter(PoolDisk::isInUse).map(PoolDisk::id).toList();
     List<Long> now = failed() ? kept.disks() : inUse;
@@ -359,7 +360,7 @@ public final class DiskPool implements StoreEngine {
     }
   }
 
-  /** Runs the task once no disk that has failed is in the roster; perhaps at once. */
+  /** Runs the task once the durable roster excludes all failed disks, possibly inside the call. */
   void whenRosterIsKept(Runnable task) {
     if (keeping) {
       whenKept.add(task);
@@ -368,12 +369,12 @@ public final class DiskPool implements StoreEngine {
     }
   }
 
-  /** Of the first change of a replica's state after a change of disks. */
+  /** The lowest metadata sequence of the current roster epoch. */
   long firstSequence() {
     return (long) kept.epoch() << Integer.SIZE;
   }
 
-  /** Chooses among these disks, with what all replicas have on them. */
+  /** An allocator over these disks that counts the shards of all replicas. */
   Emptiest emptiest(List<PoolDisk> candidates) {
     Emptiest emptiest = new Emptiest(candidates);
     for (PoolReplica replica : replicas.values()) {
@@ -385,8 +386,6 @@ public final class DiskPool implements StoreEngine {
   PayloadPool payloads() {
     return payloads;
   }
-
-  // ---- the engine
 
   @Override
   public void listen(Listener next) {
@@ -408,7 +407,7 @@ public final class DiskPool implements StoreEngine {
     VolumeId volume = meta.volume();
     check(
         !replicas.containsKey(volume) && creating.add(volume),
-        "the pool has a replica of %s already",
+        "The pool already has a replica of %s",
         volume);
     Spread spread =
         Spread.blank(options.shardShift(), meta.sizeBytes())
@@ -447,7 +446,7 @@ public final class DiskPool implements StoreEngine {
     later(() -> made.done(all.isEmpty() ? Result.FAILED : Result.OK));
   }
 
-  /** A disk that came meanwhile, or was full, has no part of it yet. */
+  /** A disk that was full, or was added meanwhile, still lacks its part. */
   private void created(PoolReplica replica, ReplicaStore.Callback done) {
     replicas.put(replica.meta().volume(), replica);
     if (replica.isSettled()) {
@@ -486,7 +485,7 @@ public final class DiskPool implements StoreEngine {
     disk.store().delete(volume, disk.asked(result -> done.done(seen(disk, result))));
   }
 
-  /** What a disk's result means for its replica; a failed disk is noted. */
+  /** Maps a disk's result to the replica's, taking a failed disk out of service. */
   Result seen(PoolDisk disk, Result result) {
     if (result != Result.FAILED) {
       return result;
@@ -530,12 +529,12 @@ public final class DiskPool implements StoreEngine {
     return disks.stream().allMatch(PoolDisk::isGone);
   }
 
-  /** Number of disks that are there. */
+  /** The number of working disks. */
   public int size() {
     return disks().size();
   }
 
-  /** All disks that were opened, failed ones too, for figures and operators. */
+  /** All open disks, including failed ones. */
   public List<LogStore> stores() {
     return disks.stream().map(PoolDisk::store).toList();
   }

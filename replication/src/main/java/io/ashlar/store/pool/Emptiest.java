@@ -6,9 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Deals shards to disks: each to the one that has the least of them for its size, whosever they
- * are, and the less room is left the less. Volumes are thin, so what is written by now says little
- * of what will be.
+ * Assigns each new shard to the disk with the fewest shards per free byte. With thin provisioning,
+ * current usage alone predicts little. Loop thread only.
  */
 final class Emptiest {
   private final Map<PoolDisk, Long> shards = new LinkedHashMap<>();
@@ -17,12 +16,12 @@ final class Emptiest {
     candidates.forEach(disk -> shards.put(disk, 0L));
   }
 
-  /** A replica has so many there already. */
+  /** Counts existing shards. */
   void counts(PoolDisk disk, int more) {
     shards.computeIfPresent(disk, (same, count) -> count + more);
   }
 
-  /** The disk for one more; empty if there is none. */
+  /** The disk for the next shard; empty without candidates. */
   Optional<PoolDisk> next() {
     PoolDisk best = null;
     for (PoolDisk disk : shards.keySet()) {
@@ -34,7 +33,7 @@ final class Emptiest {
     return Optional.ofNullable(best);
   }
 
-  /** One that is full gets none for as long as there is another one. */
+  /** A full disk is chosen last. */
   private double weight(PoolDisk disk) {
     double capacity = disk.capacityBytes();
     double free = Math.max(1, disk.space().freeBytes());

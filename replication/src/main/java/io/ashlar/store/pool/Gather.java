@@ -3,21 +3,21 @@ package io.ashlar.store.pool;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
 
-/** Waits for several operations and tells the worst of their results. Loop thread only. */
+/** A fan-in that completes with the worst result of several operations. Loop thread only. */
 final class Gather implements ReplicaStore.Callback {
   private final ReplicaStore.Callback done;
   private Result worst = Result.OK;
   private int outstanding;
 
   /**
-   * @param count of operations that are going to tell this
+   * @param count the number of results to wait for
    */
   Gather(int count, ReplicaStore.Callback done) {
     this.outstanding = count;
     this.done = done;
   }
 
-  /** Before the last one has told. */
+  /** Expects one more result. Must precede the last completion. */
   void oneMore() {
     outstanding++;
   }

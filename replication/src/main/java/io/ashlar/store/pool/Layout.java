@@ -7,17 +7,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Which disk to ask about a block, as of the durable spread. Loop thread only. */
+/**
+ * Routes block ranges to disks. Invariant: routing follows only the durable shard table ({@link
+ * Spread}), plus mirroring for a running move. Loop thread only.
+ */
 final class Layout {
   private Spread spread = Spread.NONE;
 
-  /** By the number of the disk in the spread; null where it is not there. */
+  /** Indexed by shard table slot; null for a missing disk. */
   private PoolDisk[] bySlot = {};
 
   private boolean complete;
   private Optional<ShardMove> move = Optional.empty();
 
-  /** The spread or the disks that are there have changed. */
+  /** Call when the shard table or the working disks change. */
   void update(Spread next, Set<PoolDisk> there) {
     spread = next;
     bySlot = new PoolDisk[spread.disks().size()];
@@ -42,23 +45,23 @@ final class Layout {
     return spread;
   }
 
-  /** Whether every placed shard is on a disk that is there. */
+  /** Whether every allocated shard is on a working disk. */
   boolean isComplete() {
     return complete;
   }
 
-  /** Until a move is over, the old disk may still be the one that has the shard. */
+  /** Both disks of a move are needed until it ends. */
   boolean needs(PoolDisk disk) {
     return spread.countOn(disk.id()) > 0 || move.filter(it -> it.involves(disk)).isPresent();
   }
 
-  /** Null if the block is nowhere, or its disk is gone. */
+  /** Null if the shard is unallocated or its disk is missing. */
   PoolDisk diskOf(long block) {
     int slot = spread.slot(shardOf(block));
     return slot < 0 ? null : bySlot[slot];
   }
 
-  /** Whether one of these shards is nowhere, and some disk may still drop what it has of it. */
+  /** Whether the range has a shard without a disk whose aborted move is still cleaning up. */
   boolean isLeaving(long first, long end) {
     return move.map(ShardMove::shard)
         .filter(shard -> shard >= shardOf(first) && shard <= shardOf(end - 1))
@@ -66,7 +69,7 @@ final class Layout {
         .isPresent();
   }
 
-  /** The same of one shard: it was moving when its disk went. */
+  /** Whether the shard's disk failed during a move that has not ended. */
   boolean isLeaving(int shard) {
     return move.filter(it -> it.shard() == shard).isPresent()
         && diskOf(spread.firstBlock(shard)) == null;
@@ -86,8 +89,8 @@ final class Layout {
   }
 
   /**
-   * The range in stretches, ascending; nearly always one. What snapshots have of a shard is where
-   * the shard is.
+   * Splits a range by disk, in ascending order. Snapshot blocks are on the same disk as their
+   * shard.
    */
   List<Stretch> stretches(long first, long end) {
     long snapshot = first - Address.block(first);

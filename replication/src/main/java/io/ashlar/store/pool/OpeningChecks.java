@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Which sets of disks a pool refuses to open, and why. */
+/** Rejects sets of disks that are unsafe to open as a pool. Stateless. */
 final class OpeningChecks {
   private OpeningChecks() {}
 
@@ -47,8 +47,7 @@ final class OpeningChecks {
   }
 
   /**
-   * Blank disks in the place of all that a node had: more likely something is not mounted. Unless
-   * they had failed; then that is what their owner was asked for.
+   * Finding only blank disks suggests a missing mount, unless the previous disks had all failed.
    */
   static void refuseToBeginAnew(Known known) throws StoreOpenException {
     if (!known.disks().isEmpty() && !known.failed()) {

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** What a replica has on each disk of the pool. Loop thread only. */
+/** A replica's part on each disk, with fan-out over them. Loop thread only. */
 final class Parts {
   private final DiskPool pool;
   private final Map<PoolDisk, LogReplica> byDisk;
 
-  /** Others that share the map see what changes here. */
+  /** The map is shared, not copied. */
   Parts(DiskPool pool, Map<PoolDisk, LogReplica> byDisk) {
     this.pool = pool;
     this.byDisk = byDisk;
@@ -24,12 +24,15 @@ final class Parts {
     byDisk.put(disk, part);
   }
 
-  /** Whether there was one. */
+  /** Returns whether the disk had a part. */
   boolean remove(PoolDisk disk) {
     return byDisk.remove(disk) != null;
   }
 
-  /** A replica that was deleted is not told which disks go; one that is closed never answers. */
+  /**
+   * Checks the disk too: deleted replicas are not notified of failures, and a closed disk never
+   * responds.
+   */
   boolean has(PoolDisk disk) {
     return byDisk.containsKey(disk) && !disk.isGone();
   }
@@ -51,7 +54,7 @@ final class Parts {
     byDisk.forEach(task);
   }
 
-  /** Asks all of them, those without shards too. */
+  /** Runs an operation on every working disk, including those without shards. */
   void onAll(BiConsumer<LogReplica, Callback> operation, Callback done) {
     Map<PoolDisk, LogReplica> there = new LinkedHashMap<>(byDisk);
     there.keySet().removeIf(PoolDisk::isGone);
@@ -60,12 +63,12 @@ final class Parts {
     pool.later(() -> gather.done(pool.failed() ? Result.FAILED : Result.OK));
   }
 
-  /** Lets the pool look at what a disk answers, then passes it on. */
+  /** Wraps a callback to track the operation and detect disk failure. */
   Callback seenOn(PoolDisk disk, Callback done) {
     return disk.asked(result -> done.done(pool.seen(disk, result)));
   }
 
-  /** What is answered for a disk that is not there. */
+  /** The result of an operation on a missing disk. */
   Result gone() {
     return pool.failed() ? Result.FAILED : Result.GONE;
   }

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Writes about shards that are nowhere yet: each waits until its shards have a place, which is
- * durable. What is about other shards does not wait. Loop thread only.
+ * Allocates shards on first write. Invariant: a write waits until the placement of its shards is
+ * durable; writes to other shards proceed. Loop thread only.
  */
 final class Placing {
   private record Waiting(long first, long end, Runnable write) {
@@ -29,20 +29,20 @@ final class Placing {
   private final Supplier<List<PoolDisk>> candidates;
   private final Consumer<Callback> vouch;
 
-  /** In order; the first one's shards are being placed. */
+  /** In submission order; the head's shards are being placed. */
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
   private boolean placing;
 
-  /** Where those shards go. */
+  /** The disks chosen for the head's shards. */
   private final Set<PoolDisk> chosen = new HashSet<>();
 
-  /** Those shards: nothing is on them before the first one that waits goes on. */
+  /** The head's new shards, which hold no data yet. */
   private final Set<Integer> unused = new HashSet<>();
 
   /**
-   * @param candidates disks that may get a shard now
-   * @param vouch makes what is in the logs known for being there
+   * @param candidates the disks that may receive a shard
+   * @param vouch appends a witness batch on each disk
    */
   Placing(
       DiskPool pool,
@@ -58,12 +58,11 @@ final class Placing {
   }
 
   /**
-   * Runs the write once all its shards have a place; in order with those that wait for that. What
-   * came after it and did not wait is before it in its disk's log, so that a log without its end
-   * would not show it: it is vouched for.
+   * Runs the write once its shards are placed. A delayed write gets a witness batch: later versions
+   * may precede it in the log, so the highest version would not reveal its loss.
    */
   void whenPlaced(long address, long endAddress, Callback done, Consumer<Callback> write) {
-    long first = Address.block(address); // of a snapshot too: it is where the volume's is
+    long first = Address.block(address); // snapshots share the volume's shards
     long end = first + endAddress - address;
     boolean mayPass =
         waiting.isEmpty() || waiting.stream().noneMatch(each -> each.overlaps(first, end));
@@ -75,7 +74,7 @@ final class Placing {
     }
   }
 
-  /** What was written there meanwhile would be lost with the disk, and nobody would know. */
+  /** A new shard may still be reassigned, which would silently drop a write that had overtaken. */
   private boolean mayGoElsewhere(long first, long end) {
     Spread spread = layout.spread();
     return !unused.isEmpty()
@@ -91,7 +90,7 @@ final class Placing {
     }
   }
 
-  /** What waits may go on. */
+  /** Resumes waiting writes. */
   void pump() {
     while (!placing && !waiting.isEmpty()) {
       Waiting next = waiting.peek();
@@ -107,7 +106,7 @@ final class Placing {
     }
   }
 
-  /** Its disk has gone before it had anything of the shard, which can just go elsewhere. */
+  /** Whether a new shard's disk failed before the first write, so that it can be reassigned. */
   private boolean isLost(int shard) {
     return unused.contains(shard) && layout.diskOf(layout.spread().firstBlock(shard)) == null;
   }
@@ -120,7 +119,7 @@ final class Placing {
     return layout.isPlaced(what.first, what.end) && !isAnyLost();
   }
 
-  /** Whether a shard is being placed there. */
+  /** Whether a shard is being placed on this disk. */
   boolean chose(PoolDisk disk) {
     return chosen.contains(disk);
   }
@@ -140,7 +139,7 @@ final class Placing {
     return next;
   }
 
-  /** If no disk could be had for it, the write finds that out for itself. */
+  /** Without a candidate disk the write proceeds and fails. */
   private void placed() {
     placing = false;
     chosen.clear();

@@ -4,14 +4,16 @@ import io.ashlar.store.LogStore;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.StoreEngine.Space;
 
-/** One disk of a pool. Loop thread only. */
+/**
+ * A disk's lifecycle state in the pool. Counts in-flight operations, so that it is never closed
+ * under one. Loop thread only.
+ */
 final class PoolDisk {
   private final LogStore store;
   private boolean gone;
   private boolean draining;
   private boolean inUse;
 
-  /** Operations that it has not answered yet. */
   private int unanswered;
 
   private Runnable whenAnswered = () -> {};
@@ -28,7 +30,7 @@ final class PoolDisk {
     return store.identity().diskId();
   }
 
-  /** It has failed: nothing is asked of it any more. */
+  /** Whether the disk has failed or was removed. */
   boolean isGone() {
     return gone;
   }
@@ -37,7 +39,7 @@ final class PoolDisk {
     gone = true;
   }
 
-  /** Every replica has its state there: what it says alone can be trusted from now on. */
+  /** Whether it has every replica's metadata, and so belongs in the roster. */
   boolean isInUse() {
     return inUse;
   }
@@ -46,7 +48,7 @@ final class PoolDisk {
     inUse = true;
   }
 
-  /** An operation on it begins; what is returned has to run once, behind its answer. */
+  /** Registers an operation. Run the result exactly once, after its callback. */
   Runnable asked() {
     unanswered++;
     return () -> {
@@ -56,7 +58,7 @@ final class PoolDisk {
     };
   }
 
-  /** The same for one whose answer goes to this: a disk that is closed before would give none. */
+  /** Registers an operation that completes through this callback. */
   Callback asked(Callback done) {
     Runnable over = asked();
     return result -> {
@@ -65,7 +67,7 @@ final class PoolDisk {
     };
   }
 
-  /** Runs the task once it has answered everything that it was asked; perhaps at once. */
+  /** Runs the task once no operation is in flight, possibly inside the call. */
   void afterAnswers(Runnable task) {
     if (unanswered == 0) {
       task.run();
@@ -79,7 +81,7 @@ final class PoolDisk {
     }
   }
 
-  /** It gets no shard any more. */
+  /** Whether the disk is excluded from shard allocation. */
   boolean isDraining() {
     return draining;
   }
@@ -88,7 +90,7 @@ final class PoolDisk {
     draining = now;
   }
 
-  /** Bytes that count for choosing a disk: all that it could hold, thin as volumes are. */
+  /** Total capacity, at least 1. */
   long capacityBytes() {
     return Math.max(1, store.space().totalBytes());
   }

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * The small state of a replica, and with it its {@link Spread}, on every disk of the pool: one
- * change after the other, each with a higher sequence, and durable once every disk that is there
- * has it and the roster names no other one. Loop thread only.
+ * Mirrors a replica's metadata and shard table ({@link Spread}) to every disk of the pool, one
+ * change at a time with increasing sequences. Invariant: a change completes only when every disk in
+ * the durable roster has it. Loop thread only.
  */
 final class PoolMeta {
   /**
@@ -47,9 +47,9 @@ final class PoolMeta {
   private boolean provisional;
 
   /**
-   * @param parts the replica's parts on the disks that are there; its owner keeps it so
-   * @param settled if not, every change waits for {@link #release}
-   * @param changed told when another state has become durable, before whoever asked for it
+   * @param parts the replica's parts on working disks, maintained by the caller
+   * @param settled if false, changes wait for {@link #release}
+   * @param changed called when a change is durable, before its own callback
    */
   PoolMeta(
       DiskPool pool,
@@ -74,7 +74,7 @@ final class PoolMeta {
     return parts.keySet().stream().anyMatch(each -> each.id() == disk);
   }
 
-  /** The replica's owner changes its state; where it lies is not the owner's business. */
+  /** Persists the protocol's metadata. The pool keeps control of the shard table. */
   void persist(ReplicaMeta next, Callback done) {
     change(
         old -> {
@@ -94,7 +94,7 @@ final class PoolMeta {
     return meta.incomplete().map(Incomplete::attempt);
   }
 
-  /** Another spread of the same state. */
+  /** Changes only the shard table. */
   void spread(UnaryOperator<Spread> step, Callback done) {
     change(old -> old.withSpread(step.apply(old.spread())), done);
   }
@@ -108,12 +108,12 @@ final class PoolMeta {
     pump();
   }
 
-  /** Has what was found on all disks, though every change still waits. */
+  /** Writes the recovered metadata to all disks while other changes still wait. */
   void align(Callback done) {
     write(new Change(old -> old, done));
   }
 
-  /** The disks are ready for it: what was found goes to all of them, before anything else. */
+  /** Ends recovery: writes the metadata to all disks, then runs the waiting changes. */
   void release(Callback done) {
     held = false;
     changes.addFirst(new Change(old -> old, done));
@@ -167,10 +167,10 @@ final class PoolMeta {
    * @param except a disk that has the state already, or null
    */
   private void writeAll(ReplicaMeta full, PoolDisk except, Change change) {
-    // Map.copyOf would have another order in each process, and a seed would not repeat.
+    // Map.copyOf iterates in a random order, which would break deterministic simulation.
     Map<PoolDisk, LogReplica> there = new LinkedHashMap<>(parts);
     there.remove(except);
-    there.keySet().removeIf(PoolDisk::isGone); // a replica that was deleted is not told of it
+    there.keySet().removeIf(PoolDisk::isGone); // deleted replicas are not notified of failures
     Gather written =
         new Gather(there.size() + 1, ignored -> pool.whenRosterIsKept(() -> written(full, change)));
     for (Map.Entry<PoolDisk, LogReplica> part : there.entrySet()) {
@@ -181,7 +181,7 @@ final class PoolMeta {
     pool.later(() -> written.done(Result.OK));
   }
 
-  /** Disks that did not take it have failed, and are out of the roster. */
+  /** Disks that did not store the change have failed and left the roster. */
   private void written(ReplicaMeta full, Change change) {
     writing = false;
     if (parts.isEmpty()) {

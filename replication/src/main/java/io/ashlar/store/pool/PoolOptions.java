@@ -1,9 +1,9 @@
 package io.ashlar.store.pool;
 
 /**
- * How a pool spreads replicas.
+ * How a pool shards replicas.
  *
- * @param shardShift binary logarithm of the blocks in a shard; a whole number of extents
+ * @param shardShift binary logarithm of the blocks in a shard, at least one extent
  */
 public record PoolOptions(int shardShift) {
   /** Shards of 4 GiB. */

@@ -18,11 +18,11 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Questions to a replica on several disks: asked of its parts, and the answers put together. Loop
- * thread only.
+ * Scatter-gather reads and scans over a replica's disks. Tracks them, so that a shard move never
+ * drops data under a reader. Loop thread only.
  */
 final class PoolReads {
-  /** A question about blocks of one part. */
+  /** A read or peek of one part. */
   interface Look {
     void at(LogReplica part, long firstBlock, int count, ReadCallback done);
   }
@@ -39,7 +39,7 @@ final class PoolReads {
     this.layout = layout;
   }
 
-  /** Runs the task once every question that was asked before has its answer. */
+  /** Runs the task once all earlier reads have completed. */
   void afterThese(Runnable task) {
     underWay.afterThese(task);
   }
@@ -101,11 +101,11 @@ final class PoolReads {
     done.done(Result.OK, whole);
   }
 
-  /** Of a replica that is not complete: of what is there. */
+  /** An incomplete replica reports its remaining shards. */
   void above(long version, TailCallback done) {
     List<TailEntry> tail = new ArrayList<>();
     Runnable over = underWay.begin();
-    Layout asked = new Layout(); // a shard may change its disk between the answers of the two
+    Layout asked = new Layout(); // a shard may move between two disks' responses
     asked.update(layout.spread(), parts.disks());
     parts.onAll(
         (part, told) ->
@@ -122,7 +122,7 @@ final class PoolReads {
         });
   }
 
-  /** Without what is moving there, or was left by a move. */
+  /** Ignores partial copies and leftovers of moves. */
   private void addOwn(Layout asked, LogReplica part, TailEntry entry, List<TailEntry> tail) {
     for (Stretch stretch : asked.stretches(entry.firstBlock(), entry.endBlock())) {
       if (parts.on(stretch.disk()) == part) {
@@ -142,7 +142,7 @@ final class PoolReads {
     return highest;
   }
 
-  /** Extents of shards that were elsewhere before may be told of; that costs only another look. */
+  /** May include extents left by moved shards, which only costs an extra comparison. */
   void extentsAbove(long version, long fromExtent, int limit, ExtentsCallback done) {
     TreeMap<Long, Long> found = new TreeMap<>();
     Runnable over = underWay.begin();
@@ -165,14 +165,14 @@ final class PoolReads {
         });
   }
 
-  /** Each part told its first ones, so the first ones of all are among them. */
+  /** The lowest extents overall are among each part's lowest. */
   private static ExtentVersions first(int limit, Map<Long, Long> found) {
     return new ExtentVersions(
         found.keySet().stream().limit(limit).mapToLong(Long::longValue).toArray(),
         found.values().stream().limit(limit).mapToLong(Long::longValue).toArray());
   }
 
-  /** In turn, so that one disk's do not keep those of another out. */
+  /** Round robin, so that one disk cannot starve the others' repairs. */
   OptionalLong damagedExtent() {
     List<LogReplica> all = List.copyOf(parts.all());
     for (int i = 0; i < all.size(); i++) {
@@ -184,12 +184,12 @@ final class PoolReads {
     return OptionalLong.empty();
   }
 
-  /** What is moving counts twice. */
+  /** A moving shard counts twice. */
   long mappedBlocks() {
     return parts.all().stream().mapToLong(LogReplica::mappedBlocks).sum();
   }
 
-  /** The same. */
+  /** A moving shard counts twice. */
   long storedBytes() {
     return parts.all().stream().mapToLong(LogReplica::storedBytes).sum();
   }

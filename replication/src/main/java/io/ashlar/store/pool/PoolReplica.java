@@ -26,9 +26,9 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * A replica whose shards lie on several disks: hands every operation to the parts that it is about.
- * {@link PoolMeta} keeps its state, {@link Layout} knows which disk has what, {@link Placing} gives
- * shards their first place and {@link ShardMove} another one. Loop thread only.
+ * A replica sharded over several disks. {@link Layout} routes operations, {@link Placing} allocates
+ * shards, {@link ShardMove} migrates them, and {@link PoolMeta} persists the table. Invariant: each
+ * allocated shard has one owning disk. Loop thread only.
  */
 public final class PoolReplica implements ReplicaStore {
   private final DiskPool pool;
@@ -41,20 +41,20 @@ public final class PoolReplica implements ReplicaStore {
   private final Placing placing;
   private final UnderWay writes = new UnderWay();
 
-  /** Parts that are being made on disks. */
+  /** Part creations in flight. */
   private final UnderWay comings = new UnderWay();
 
-  /** Those disks that were not there, or full, before. */
+  /** The disks on which a part is being created. */
   private final Set<PoolDisk> coming = new HashSet<>();
 
-  /** As last asked for: what a disk that comes has to keep too. */
+  /** The latest requested list, which new parts must adopt. */
   private List<Snapshot> snapshots;
 
   private boolean settled;
 
   /**
-   * @param found its parts on the disks that are there
-   * @param stayed the disks that were in use until now without a break
+   * @param found its parts on the present disks
+   * @param stayed the disks that were continuously in the roster
    */
   PoolReplica(DiskPool pool, Map<PoolDisk, LogReplica> found, Roster.Known stayed) {
     this.pool = pool;
@@ -72,7 +72,7 @@ public final class PoolReplica implements ReplicaStore {
     changed();
   }
 
-  /** The part that knows best; parts of another incarnation are older ones. */
+  /** The part with the highest metadata sequence. */
   static LogReplica newest(Collection<LogReplica> parts) {
     return parts.stream()
         .max(Comparator.comparingLong(part -> part.meta().spread().sequence()))
@@ -85,7 +85,7 @@ public final class PoolReplica implements ReplicaStore {
 
   // ---- the disks
 
-  /** Makes the replica the same on all disks, then tells. */
+  /** Runs recovery across the disks. */
   void settle(Callback done) {
     Runnable over = comings.begin();
     settling.run(
@@ -100,19 +100,19 @@ public final class PoolReplica implements ReplicaStore {
         });
   }
 
-  /** Disks without its state that are not about to get it. */
+  /** Disks on which a part neither exists nor is being created. */
   List<PoolDisk> lacking() {
     return pool.disks().stream()
         .filter(disk -> settled && !parts.has(disk) && !coming.contains(disk))
         .toList();
   }
 
-  /** Whether its state would be lost with this disk. */
+  /** Whether this disk has the only copy of the metadata. */
   boolean isOnlyOn(PoolDisk disk) {
     return parts.disks().equals(Set.of(disk));
   }
 
-  /** The replica gets its state on a disk that is new in the pool, or was full. */
+  /** Creates a part on a disk that is new or was full. */
   void diskCame(PoolDisk disk, Callback done) {
     Runnable over = comings.begin();
     coming.add(disk);
@@ -134,14 +134,14 @@ public final class PoolReplica implements ReplicaStore {
         });
   }
 
-  /** A change that is being written does not reach that disk: alone it must not be believed. */
+  /** The new part misses any change in flight, so it must not be trusted on its own. */
   private ReplicaMeta notYetNewest() {
     ReplicaMeta meta = meta();
     Spread older = meta.spread().withSequence(meta.spread().sequence() - 1);
     return meta.withUnclean(true).withSpread(older);
   }
 
-  /** Whether it had shards there. */
+  /** Forgets a failed disk and returns whether it held shards. */
   boolean diskGone(PoolDisk disk) {
     if (!parts.remove(disk)) {
       return false;
@@ -154,8 +154,8 @@ public final class PoolReplica implements ReplicaStore {
   }
 
   /**
-   * Gives up the room it was promised there, unless that may be used at any moment. A shard need
-   * not go where there is no room: its move is given up, and the disk that has it takes the writes.
+   * Whether the reservation on a full disk can be released. Aborts a move to that disk, leaving the
+   * writes to the source.
    */
   private boolean doesWithout(PoolDisk disk) {
     if (shardsOn(disk) > 0 || placing.chose(disk)) {
@@ -165,7 +165,7 @@ public final class PoolReplica implements ReplicaStore {
     return layout.move().filter(move -> move.mayWriteTo(disk)).isEmpty();
   }
 
-  /** Whether it has shards there, or one is on its way there. */
+  /** Whether the disk holds a shard or takes part in a move. */
   boolean needs(PoolDisk disk) {
     return layout.needs(disk);
   }
@@ -174,12 +174,12 @@ public final class PoolReplica implements ReplicaStore {
     return layout.spread().countOn(disk.id());
   }
 
-  /** Disks that may get a shard now, and keep it. */
+  /** Disks that have space and are not draining. */
   private List<PoolDisk> staying() {
     return promises.candidates().stream().filter(disk -> !disk.isDraining()).toList();
   }
 
-  /** A write that has no place yet needs one, even where everything is to leave. */
+  /** Falls back to draining disks, because a first write must go somewhere. */
   private List<PoolDisk> forNewShards() {
     List<PoolDisk> staying = staying();
     return staying.isEmpty() ? promises.candidates() : staying;
@@ -201,7 +201,7 @@ public final class PoolReplica implements ReplicaStore {
     return parts.on(disk);
   }
 
-  /** The part with this block; null if it is nowhere yet or gone. */
+  /** The part with this block; null if the shard is unallocated or its disk is missing. */
   public LogReplica partOf(long block) {
     PoolDisk disk = layout.diskOf(block);
     return disk == null ? null : parts.on(disk);
@@ -210,20 +210,19 @@ public final class PoolReplica implements ReplicaStore {
   // ---- moving shards
 
   /**
-   * Moves one of its shards from a disk to another one, in use; one at a time.
+   * Moves one shard off a disk, online.
    *
-   * @param done OK: one is moved, or there was none. NO_SPACE: nothing has room for it. GONE: try
-   *     again later
+   * @param done OK if one moved or none was left, NO_SPACE if it fits nowhere, GONE to retry later
    */
   void moveOne(PoolDisk from, Callback done) {
     moveOne(from, staying(), done);
   }
 
-  /** The disk that seems the emptiest may have no room for this shard, and another one has. */
+  /** Tries each candidate, since the shard may not fit on the allocator's first choice. */
   private void moveOne(PoolDisk from, List<PoolDisk> candidates, Callback done) {
     OptionalInt shard = layout.spread().firstOn(from.id());
     if (shard.isEmpty()) {
-      Result result = needs(from) ? Result.GONE : Result.OK; // one is on its way there
+      Result result = needs(from) ? Result.GONE : Result.OK; // a move is in progress
       pool.later(() -> done.done(result));
       return;
     }
@@ -250,9 +249,9 @@ public final class PoolReplica implements ReplicaStore {
   }
 
   /**
-   * Its parts take nothing any more.
+   * Cancels background work for a deletion.
    *
-   * @param deleteParts runs once no disk is about to get one
+   * @param deleteParts runs once no part is being created
    */
   void deleted(Runnable deleteParts) {
     layout.move().ifPresent(ShardMove::cancel);
@@ -264,26 +263,26 @@ public final class PoolReplica implements ReplicaStore {
     placing.pump();
   }
 
-  /** Runs the task once every read that has begun is over. */
+  /** Runs the task once all earlier reads have completed. */
   void afterReads(Runnable task) {
     reads.afterThese(task);
   }
 
-  /** Runs the task once every write that has begun is over. */
+  /** Runs the task once all earlier writes have completed. */
   void afterWrites(Runnable task) {
     writes.afterThese(task);
   }
 
-  // ---- handing on
+  // ---- dispatch
 
   private interface PieceWrite {
     void at(LogReplica part, Stretch stretch, Callback told);
   }
 
   /**
-   * A write to the parts that have the range.
+   * Dispatches a write to the parts that own the range.
    *
-   * @param handedOn runs when every part has been asked
+   * @param handedOn runs once it is submitted to all of them
    */
   private void write(long first, long end, Callback done, PieceWrite operation, Runnable handedOn) {
     placing.whenPlaced(
@@ -308,7 +307,7 @@ public final class PoolReplica implements ReplicaStore {
         });
   }
 
-  /** While a shard moves a write counts only on both disks: nobody knows which one will be it. */
+  /** During a move a write must succeed on both disks, since either may end up as the owner. */
   private void writeOn(Stretch stretch, PieceWrite operation, Gather all) {
     if (stretch.mirror() != null) {
       all.oneMore();
@@ -385,7 +384,7 @@ public final class PoolReplica implements ReplicaStore {
         });
   }
 
-  /** Disks that were asked give it back themselves. */
+  /** The disks that receive the write consume their own reservations. */
   private void useUp(BlockRun run) {
     for (Stretch stretch : layout.stretches(run.firstBlock(), run.endBlock())) {
       promises.use(stretch, dataBlocks(run, stretch));
@@ -462,7 +461,9 @@ public final class PoolReplica implements ReplicaStore {
         told);
   }
 
-  /** Not while a shard moves: what was read before a trim would take its place on the new disk. */
+  /**
+   * Skipped during a move: without its tombstone, a trimmed block could be resurrected by the copy.
+   */
   @Override
   public void dropTombstones(long upToVersion) {
     if (layout.move().isEmpty()) {
@@ -470,7 +471,7 @@ public final class PoolReplica implements ReplicaStore {
     }
   }
 
-  /** What was applied on a disk that is gone is not durable, whoever syncs the others. */
+  /** Gives GONE if a shard's disk is missing, since its writes cannot be made durable. */
   @Override
   public void sync(Callback done) {
     parts.onAll(

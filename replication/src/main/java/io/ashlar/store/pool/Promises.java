@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Space that a replica was promised. Nobody knows yet on which disk it will be used, so every disk
- * promises all of it. One that cannot takes no shard of this replica until everything promised was
- * used or given back; if it has one already, there is no promise. Loop thread only.
+ * A replica's space reservation in a pool. The destination of future writes is unknown, so every
+ * disk reserves the full amount. Invariant: a disk that cannot do so holds and receives no shard of
+ * the replica; otherwise the reservation fails. Loop thread only.
  */
 final class Promises {
   private final Map<PoolDisk, LogReplica> promising = new LinkedHashMap<>();
@@ -21,13 +21,13 @@ final class Promises {
   private int blocks;
 
   /**
-   * @param doesWithout asked of a disk that refuses: after a yes this replica wants nothing there
+   * @param doesWithout whether the replica can do without a disk that is full
    */
   Promises(Predicate<PoolDisk> doesWithout) {
     this.doesWithout = doesWithout;
   }
 
-  /** Only while nothing is promised, or for a disk that was there before. */
+  /** Extends the current reservation to a disk, or marks the disk as full. */
   void add(PoolDisk disk, LogReplica part) {
     if (blocks == 0 || part.reserve(blocks)) {
       promising.put(disk, part);
@@ -41,13 +41,16 @@ final class Promises {
     full.remove(disk);
   }
 
-  /** Disks that a shard may be placed on. A replica that was deleted is not told which ones go. */
+  /**
+   * Disks that may receive a shard. Filters failed ones, of which deleted replicas are not
+   * notified.
+   */
   List<PoolDisk> candidates() {
     lookAgain();
     return promising.keySet().stream().filter(disk -> !disk.isGone()).toList();
   }
 
-  /** Room may have come back, and a volume in use is always promised something. */
+  /** Retries full disks, because an attached volume's reservation never drops to zero. */
   private void lookAgain() {
     Map<PoolDisk, LogReplica> before = new LinkedHashMap<>(full);
     full.clear();
@@ -82,7 +85,7 @@ final class Promises {
     gone(fewer);
   }
 
-  /** Some of it is about to be used there; the disks that it is on give it back themselves. */
+  /** Releases blocks on the disks that a write does not go to. */
   void use(Stretch there, int used) {
     promising.forEach(
         (disk, part) -> {
@@ -94,7 +97,7 @@ final class Promises {
   }
 
   private void gone(int fewer) {
-    check(fewer <= blocks, "%s blocks given back of %s promised", fewer, blocks);
+    check(fewer <= blocks, "Released %s blocks, but only %s are reserved", fewer, blocks);
     blocks -= fewer;
     if (blocks == 0) {
       promising.putAll(full);

@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes what was found of a replica on several disks one state again, when they are opened: what is
- * left of shards that are elsewhere by now goes, disks that have no part get one, and all of them
- * get the newest state. A crash in the middle of it changes nothing of what is found then.
+ * Reconciles a replica's parts when a pool opens: spreads the newest metadata, drops leftovers of
+ * moved shards, and creates missing parts. Invariant: nothing is dropped before all present disks
+ * have the table that justifies it, so a crash can repeat recovery. Planned on the opening thread,
+ * run on the loop.
  */
 final class Settling {
   private record Drop(PoolDisk disk, long firstBlock, long endBlock) {}
@@ -33,8 +34,8 @@ final class Settling {
   private final boolean provisional;
 
   /**
-   * @param parts as found; those of another incarnation are taken out at once, and new ones come in
-   * @param stayed the disks that were in use until now without a break
+   * @param parts updated in place: other incarnations are removed, and new parts added
+   * @param stayed the disks that were continuously in the roster
    */
   Settling(DiskPool pool, Map<PoolDisk, LogReplica> parts, Roster.Known stayed) {
     this.pool = pool;
@@ -47,7 +48,7 @@ final class Settling {
     parts.forEach(this::lookAtPart);
     lookAtSnapshots();
     takeWhatParts(stayed);
-    // A disk that was left behind may have a later state of its own, which must not count later.
+    // An absent disk may hold a later change, which a new sequence must outrank.
     needed |= meta.spread().sequence() < pool.firstSequence();
     provisional =
         isStale(stayed) && deleted.isEmpty() && meta.spread().equals(found) && drops.isEmpty();
@@ -84,9 +85,8 @@ final class Settling {
   }
 
   /**
-   * What the newest state says is on the disk stays there, whatever the disk's own state says: a
-   * shard is given only to a disk that is there and has nothing old of it, and when it moves the
-   * disk has all of it before.
+   * The newest table overrides the disk's own. That is safe because a new shard goes only to a disk
+   * without leftovers, and a move copies all data before the switch.
    */
   private void lookAtPart(PoolDisk disk, LogReplica part) {
     Spread newest = meta.spread();
@@ -101,10 +101,7 @@ final class Settling {
     drop(disk, part, from, newest.endBlock(Spread.SHARDS_MAX - 1));
   }
 
-  /**
-   * Disks with shards have every snapshot that counts. One that only some of them have was never
-   * recorded; and what a disk without shards has says nothing.
-   */
+  /** Keeps the snapshots that all disks with shards have; any other was never committed. */
   private void lookAtSnapshots() {
     List<LogReplica> withShards =
         parts.entrySet().stream()
@@ -122,7 +119,7 @@ final class Settling {
     return meta.spread().countOn(disk.id()) > 0;
   }
 
-  /** Those that the replica has once it is settled. */
+  /** The replica's snapshots after recovery. */
   List<Snapshot> snapshots() {
     return snapshots;
   }
@@ -135,9 +132,9 @@ final class Settling {
   }
 
   /**
-   * How far the volume has come holds for all of it. What came back after a break, or has failed,
-   * may lack what it had not made durable, unless it was closed, and cannot know; and if nothing
-   * stayed, a disk that is not here may have a newer state.
+   * Merges progress and decides whether the replica is unclean. A returning or failed disk may have
+   * lost unsynced writes unless the replica was closed. Unless a roster disk has the newest
+   * metadata, an absent disk may have newer still.
    */
   private void takeWhatParts(Roster.Known stayed) {
     boolean known = false;
@@ -159,7 +156,7 @@ final class Settling {
     }
   }
 
-  /** What is known of the replica, whether it is settled or not. */
+  /** The recovered metadata. */
   ReplicaMeta meta() {
     return meta;
   }
@@ -169,8 +166,8 @@ final class Settling {
   }
 
   /**
-   * Does it all; a disk that fails meanwhile is left out. Nothing goes before all disks know why:
-   * the only one that does may be missing at the next start.
+   * Executes the plan, skipping disks that fail. The metadata goes first, because the only disk
+   * that has it may be absent at the next start.
    */
   void run(PoolMeta state, Callback done) {
     if (needed) {
@@ -218,7 +215,7 @@ final class Settling {
     each(List.copyOf(parts.keySet()), this::align, () -> state.release(done));
   }
 
-  /** One without shards begins anew: it may lack some that are older than what it has. */
+  /** A part without shards recreates all snapshots, since it may lack older ones. */
   private void align(PoolDisk disk, Callback done) {
     LogReplica part = parts.get(disk);
     Callback seen = disk.asked(result -> done.done(pool.seen(disk, result)));
@@ -231,7 +228,7 @@ final class Settling {
     }
   }
 
-  /** A disk that is full goes without, and gets no shard. */
+  /** A full disk gets no part, and so no shard. */
   private void create(PoolDisk disk, Callback done) {
     pool.createPart(
         disk,

@@ -16,21 +16,19 @@ import io.ashlar.store.ReplicaStore.Result;
 import java.util.List;
 
 /**
- * One shard of a replica on its way to another disk, in use. Loop thread only.
+ * Online migration of one shard to another disk by mirroring. Loop thread only.
  *
  * <pre>
- * MIRRORING  every write goes to both disks; waits until all that went to one alone are applied
- * COPYING    extent by extent, what the old disk has and the new one has nothing newer of; then, once
- *            all that was written meanwhile is on both, the same of what snapshots keep: from here
- *            on that goes there on both disks alike
- * SWITCHING  the new disk is synced, then the spread names it, on all disks
- * DROPPING   what the loser has of the shard goes: the old disk, or the new one if it was given up
+ * MIRRORING  new writes go to both disks; waits for earlier writes
+ * COPYING    copies the volume's extents, then each snapshot's, never over newer blocks
+ * SWITCHING  syncs the target, then stores the new shard table, on the target first
+ * DROPPING   removes the shard from the source, or from the target after an abort
  * DONE
  * </pre>
  *
- * A crash before the spread is durable leaves the shard where it was; the next start drops the
- * rest. A resync, which may replace newer by older, ends it: the copy could not tell. When a
- * snapshot is given up what an older one needs of it goes there, and is copied from there.
+ * <p>Invariant: every stored shard table names a disk with a complete copy. A resync aborts the
+ * move, because it may lower versions. Deleting a snapshot restarts the copy at the one it merges
+ * into.
  */
 final class ShardMove {
   private enum State {
@@ -54,20 +52,20 @@ final class ShardMove {
   private State state = State.MIRRORING;
   private Result outcome = Result.OK;
 
-  /** Something of the copy is on its way into the new disk's log. */
+  /** A copy write to the target is in flight. */
   private boolean applying;
 
-  /** Of the present extent, in which something is damaged. */
+  /** Attempts to read the current extent, if it has corrupt blocks. */
   private int reads;
 
   /** The snapshot whose data is being copied; 0: the volume's. */
   private int snapshot;
 
-  /** Snapshots above this number are to be copied from the first extent on; -1: it just goes on. */
+  /** Restart the copy at the first snapshot above this number; -1 for no restart. */
   private int copyAbove = -1;
 
   /**
-   * @param done OK: it is there. NO_SPACE: there is no room. GONE: given up for now, try again
+   * @param done OK if moved, NO_SPACE if the target is full, GONE if aborted and worth retrying
    */
   ShardMove(
       DiskPool pool, PoolReplica replica, int shard, PoolDisk from, PoolDisk to, Callback done) {
@@ -83,7 +81,7 @@ final class ShardMove {
     this.done = done;
   }
 
-  /** Everything is mirrored from now on. */
+  /** Starts copying once all unmirrored writes have completed. */
   void start() {
     replica.afterWrites(
         () -> {
@@ -106,12 +104,12 @@ final class ShardMove {
     return disk == from || disk == to;
   }
 
-  /** Whether writes to the shard may still go there; to the old disk if the new one breaks. */
+  /** Whether writes may still reach this disk. The source remains a fallback throughout. */
   boolean mayWriteTo(PoolDisk disk) {
     return disk == from || (disk == to && isUnderWay());
   }
 
-  /** Whether a write to this shard on this disk has to go to the new one too. */
+  /** Whether a write to this shard and disk must also go to the target. */
   boolean mirrors(int its, PoolDisk disk) {
     return its == shard && disk == from && isUnderWay();
   }
@@ -120,7 +118,7 @@ final class ShardMove {
     return state == State.MIRRORING || state == State.COPYING || state == State.SWITCHING;
   }
 
-  /** The copy cannot be completed; while the spread is being changed it is complete already. */
+  /** Aborts the move, unless the switch has begun. */
   void giveUp(Result reason) {
     if (state == State.MIRRORING || state == State.COPYING) {
       outcome = reason;
@@ -131,7 +129,7 @@ final class ShardMove {
     }
   }
 
-  /** Nobody wants these any more; the replica's parts know it already. */
+  /** Restarts the copy as needed after the parts were told to delete these snapshots. */
   void snapshotsGivenUp(List<Snapshot> gone) {
     for (Snapshot each : gone) {
       int older = 0;
@@ -146,7 +144,7 @@ final class ShardMove {
     }
   }
 
-  /** The replica is being deleted: there is nothing to move, and nothing to drop. */
+  /** Ends without cleanup, because the replica is being deleted. */
   void cancel() {
     if (state != State.DONE) {
       outcome = Result.GONE;
@@ -162,7 +160,7 @@ final class ShardMove {
     }
   }
 
-  /** What is on its way from one snapshot to another might be missed in both. */
+  /** Waits for merges: a block that moves between snapshots could be missed in both. */
   private void nextSnapshot() {
     if (state != State.COPYING) {
       return;
@@ -183,7 +181,7 @@ final class ShardMove {
     switchOver();
   }
 
-  /** Else what was asked for the copy is of no use any more. */
+  /** Whether the result of a pending read is still wanted. */
   private boolean goesOn() {
     return state == State.COPYING && copyAbove < 0;
   }
@@ -194,7 +192,7 @@ final class ShardMove {
     } else if (pool.seen(from, result) != Result.OK) {
       giveUp(Result.GONE);
     } else if (next.extents().length == 0 || next.extents()[0] << EXTENT_SHIFT >= endBlock) {
-      // A write that only the new disk has yet will give the old one's snapshots what it replaces.
+      // A pending write may still add the block it replaces to the source's snapshots.
       replica.afterWrites(this::nextSnapshot);
     } else {
       long extent = next.extents()[0];
@@ -216,7 +214,7 @@ final class ShardMove {
       if (!goesOn()) {
         nextSnapshot();
       } else if (again) {
-        // A write in between shows whether it is the whole disk that has failed.
+        // A write in between reveals whether the whole disk has failed.
         pool.after(ReadAgain.PAUSE_NANOS, () -> source.vouch(wrote -> readAgain(extent, wrote)));
       } else {
         giveUp(Result.GONE);
@@ -252,7 +250,7 @@ final class ShardMove {
     }
   }
 
-  /** It was given up while this was on its way. */
+  /** Cleans up after an abort that happened during a copy write. */
   private void dropWhatCame() {
     if (state == State.DROPPING) {
       drop(target, to);
@@ -289,12 +287,12 @@ final class ShardMove {
         });
   }
 
-  /** The change has its turn only now. */
+  /** Evaluated when the queued change runs. */
   private boolean mayPlace(Spread old) {
     return old.isOn(shard, from.id()) && !to.isGone() && old.disks().contains(to.id());
   }
 
-  /** The old disk may have failed too: then nobody has the shard. */
+  /** The source may have failed too. */
   private boolean mayGoBack(Spread old) {
     return old.isOn(shard, to.id()) && !from.isGone() && old.disks().contains(from.id());
   }
@@ -306,7 +304,7 @@ final class ShardMove {
     boolean there = result == Result.OK && replica.spread().isOn(shard, to.id());
     outcome = there && !to.isGone() ? Result.OK : Result.GONE;
     if (there && to.isGone()) {
-      // The old disk still has all of it: nothing that went to the new one alone was answered.
+      // The source is still complete: no write was acknowledged by the target alone.
       replica.handOver(
           from, old -> mayGoBack(old) ? old.placed(shard, from.id()) : old, ignored -> ended());
     } else if (there) {
@@ -317,8 +315,8 @@ final class ShardMove {
   }
 
   /**
-   * Writes that went to both disks may still come: they go too. A read that was asked before would
-   * find nothing, and take that for what the volume holds.
+   * Waits for mirrored writes, which would leave data behind, and for reads, which would return
+   * zeros.
    */
   private void drop(LogReplica loser, PoolDisk its) {
     state = State.DROPPING;

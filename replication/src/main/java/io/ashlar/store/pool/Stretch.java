@@ -1,11 +1,11 @@
 package io.ashlar.store.pool;
 
 /**
- * Neighbouring blocks of a replica that are on one disk, or nowhere.
+ * A contiguous block range with one destination.
  *
- * @param placed false if nothing was ever written there; with a place but no disk that is gone
- * @param disk null if there is none
- * @param mirror the disk that they are moving to; else null
+ * @param placed false if its shards are unallocated
+ * @param disk null if unallocated or the disk is missing
+ * @param mirror the target of a running move, or null
  */
 record Stretch(long first, long end, boolean placed, PoolDisk disk, PoolDisk mirror) {
   int count() {

@@ -1,6 +1,5 @@
 /**
- * Several disks as one place for replicas: {@link io.ashlar.store.pool.DiskPool} knows which disks
- * are there, {@link io.ashlar.store.pool.PoolReplica} which of them has which shard of a replica.
- * Each disk is an engine of its own ({@link io.ashlar.store.LogStore}) that fails alone.
+ * Shards replicas over a node's disks. {@link io.ashlar.store.pool.DiskPool} is the entry point.
+ * Each disk is an independent {@link io.ashlar.store.LogStore} that fails alone.
  */
 package io.ashlar.store.pool;
