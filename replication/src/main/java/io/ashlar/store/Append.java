@@ -15,7 +15,7 @@ final class Append {
     void done(boolean failed);
   }
 
-  final LogReplica replica;
+  final OpenReplica replica;
   final LogEntry[] entries;
 
   /** Position in submission order; see {@link PendingVersions}. */
@@ -37,7 +37,7 @@ final class Append {
   private int next;
 
   Append(
-      LogReplica replica,
+      OpenReplica replica,
       LogEntry[] entries,
       int[] sources,
       long[] oldPlaces,
@@ -57,7 +57,7 @@ final class Append {
   }
 
   private Append(
-      LogReplica replica,
+      OpenReplica replica,
       LogEntry[] entries,
       int[] sources,
       long[] oldPlaces,
@@ -77,7 +77,7 @@ final class Append {
     this.done = done;
   }
 
-  static Append ofMeta(LogReplica replica, ReplicaMeta meta, Done done) {
+  static Append ofMeta(OpenReplica replica, ReplicaMeta meta, Done done) {
     ByteBuffer bytes = MetaCodec.encode(meta);
     int crc = Format.crc(bytes, 0, bytes.limit());
     LogEntry entry = LogEntry.meta(replica.content().number(), crc, bytes.limit());
@@ -85,7 +85,7 @@ final class Append {
         replica, new LogEntry[] {entry}, new int[1], null, null, bytes, meta, 0, done);
   }
 
-  static Append ofEntries(LogReplica replica, LogEntry[] entries, long ticket, Done done) {
+  static Append ofEntries(OpenReplica replica, LogEntry[] entries, long ticket, Done done) {
     return new Append(replica, entries, null, null, null, null, null, ticket, done);
   }
 

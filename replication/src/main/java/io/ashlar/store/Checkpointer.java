@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
  */
 final class Checkpointer {
   /** Callbacks into the engine. */
-  interface Host {
+  interface Host extends IoFailureHandler {
     /** Starts no batch in any stream until {@link #resume}. */
     void pause();
 
@@ -49,8 +49,6 @@ final class Checkpointer {
 
     /** The checkpoint is durable. */
     void segmentsFreed();
-
-    void ioFailed(String operation, int errno);
   }
 
   private enum State {
@@ -196,11 +194,11 @@ final class Checkpointer {
     return new SegmentTable(states, sequences, live, closedAt, free);
   }
 
-  private void count(int[] table, NodeLog.Piece piece, int sign) {
+  private void count(int[] table, CheckpointPiece piece, int sign) {
     table[segments.segmentOf(piece.place())] += sign * unitsOf(piece);
   }
 
-  private static int unitsOf(NodeLog.Piece piece) {
+  private static int unitsOf(CheckpointPiece piece) {
     return piece.pages() * Segments.UNITS_A_PAGE;
   }
 
@@ -210,7 +208,7 @@ final class Checkpointer {
     nodeLog.write(record.encode(), this::recordWritten);
   }
 
-  private void recordWritten(List<NodeLog.Piece> pieces) {
+  private void recordWritten(List<CheckpointPiece> pieces) {
     state = State.SEALING;
     pieces.forEach(piece -> segments.piece(piece.place(), unitsOf(piece)));
     Superblock next =

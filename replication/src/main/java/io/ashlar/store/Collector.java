@@ -28,7 +28,7 @@ final class Collector {
   /** Callbacks into the engine. */
   interface Host {
     /** The replica with this number, or null if it was deleted. */
-    LogReplica replica(int number);
+    OpenReplica replica(int number);
 
     /** Cleaning of a segment has finished. */
     void collected(int blocks);
@@ -191,7 +191,7 @@ final class Collector {
 
     void load() {
       for (PlacedEntry placed : all) {
-        LogReplica replica = host.replica(placed.entry().replica());
+        OpenReplica replica = host.replica(placed.entry().replica());
         VolumeMap map = replica == null ? null : replica.content().map(placed.entry().snapshot());
         if (map != null) {
           outstanding++;
@@ -227,7 +227,7 @@ final class Collector {
       List<PlacedEntry> elsewhere = new ArrayList<>();
       for (PlacedEntry placed : all) {
         LogEntry entry = placed.entry();
-        LogReplica replica = host.replica(entry.replica());
+        OpenReplica replica = host.replica(entry.replica());
         if (replica == null) {
           continue;
         }
@@ -273,7 +273,7 @@ final class Collector {
       protected boolean step() {
         while (!maps.hasNext() && left.hasNext()) {
           placed = left.next();
-          LogReplica replica = host.replica(placed.entry().replica());
+          OpenReplica replica = host.replica(placed.entry().replica());
           if (replica != null) {
             maps = replica.content().snapshots().mayHave(placed.entry()).iterator();
           }
@@ -363,7 +363,7 @@ final class Collector {
     }
 
     private void append(int from, int end) {
-      LogReplica replica = host.replica(replicaOf(from));
+      OpenReplica replica = host.replica(replicaOf(from));
       if (replica == null) {
         return;
       }

@@ -47,7 +47,7 @@ final class DiskGrowth {
   /** Grows to the disk's current size. One call at a time; never completes once stopped. */
   void start(Runnable done) {
     long fitting = (disk.sizeBytes() - Format.DATA_OFFSET) / segmentBytes();
-    int count = (int) Math.min(fitting, Segments.countMax(segments.segmentPages()));
+    int count = (int) Math.min(fitting, Format.segmentCountMax(segments.segmentPages()));
     if (stopped) {
       return;
     }

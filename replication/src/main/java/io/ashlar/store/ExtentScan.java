@@ -14,7 +14,7 @@ import java.util.Arrays;
  */
 final class ExtentScan extends Steps {
   private final VolumeMap map;
-  private final LogStore store;
+  private final ReplicaIo io;
   private final long aboveVersion;
   private final ExtentsCallback done;
   private final long[] extents;
@@ -24,13 +24,13 @@ final class ExtentScan extends Steps {
 
   ExtentScan(
       VolumeMap map,
-      LogStore store,
+      ReplicaIo io,
       long aboveVersion,
       long fromExtent,
       int limit,
       ExtentsCallback done) {
     this.map = map;
-    this.store = store;
+    this.io = io;
     this.aboveVersion = aboveVersion;
     this.at = fromExtent;
     this.extents = new long[limit];
@@ -44,16 +44,16 @@ final class ExtentScan extends Steps {
     if (at < 0 || count == extents.length) {
       ExtentVersions found =
           new ExtentVersions(Arrays.copyOf(extents, count), Arrays.copyOf(versions, count));
-      store.answerLater(result -> done.done(result, result == Result.OK ? found : null));
+      io.answerLater(result -> done.done(result, result == Result.OK ? found : null));
       return false;
     }
-    store.cache().holdMid(map, VolumeMap.midOf(at), this::look);
+    io.cache().holdMid(map, VolumeMap.midOf(at), this::look);
     return true;
   }
 
   private void look(Hold hold) {
     if (hold == null) {
-      store.answerLater(result -> done.done(result, null));
+      io.answerLater(result -> done.done(result, null));
       return;
     }
     long mid = VolumeMap.midOf(at);

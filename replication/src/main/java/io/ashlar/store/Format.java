@@ -33,7 +33,15 @@ final class Format {
   /** The eight segments that the space budget holds back, and four for data. */
   static final int SEGMENTS_MIN = 12;
 
+  /** Page numbers have 32 bits, which covers 16 TiB. */
+  private static final long PAGES_MAX = 1L << 32;
+
   private Format() {}
+
+  /** The largest addressable number of segments of this size. */
+  static int segmentCountMax(int segmentPages) {
+    return Math.toIntExact((PAGES_MAX - DATA_PAGE) / segmentPages);
+  }
 
   /** Pages needed for this many bytes. */
   static int pages(int bytes) {

@@ -34,14 +34,12 @@ final class LogEnd {
       long generation) {}
 
   /** Callbacks into the engine. */
-  interface Host {
+  interface Host extends IoFailureHandler {
     /** A segment was opened or closed, or many entries were appended. */
     void spaceChanged();
 
     /** {@link #isListed} may be true again. */
     void listed();
-
-    void ioFailed(String operation, int errno);
   }
 
   private final Shared shared;

@@ -12,33 +12,14 @@ import io.ashlar.store.map.LostNode;
 import io.ashlar.store.map.MapCache;
 import io.ashlar.store.map.VolumeMap;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Wires one disk's log streams, group commit, checkpointer, garbage collector and scrubber. They
  * call back through narrow host interfaces, which keeps their packages acyclic. Loop thread only.
  */
 final class LogParts {
-  /** Callbacks into the owner of the replicas. */
-  interface Owner {
-    /** Null if there is none with this number. */
-    LogReplica replica(int number);
-
-    /** Ordered by replica number. */
-    Collection<LogReplica> all();
-
-    /** The number for the next new replica. */
-    int nextNumber();
-
-    /** An entry was written at this location. */
-    void applied(Append append, int index, long place);
-
-    List<LogEntry> takeProgress(int entriesMax);
-
-    /** A write or sync has failed, which is final. */
-    void failed(String what);
-  }
 
   final Segments segments;
   final MapCache cache;
@@ -48,14 +29,15 @@ final class LogParts {
   final Checkpointer checkpointer;
   final DiskGrowth growth;
   final Reclaimer reclaimer;
-  final SnapshotFolder folder;
+  private final SnapshotFolder folder;
   private final LogSequence sequence;
   private final LogStream collected;
   private final NodeLog nodeLog;
   private final Collector collector;
   private final RoomMaker room;
   private final Scrubber scrubber;
-  private final Owner owner;
+  private final ReplicaTable replicas;
+  private final Consumer<String> onFailure;
 
   LogParts(
       Disk disk,
@@ -63,8 +45,10 @@ final class LogParts {
       Timers timers,
       Recovery found,
       StoreOptions options,
-      Owner owner) {
-    this.owner = owner;
+      ReplicaTable replicas,
+      Consumer<String> onFailure) {
+    this.replicas = replicas;
+    this.onFailure = onFailure;
     this.segments = found.segments();
     this.sequence = found.sequence();
     this.cache = found.cache();
@@ -123,8 +107,8 @@ final class LogParts {
             superblock,
             found.aIsOlder(),
             new CheckpointHost());
-    this.growth = new DiskGrowth(disk, pool, segments, checkpointer, owner::failed);
-    this.folder = new SnapshotFolder();
+    this.growth = new DiskGrowth(disk, pool, segments, checkpointer, onFailure);
+    this.folder = replicas.merger();
     this.room =
         new RoomMaker(
             timers,
@@ -153,7 +137,7 @@ final class LogParts {
     found.nodesLost().forEach(this::nodeLost);
     scrubber.start(found.scrubbed());
     reclaimer.start();
-    owner.all().forEach(folder::look);
+    replicas.all().forEach(folder::look);
     nodeLog.pump(); // replay may have exceeded the cache budget
     room.look();
   }
@@ -173,9 +157,9 @@ final class LogParts {
   }
 
   private void nodeLost(LostNode node) {
-    counters.nodeLost(node);
+    counters.nodeLost(node.describe());
     segments.nodeWasLost();
-    LogReplica replica = owner.replica(node.replica());
+    OpenReplica replica = replicas.replica(node.replica());
     if (replica != null) {
       replica.damages().add(node.firstExtent(), node.extents());
     }
@@ -183,7 +167,14 @@ final class LogParts {
 
   // ---- host adapters
 
-  private final class GateHost implements SyncGate.Host {
+  private abstract class IoHost implements IoFailureHandler {
+    @Override
+    public final void ioFailed(String operation, int errno) {
+      onFailure.accept(operation + " failed with errno " + errno);
+    }
+  }
+
+  private final class GateHost extends IoHost implements SyncGate.Host {
     @Override
     public long[] appliedMarks() {
       return new long[] {operations.end().mark(), collected.end().mark(), nodeLog.end().mark()};
@@ -195,14 +186,9 @@ final class LogParts {
       collected.end().durable(marks[1]);
       nodeLog.end().durable(marks[2]);
     }
-
-    @Override
-    public void ioFailed(String operation, int errno) {
-      owner.failed(operation + " failed with errno " + errno);
-    }
   }
 
-  private final class EndHost implements LogEnd.Host {
+  private final class EndHost extends IoHost implements LogEnd.Host {
     @Override
     public void spaceChanged() {
       room.look();
@@ -212,14 +198,9 @@ final class LogParts {
     public void listed() {
       operations.pump();
     }
-
-    @Override
-    public void ioFailed(String operation, int errno) {
-      owner.failed(operation + " failed with errno " + errno);
-    }
   }
 
-  private final class StreamHost implements LogStream.Host {
+  private final class StreamHost extends IoHost implements LogStream.Host {
     private final boolean ofOperations;
 
     StreamHost(boolean ofOperations) {
@@ -239,18 +220,18 @@ final class LogParts {
 
     @Override
     public void applied(Append append, int index, long place) {
-      owner.applied(append, index, place);
+      replicas.applied(append, index, place);
     }
 
     @Override
     public List<LogEntry> takeProgress(int entriesMax) {
       // Progress must follow the writes it covers in the same stream.
-      return ofOperations ? owner.takeProgress(entriesMax) : List.of();
+      return ofOperations ? replicas.takeProgress(entriesMax) : List.of();
     }
 
     @Override
     public void progressApplied(LogEntry entry) {
-      LogReplica replica = owner.replica(entry.replica());
+      OpenReplica replica = replicas.replica(entry.replica());
       if (replica != null) {
         replica.content().apply(entry, 0);
       }
@@ -265,14 +246,9 @@ final class LogParts {
     public void idle() {
       checkpointer.quiet();
     }
-
-    @Override
-    public void ioFailed(String operation, int errno) {
-      owner.failed(operation + " failed with errno " + errno);
-    }
   }
 
-  private final class NodeLogHost implements NodeLog.Host {
+  private final class NodeLogHost extends IoHost implements NodeLog.Host {
     @Override
     public void idle() {
       checkpointer.quiet();
@@ -289,11 +265,6 @@ final class LogParts {
     @Override
     public void spaceIsLow() {
       room.needed();
-    }
-
-    @Override
-    public void ioFailed(String operation, int errno) {
-      owner.failed(operation + " failed with errno " + errno);
     }
   }
 
@@ -316,8 +287,8 @@ final class LogParts {
 
   private final class CollectorHost implements Collector.Host {
     @Override
-    public LogReplica replica(int number) {
-      return owner.replica(number);
+    public OpenReplica replica(int number) {
+      return replicas.replica(number);
     }
 
     @Override
@@ -330,7 +301,7 @@ final class LogParts {
   private final class ReclaimerHost implements Reclaimer.Host {
     @Override
     public void reclaimed(DeadNode node, int units) {
-      LogReplica its = owner.replica(node.replica());
+      OpenReplica its = replicas.replica(node.replica());
       VolumeMap map = its == null ? null : its.content().map(Address.snapshot(node.name()));
       if (map != null) {
         map.reclaimed(units);
@@ -345,8 +316,8 @@ final class LogParts {
 
   private final class ScrubHost implements Scrubber.Host {
     @Override
-    public LogReplica replica(int number) {
-      return owner.replica(number);
+    public OpenReplica replica(int number) {
+      return replicas.replica(number);
     }
 
     @Override
@@ -355,7 +326,7 @@ final class LogParts {
     }
   }
 
-  private final class CheckpointHost implements Checkpointer.Host {
+  private final class CheckpointHost extends IoHost implements Checkpointer.Host {
     @Override
     public void pause() {
       operations.pause();
@@ -378,7 +349,7 @@ final class LogParts {
     @Override
     public FrozenMaps freeze(FrozenMaps.LiveTable live) {
       List<VolumeMap> maps = new ArrayList<>();
-      owner.all().forEach(replica -> maps.addAll(replica.content().maps()));
+      replicas.all().forEach(replica -> maps.addAll(replica.content().maps()));
       return cache.freeze(maps, live);
     }
 
@@ -390,7 +361,7 @@ final class LogParts {
     @Override
     public CheckpointRecord known(SegmentTable table, FrozenMaps maps) {
       List<ReplicaRecord> known = new ArrayList<>();
-      for (LogReplica replica : owner.all()) {
+      for (OpenReplica replica : replicas.all()) {
         ReplicaContent content = replica.content();
         if (content.writtenMeta() != null) {
           known.add(ReplicaRecord.of(content, maps));
@@ -399,7 +370,7 @@ final class LogParts {
       return new CheckpointRecord(
           sequence.lsn(),
           sequence.lastSegment(),
-          owner.nextNumber(),
+          replicas.nextNumber(),
           scrubber.position(),
           segments.nodesLost(),
           table,
@@ -419,11 +390,6 @@ final class LogParts {
       collected.pump();
       nodeLog.pump();
       room.freed();
-    }
-
-    @Override
-    public void ioFailed(String operation, int errno) {
-      owner.failed(operation + " failed with errno " + errno);
     }
   }
 }

@@ -2,21 +2,15 @@ package io.ashlar.store;
 
 import static io.ashlar.model.Invariants.check;
 
-import io.ashlar.block.BlockRun;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
-import io.ashlar.model.Address;
-import io.ashlar.model.Blocks;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.VolumeId;
 import io.ashlar.store.ReplicaStore.Result;
-import io.ashlar.store.map.Hold;
+import io.ashlar.store.StoreEngine.Space;
 import io.ashlar.store.map.MapCache;
-import io.ashlar.store.map.VolumeMap;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -24,50 +18,46 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The engine: a log of batches on one disk (docs/internals/on-disk-format.md) and the maps of its
- * replicas. What it has, and what it is asked for, is here; how the log is written, kept and made
- * room in is wired in {@link LogParts}; {@link Recovery} finds everything again. Loop thread only,
- * and pure on its ports.
+ * The log-structured store of one disk (docs/internals/store.md): its lifecycle and its replicas by
+ * volume. {@link Recovery} opens it, {@link LogIo} is the foreground path, and {@link LogParts}
+ * runs the log and the background work.
  *
- * <p>Errors: a failed write or sync ends the engine for good; everything waiting and everything
- * asked later gets FAILED. A failed read makes the blocks in question CORRUPT.
+ * <p>Invariant: a failed write or sync is final, and all pending and later operations get FAILED. A
+ * failed read only makes its blocks CORRUPT. Loop thread only; deterministic given its ports.
  */
 public final class LogStore implements StoreEngine {
+
   private final Disk disk;
-  private final PayloadPool pool;
   private final Timers timers;
   private final DiskIdentity identity;
   private final SpaceBudget budget;
   private final LogParts parts;
+  private final EngineStatus status;
+  private final ReplicaTable table;
+  private final LogIo io;
   private final TreeMap<VolumeId, LogReplica> replicas = new TreeMap<>();
-  private final TreeMap<Integer, LogReplica> byNumber = new TreeMap<>();
   private final TreeSet<VolumeId> creating = new TreeSet<>();
-  private final ArrayDeque<LogReplica> progressNoted = new ArrayDeque<>();
   private final Recovery.Figures opened;
-  private int nextNumber;
-  private long nextTicket = 1;
-  private String failure = "";
   private Runnable whenFailed = () -> {};
-  private boolean failed;
-  private boolean closed;
 
   private LogStore(
       Disk disk, PayloadPool pool, Timers timers, Recovery found, StoreOptions options) {
     this.disk = disk;
-    this.pool = pool;
+    this.status = new EngineStatus(timers);
     this.timers = timers;
     this.identity = found.superblock().identity();
     this.budget = new SpaceBudget(found.segments());
     this.opened = found.figures();
-    this.nextNumber = found.nextNumber();
-    this.parts = new LogParts(disk, pool, timers, found, options, new Replicas());
+    this.table = new ReplicaTable(budget, found.nextNumber());
+    this.parts = new LogParts(disk, pool, timers, found, options, table, this::fail);
+    this.io = new LogIo(disk, pool, timers, parts, budget, table, status);
     found.contents().forEach(this::adopt);
     parts.reclaimer.restore(found.deadNodes());
     timers.after(0, () -> begin(found));
   }
 
   private void begin(Recovery found) {
-    if (!failed && !closed) {
+    if (status.isRunning()) {
       parts.begin(found);
     }
   }
@@ -136,14 +126,14 @@ public final class LogStore implements StoreEngine {
   }
 
   private void adopt(ReplicaContent content) {
-    LogReplica replica = new LogReplica(this, content, content.currentMeta());
-    byNumber.put(replica.content().number(), replica);
+    LogReplica replica = new LogReplica(this, io, content, content.currentMeta());
+    table.add(replica.state());
     LogReplica older = replicas.put(replica.meta().volume(), replica);
     if (older == null) {
       budget.replicas(1);
     } else {
       forget(older);
-      parts.operations.submit(deleteOf(older, ignored -> {}));
+      io.deleteSuperseded(older.state());
     }
   }
 
@@ -165,22 +155,22 @@ public final class LogStore implements StoreEngine {
         "The disk already has a replica of %s",
         volume);
     Append.Done answer =
-        answer(
+        status.answer(
             result -> {
               creating.remove(volume);
               done.done(result);
             });
-    if (freeBlocks() < budget.blocksAReplica()) {
+    if (io.freeBlocks() < budget.blocksAReplica()) {
       creating.remove(volume);
-      later(done, Result.NO_SPACE);
+      status.later(done, Result.NO_SPACE);
       return;
     }
-    int number = nextNumber++;
+    int number = table.allocateNumber();
     ReplicaContent content = new ReplicaContent(number, parts.cache);
-    LogReplica replica = new LogReplica(this, content, meta);
-    byNumber.put(number, replica);
+    LogReplica replica = new LogReplica(this, io, content, meta);
+    table.add(replica.state());
     budget.replicas(1);
-    submitMeta(replica, meta, failure -> created(replica, failure, answer));
+    io.submitMeta(replica.state(), meta, failure -> created(replica, failure, answer));
   }
 
   private void created(LogReplica replica, boolean failure, Append.Done answer) {
@@ -194,68 +184,19 @@ public final class LogStore implements StoreEngine {
   public void delete(VolumeId volume, ReplicaStore.Callback done) {
     LogReplica replica = replicas.remove(volume);
     if (replica == null) {
-      later(done, failed ? Result.FAILED : Result.OK);
+      status.later(done, status.isFailed() ? Result.FAILED : Result.OK);
       return;
     }
     budget.replicas(-1);
     forget(replica);
-    Append.Done answer = answer(done);
-    submit(deleteOf(replica, failure -> syncUnless(failure, answer)));
+    io.appendDelete(replica.state(), done);
   }
 
   /** Rejects new operations. Queued ones are still written, and become garbage. */
   private void forget(LogReplica replica) {
-    replica.delete();
+    replica.state().delete();
     budget.unreserve(replica.takeReserved());
-    progressNoted.remove(replica);
-  }
-
-  private Append deleteOf(LogReplica replica, Append.Done done) {
-    LogEntry[] entries = {LogEntry.delete(replica.content().number())};
-    return Append.ofEntries(replica, entries, nextTicket++, done);
-  }
-
-  private long freeBlocks() {
-    return budget.freeBlocks(parts.reclaimer.units());
-  }
-
-  @Override
-  public Space space() {
-    long mapped = 0;
-    for (LogReplica replica : replicas.values()) {
-      mapped += replica.mappedBlocks() + replica.content().snapshots().mappedBlocks();
-    }
-    return new Space(
-        budget.capacityBlocks() << Format.PAGE_SHIFT,
-        freeBlocks() << Format.PAGE_SHIFT,
-        budget.reservedBlocks() << Format.PAGE_SHIFT,
-        mapped << Format.PAGE_SHIFT);
-  }
-
-  @Override
-  public boolean failed() {
-    return failed;
-  }
-
-  /** Sets the task that is scheduled on the loop when the disk fails. */
-  public void whenFailed(Runnable task) {
-    whenFailed = task;
-  }
-
-  /** The reason for the failure, or an empty string. */
-  public String failure() {
-    return failure;
-  }
-
-  /** Stops immediately, without a final sync or further callbacks. */
-  @Override
-  public void close() {
-    if (!closed) {
-      closed = true;
-      parts.cache.stop();
-      parts.stop();
-      disk.close();
-    }
+    table.cancelProgress(replica.state());
   }
 
   boolean reserve(int blocks) {
@@ -266,266 +207,52 @@ public final class LogStore implements StoreEngine {
     budget.unreserve(blocks);
   }
 
-  void appendMeta(LogReplica replica, ReplicaMeta next, ReplicaStore.Callback done) {
-    submitMeta(replica, next, answer(done));
-  }
-
-  /** The metadata takes effect once it is written and synced. */
-  private void submitMeta(LogReplica replica, ReplicaMeta next, Append.Done done) {
-    ReplicaContent content = replica.content();
-    ReplicaMeta full =
-        next.withProgress(
-            Math.max(next.watermark(), content.watermark()),
-            Math.max(next.durableVersion(), content.durableVersion()));
-    Append.Done durable =
-        failure -> {
-          if (!failure) {
-            replica.metaIsDurable(next);
-            submit(vouching(replica, ignored -> {}));
-          }
-          done.done(failure);
-        };
-    submit(Append.ofMeta(replica, full, failure -> syncUnless(failure, durable)));
-  }
-
-  /**
-   * A witness batch, which records that the log before it is durable. Without one, recovery would
-   * take a bit flip in the last batch for a torn write and drop acknowledged state.
-   */
-  private Append vouching(LogReplica replica, Append.Done done) {
-    LogEntry[] entries = {replica.content().takeProgress()};
-    progressNoted.remove(replica);
-    return Append.ofEntries(replica, entries, nextTicket++, done);
-  }
-
-  void vouch(LogReplica replica, ReplicaStore.Callback done) {
-    sync(
-        result -> {
-          if (result == Result.OK) {
-            submit(vouching(replica, answer(done)));
-          } else {
-            done.done(result);
-          }
-        });
-  }
-
-  private void syncUnless(boolean failure, Append.Done done) {
-    if (failure || failed || closed) {
-      done.done(true);
-    } else {
-      parts.gate.request(done);
+  @Override
+  public Space space() {
+    long mapped = 0;
+    for (LogReplica replica : replicas.values()) {
+      mapped += replica.mappedBlocks() + replica.content().snapshots().mappedBlocks();
     }
+    return new Space(
+        budget.capacityBlocks() << Format.PAGE_SHIFT,
+        io.freeBlocks() << Format.PAGE_SHIFT,
+        budget.reservedBlocks() << Format.PAGE_SHIFT,
+        mapped << Format.PAGE_SHIFT);
   }
 
-  void progressNoted(LogReplica replica) {
-    progressNoted.add(replica);
+  @Override
+  public boolean failed() {
+    return status.isFailed();
   }
 
-  /** Takes ownership of the hold, which is null if the disk has failed. */
-  void appendEntries(
-      LogReplica replica, List<LogEntry> entries, Hold hold, ReplicaStore.Callback done) {
-    if (hold == null) {
-      later(done, Result.FAILED);
-      return;
+  /** Sets the task that is scheduled on the loop when the disk fails. */
+  public void whenFailed(Runnable task) {
+    whenFailed = task;
+  }
+
+  /** The reason for the failure, or an empty string. */
+  public String failure() {
+    return status.failure();
+  }
+
+  /** Stops immediately, without a final sync or further callbacks. */
+  @Override
+  public void close() {
+    if (!status.isClosed()) {
+      status.close();
+      parts.cache.stop();
+      parts.stop();
+      disk.close();
     }
-    long ticket = nextTicket++;
-    LogEntry[] array = entries.toArray(LogEntry[]::new);
-    replica.queued(array, ticket);
-    submit(Append.ofEntries(replica, array, ticket, answer(done)).holding(hold));
-  }
-
-  /** Takes ownership of the hold and the run's payload. */
-  void appendRun(
-      LogReplica replica,
-      RunEntries entries,
-      boolean reserved,
-      Hold hold,
-      ReplicaStore.Callback done) {
-    LogEntry[] array = entries.entries();
-    int dataBlocks = RunEntries.countBlocks(array);
-    if (!reserved && dataBlocks > 0 && dataBlocks > freeBlocks() && !failed) {
-      hold.release();
-      entries.run().release();
-      later(done, Result.NO_SPACE);
-      return;
-    }
-    long ticket = nextTicket++;
-    budget.queued(dataBlocks);
-    replica.queued(array, ticket);
-    submit(
-        new Append(
-                replica,
-                array,
-                entries.sources(),
-                null,
-                entries.run().payload(),
-                ticket,
-                answer(done))
-            .holding(hold));
-  }
-
-  private void submit(Append append) {
-    if (failed || closed) {
-      timers.after(0, () -> append.finish(true));
-    } else {
-      parts.operations.submit(append);
-    }
-  }
-
-  void sync(ReplicaStore.Callback done) {
-    if (failed) {
-      later(done, Result.FAILED);
-    } else {
-      parts.gate.request(answer(done));
-    }
-  }
-
-  void read(Located located, ReplicaStore.ReadCallback done) {
-    BlockRun run = located.run();
-    if (failed || located.places().length == 0) {
-      timers.after(0, () -> answerRead(run, done));
-      return;
-    }
-    new ReadOperation(
-            disk,
-            pool,
-            parts.segments,
-            run,
-            located.places(),
-            (found, corrupt) -> {
-              parts.counters.corrupt(corrupt);
-              answerRead(found, done);
-            })
-        .start();
-  }
-
-  private void answerRead(BlockRun run, ReplicaStore.ReadCallback done) {
-    if (closed) {
-      run.release();
-    } else if (failed) {
-      run.release();
-      done.done(Result.FAILED, null);
-    } else {
-      done.done(Result.OK, run);
-    }
-  }
-
-  private Append.Done answer(ReplicaStore.Callback done) {
-    return failure -> {
-      if (!closed) {
-        done.done(failure ? Result.FAILED : Result.OK);
-      }
-    };
-  }
-
-  /** Completes in a later loop iteration, with FAILED if the disk has failed by then. */
-  void answerLater(ReplicaStore.Callback done) {
-    timers.after(
-        0,
-        () -> {
-          if (!closed) {
-            done.done(failed ? Result.FAILED : Result.OK);
-          }
-        });
-  }
-
-  private void later(ReplicaStore.Callback done, Result result) {
-    timers.after(
-        0,
-        () -> {
-          if (!closed) {
-            done.done(result);
-          }
-        });
   }
 
   private void fail(String what) {
-    if (!failed && !closed) {
-      failed = true;
-      failure = what;
+    if (status.isRunning()) {
+      status.fail(what);
       timers.after(0, whenFailed);
       parts.stop();
       parts.cache.fail();
-      byNumber.values().forEach(LogReplica::diskFailed); // including those being deleted
-    }
-  }
-
-  private void applied(Append append, int index, long place) {
-    LogEntry entry = append.entries[index];
-    if (append.oldPlaces != null) {
-      moved(append.replica, entry, append.oldPlaces[index], place);
-      return;
-    }
-    append.replica.dequeued(entry, append.ticket);
-    budget.queued(entry.ofBlock() ? -1 : 0);
-    if (append.replica.isDropped()) {
-      return;
-    }
-    ReplicaContent content = append.replica.content();
-    switch (entry.kind()) {
-      case META -> content.applyMeta(append.meta);
-      case DELETE -> {
-        content.drop();
-        append.replica.dropped();
-        byNumber.remove(content.number());
-      }
-      case SNAPSHOT -> {
-        content.apply(entry, place);
-        parts.folder.look(append.replica);
-        append.replica.folded();
-      }
-      case BAD -> {
-        content.apply(entry, place);
-        append.replica.damages().add(entry.first() >>> Blocks.EXTENT_SHIFT);
-      }
-      default -> content.apply(entry, place);
-    }
-  }
-
-  private static void moved(LogReplica replica, LogEntry entry, long from, long to) {
-    VolumeMap map = replica.isDropped() ? null : replica.content().holder(entry, from);
-    if (map != null) {
-      map.move(entry.block(), from, to);
-      if (entry.kind() == EntryKind.BAD) { // only now: the old location may have become readable
-        replica.damages().add(Address.of(map.snapshot(), entry.block()) >>> Blocks.EXTENT_SHIFT);
-      }
-    }
-  }
-
-  /** What the parts need of the replicas. */
-  private final class Replicas implements LogParts.Owner {
-    @Override
-    public LogReplica replica(int number) {
-      return byNumber.get(number);
-    }
-
-    @Override
-    public Collection<LogReplica> all() {
-      return byNumber.values();
-    }
-
-    @Override
-    public int nextNumber() {
-      return nextNumber;
-    }
-
-    @Override
-    public void applied(Append append, int index, long place) {
-      LogStore.this.applied(append, index, place);
-    }
-
-    @Override
-    public List<LogEntry> takeProgress(int entriesMax) {
-      List<LogEntry> entries = new ArrayList<>();
-      while (entries.size() < entriesMax && !progressNoted.isEmpty()) {
-        entries.add(progressNoted.poll().content().takeProgress());
-      }
-      return entries;
-    }
-
-    @Override
-    public void failed(String what) {
-      fail(what);
+      table.all().forEach(OpenReplica::diskFailed); // including those being deleted
     }
   }
 }

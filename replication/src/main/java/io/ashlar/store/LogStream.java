@@ -27,7 +27,7 @@ final class LogStream {
   private static final int IN_FLIGHT_MAX = 4;
 
   /** Callbacks into the engine. */
-  interface Host {
+  interface Host extends IoFailureHandler {
     /** False for a move of a block that was overwritten, and for metadata of a deleted replica. */
     boolean stillNeeded(Append append, int index);
 
@@ -44,8 +44,6 @@ final class LogStream {
 
     /** No batch is in flight. */
     void idle();
-
-    void ioFailed(String operation, int errno);
   }
 
   private final Timers timers;

@@ -34,7 +34,7 @@ final class NodeLog {
   private static final int NODES_MAX = 84;
 
   /** Callbacks into the engine. */
-  interface Host {
+  interface Host extends IoFailureHandler {
     void idle();
 
     /** All index pages of the checkpoint are written. */
@@ -42,20 +42,11 @@ final class NodeLog {
 
     /** A writer is waiting for a free segment. */
     void spaceIsLow();
-
-    void ioFailed(String operation, int errno);
-  }
-
-  /** The location of one piece of a checkpoint record. */
-  record Piece(int place, int lengthBytes, int crc) {
-    int pages() {
-      return (lengthBytes + PAGE_BYTES - 1) >>> Format.PAGE_SHIFT;
-    }
   }
 
   /** Receives the pieces in order, once all are written. */
   interface PiecesDone {
-    void done(List<Piece> pieces);
+    void done(List<CheckpointPiece> pieces);
   }
 
   private final PayloadPool pool;
@@ -69,7 +60,7 @@ final class NodeLog {
   private ByteBuffer record;
   private int piecePages;
   private PiecesDone recordDone;
-  private List<Piece> pieces = List.of();
+  private List<CheckpointPiece> pieces = List.of();
   private boolean busy;
   private boolean paused;
   private boolean pumpDue;
@@ -285,7 +276,8 @@ final class NodeLog {
     batch.put(PAGE_BYTES, record, record.position(), length);
     clear(batch, PAGE_BYTES + length);
     record.position(record.position() + length);
-    Piece piece = new Piece(segments.place(end.segment(), end.firstPayloadPage(1)), length, crc);
+    CheckpointPiece piece =
+        new CheckpointPiece(segments.place(end.segment(), end.firstPayloadPage(1)), length, crc);
     busy = true;
     end.write(
         buffer,

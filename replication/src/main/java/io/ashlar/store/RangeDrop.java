@@ -17,8 +17,8 @@ final class RangeDrop {
   /** Bounds how long a step delays other operations. */
   private static final int EXTENTS_AT_ONCE = 32;
 
-  private final LogReplica replica;
-  private final LogStore store;
+  private final OpenReplica replica;
+  private final ReplicaIo io;
   private final VolumeMap map;
   private final boolean forget;
   private final long end;
@@ -29,15 +29,15 @@ final class RangeDrop {
    * @param forget discard the data instead of passing it to older snapshots
    */
   RangeDrop(
-      LogReplica replica,
-      LogStore store,
+      OpenReplica replica,
+      ReplicaIo io,
       VolumeMap map,
       boolean forget,
       long first,
       long end,
       ReplicaStore.Callback done) {
     this.replica = replica;
-    this.store = store;
+    this.io = io;
     this.map = map;
     this.forget = forget;
     this.first = first;
@@ -48,7 +48,7 @@ final class RangeDrop {
   void start() {
     long extent = map.nextExtentAbove(Version.NONE, first >>> EXTENT_SHIFT);
     if (extent < 0 || extent << EXTENT_SHIFT >= end) {
-      store.answerLater(done);
+      io.answerLater(done);
       return;
     }
     long from = Math.max(first, extent << EXTENT_SHIFT);
@@ -72,7 +72,7 @@ final class RangeDrop {
         forget
             ? LogEntry.forget(number, address, until - from)
             : LogEntry.range(EntryKind.UNMAPPED, number, address, until - from, Version.NONE);
-    store.appendEntries(
+    io.appendEntries(
         replica,
         List.of(entry),
         hold,

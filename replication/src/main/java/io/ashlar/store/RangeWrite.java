@@ -19,8 +19,8 @@ final class RangeWrite {
   /** Interior pages searched for newer blocks in one step. */
   private static final int LOOKED_MAX = 2;
 
-  private final LogReplica replica;
-  private final LogStore store;
+  private final OpenReplica replica;
+  private final ReplicaIo io;
   private final MapCache cache;
   private final VolumeMap map;
   private final long end;
@@ -35,15 +35,15 @@ final class RangeWrite {
   private boolean failed;
 
   RangeWrite(
-      LogReplica replica,
-      LogStore store,
+      OpenReplica replica,
+      ReplicaIo io,
       long first,
       long end,
       long version,
       ReplicaStore.Callback done) {
     this.replica = replica;
-    this.store = store;
-    this.cache = store.cache();
+    this.io = io;
+    this.cache = io.cache();
     this.map = replica.content().map();
     this.first = first;
     this.end = end;
@@ -89,7 +89,7 @@ final class RangeWrite {
   private boolean act() {
     if (failed) {
       holds.forEach(Hold::release);
-      store.appendEntries(replica, List.of(), null, done);
+      io.appendEntries(replica, List.of(), null, done);
       return true;
     }
     if (!looked.containsAll(map.maybeAbove(first, partEnd, version - 1))) {
@@ -100,7 +100,7 @@ final class RangeWrite {
     }
     List<LogEntry> entries = replica.rangeEntries(first, partEnd, version);
     boolean last = partEnd == end;
-    store.appendEntries(replica, entries, Hold.of(holds), last ? done : ignored -> {});
+    io.appendEntries(replica, entries, Hold.of(holds), last ? done : ignored -> {});
     if (!last) {
       holds.clear();
       first = partEnd;

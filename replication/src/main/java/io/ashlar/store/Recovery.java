@@ -199,11 +199,11 @@ final class Recovery {
       return CheckpointRecord.blank(segments.count());
     }
     int length = 0;
-    for (NodeLog.Piece piece : superblock.checkpoint().pieces()) {
+    for (CheckpointPiece piece : superblock.checkpoint().pieces()) {
       length += piece.lengthBytes();
     }
     ByteBuffer bytes = ByteBuffer.allocate(length);
-    for (NodeLog.Piece piece : superblock.checkpoint().pieces()) {
+    for (CheckpointPiece piece : superblock.checkpoint().pieces()) {
       Payload pages = pool.lease(piece.pages() * PAGE_BYTES);
       disk.readNow(Integer.toUnsignedLong(piece.place()) << Format.PAGE_SHIFT, pages.view());
       boolean intact = Format.crc(pages.view(), 0, piece.lengthBytes()) == piece.crc();
@@ -220,7 +220,7 @@ final class Recovery {
     return read;
   }
 
-  private static StoreOpenException damagedRecord(NodeLog.Piece piece) {
+  private static StoreOpenException damagedRecord(CheckpointPiece piece) {
     return new StoreOpenException(
         "the checkpoint at page %s is corrupt; the disk's replicas must be rebuilt"
             + " from other nodes",
@@ -237,7 +237,7 @@ final class Recovery {
         default -> {}
       }
     }
-    for (NodeLog.Piece piece : superblock.checkpoint().pieces()) {
+    for (CheckpointPiece piece : superblock.checkpoint().pieces()) {
       segments.piece(piece.place(), piece.pages() * Segments.UNITS_A_PAGE);
     }
     segments.checkpointPages(superblock.checkpoint().pages());

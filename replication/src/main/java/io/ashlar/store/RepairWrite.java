@@ -14,13 +14,13 @@ import io.ashlar.store.map.Hold;
  * corrupt blocks of the same version, and lost blocks. Loop thread only.
  */
 final class RepairWrite {
-  private final LogReplica replica;
-  private final LogStore store;
+  private final OpenReplica replica;
+  private final ReplicaIo io;
   private final Callback done;
 
-  RepairWrite(LogReplica replica, LogStore store, Callback done) {
+  RepairWrite(OpenReplica replica, ReplicaIo io, Callback done) {
     this.replica = replica;
-    this.store = store;
+    this.io = io;
     this.done = done;
   }
 
@@ -32,7 +32,7 @@ final class RepairWrite {
         (result, none) -> found(run, none, result),
         located -> {
           BlockRun here = whereItLies(run, located);
-          store.read(located, (result, found) -> found(here, found, result));
+          io.read(located, (result, found) -> found(here, found, result));
         });
   }
 
@@ -86,7 +86,7 @@ final class RepairWrite {
         entries.skip(i);
       }
     }
-    store.counters().repaired(repaired);
-    store.appendRun(replica, entries, false, hold, done);
+    io.counters().repaired(repaired);
+    io.appendRun(replica, entries, false, hold, done);
   }
 }

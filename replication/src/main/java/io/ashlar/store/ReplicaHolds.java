@@ -20,9 +20,9 @@ final class ReplicaHolds {
   private final MapCache cache;
   private final Turns turns = new Turns();
 
-  ReplicaHolds(ReplicaContent content, LogStore store) {
+  ReplicaHolds(ReplicaContent content, ReplicaIo io) {
     this.content = content;
-    this.cache = store.cache();
+    this.cache = io.cache();
   }
 
   Turns.Turn takeTurn() {

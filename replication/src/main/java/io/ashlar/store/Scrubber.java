@@ -28,7 +28,7 @@ final class Scrubber {
   /** Callbacks into the engine. */
   interface Host {
     /** The replica with this number, or null if it was deleted. */
-    LogReplica replica(int number);
+    OpenReplica replica(int number);
 
     /** A superblock or checkpoint record, possibly the current one, is corrupt. */
     void checkpointDamaged();
@@ -222,7 +222,7 @@ final class Scrubber {
   private void blockDamaged(PlacedEntry placed) {
     LogEntry entry = placed.entry();
     long place = placed.place(segments, segment);
-    LogReplica replica = host.replica(entry.replica());
+    OpenReplica replica = host.replica(entry.replica());
     if (replica != null) {
       for (VolumeMap map : replica.content().mayHave(entry)) {
         look(
@@ -248,7 +248,7 @@ final class Scrubber {
     int page = segments.place(segment, placed.page()) + (int) entry.count() / PAGE_BYTES;
     int offset = (int) entry.count() % PAGE_BYTES;
     LostNode node = new LostNode(entry.replica(), !above, entry.first(), page);
-    LogReplica replica = host.replica(entry.replica());
+    OpenReplica replica = host.replica(entry.replica());
     VolumeMap map = replica == null ? null : replica.content().map(entry.snapshot());
     if (map != null) {
       look(
@@ -269,7 +269,7 @@ final class Scrubber {
     }
   }
 
-  private void look(LogReplica replica, VolumeMap map, long block, Need need, Runnable look) {
+  private void look(OpenReplica replica, VolumeMap map, long block, Need need, Runnable look) {
     cache.hold(
         map,
         block,

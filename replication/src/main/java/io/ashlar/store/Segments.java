@@ -37,9 +37,6 @@ final class Segments {
 
   private static final double USED_MAX_AT_ONCE = 0.95;
 
-  /** Page numbers have 32 bits, which covers 16 TiB. */
-  private static final long PAGES_MAX = 1L << 32;
-
   private final int segmentPages;
   private State[] states;
   private long[] sequences;
@@ -67,11 +64,6 @@ final class Segments {
     left = new boolean[count];
     emptiedAt = new long[count];
     Arrays.fill(emptiedAt, -1);
-  }
-
-  /** The largest addressable number of segments of this size. */
-  static int countMax(int segmentPages) {
-    return Math.toIntExact((PAGES_MAX - Format.DATA_PAGE) / segmentPages);
   }
 
   /** Appends free segments, after a checkpoint that lists them has become durable. */

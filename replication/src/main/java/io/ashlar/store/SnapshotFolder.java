@@ -10,7 +10,7 @@ import java.util.LinkedHashSet;
  * after a crash. Loop thread only.
  */
 final class SnapshotFolder {
-  private record Task(LogReplica replica, Kept kept) {}
+  private record Task(OpenReplica replica, Kept kept) {}
 
   private final LinkedHashSet<Task> queue = new LinkedHashSet<>();
   private boolean busy;
@@ -22,7 +22,7 @@ final class SnapshotFolder {
   }
 
   /** Queues the replica's deleted snapshots. */
-  void look(LogReplica replica) {
+  void look(OpenReplica replica) {
     for (Kept kept : replica.content().snapshots().all()) {
       if (kept.folding()) {
         queue.add(new Task(replica, kept)); // ignores duplicates

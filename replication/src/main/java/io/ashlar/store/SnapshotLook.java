@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  */
 final class SnapshotLook {
   private final ReplicaContent content;
-  private final LogStore store;
+  private final ReplicaIo io;
   private final int snapshot;
   private final long firstBlock;
   private final int count;
@@ -30,14 +30,14 @@ final class SnapshotLook {
    */
   SnapshotLook(
       ReplicaContent content,
-      LogStore store,
+      ReplicaIo io,
       int snapshot,
       long firstBlock,
       int count,
       ReadCallback failed,
       Consumer<Located> then) {
     this.content = content;
-    this.store = store;
+    this.io = io;
     this.snapshot = snapshot;
     this.firstBlock = firstBlock;
     this.count = count;
@@ -56,9 +56,7 @@ final class SnapshotLook {
       then.accept(content.lookAt(snapshot, firstBlock, count));
       release();
     } else {
-      store
-          .cache()
-          .hold(missing, firstBlock, firstBlock + count, Need.READ, Version.NONE, this::held);
+      io.cache().hold(missing, firstBlock, firstBlock + count, Need.READ, Version.NONE, this::held);
     }
   }
 
@@ -82,7 +80,7 @@ final class SnapshotLook {
 
   private void end(Result result) {
     release();
-    store.answerLater(now -> failed.done(now == Result.OK ? result : now, null));
+    io.answerLater(now -> failed.done(now == Result.OK ? result : now, null));
   }
 
   private void release() {

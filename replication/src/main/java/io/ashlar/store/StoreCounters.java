@@ -1,7 +1,5 @@
 package io.ashlar.store;
 
-import io.ashlar.store.map.LostNode;
-
 /** Counts a disk's background work and corruption since it was opened. Loop thread only. */
 public final class StoreCounters {
   private long corruptBlocks;
@@ -73,9 +71,9 @@ public final class StoreCounters {
     scrubbedBytes += bytes;
   }
 
-  void nodeLost(LostNode node) {
+  void nodeLost(String description) {
     lostNodes++;
-    lastLoss = node.describe();
+    lastLoss = description;
   }
 
   void summaryDamaged() {

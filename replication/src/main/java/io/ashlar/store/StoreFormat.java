@@ -118,7 +118,7 @@ public final class StoreFormat {
           "the disk is too small (%s bytes); enlarge it to at least %s bytes",
           disk.sizeBytes(), diskBytesMin(segmentBytes));
     }
-    return (int) Math.min(count, Segments.countMax(segmentBytes >>> Format.PAGE_SHIFT));
+    return (int) Math.min(count, Format.segmentCountMax(segmentBytes >>> Format.PAGE_SHIFT));
   }
 
   /**

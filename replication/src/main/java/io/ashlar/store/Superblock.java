@@ -49,11 +49,11 @@ record Superblock(
    *
    * @param lsn of the last batch it covers
    */
-  record Checkpoint(long lsn, List<NodeLog.Piece> pieces) {
+  record Checkpoint(long lsn, List<CheckpointPiece> pieces) {
     static final Checkpoint NONE = new Checkpoint(0, List.of());
 
     long pages() {
-      return pieces.stream().mapToLong(NodeLog.Piece::pages).sum();
+      return pieces.stream().mapToLong(CheckpointPiece::pages).sum();
     }
   }
 
@@ -108,7 +108,7 @@ record Superblock(
     page.putLong(CHECKPOINT_OFFSET, checkpoint.lsn);
     page.putInt(CHECKPOINT_OFFSET + 8, checkpoint.pieces.size());
     int at = CHECKPOINT_OFFSET + 16;
-    for (NodeLog.Piece piece : checkpoint.pieces) {
+    for (CheckpointPiece piece : checkpoint.pieces) {
       page.putInt(at, piece.place());
       page.putInt(at + 4, piece.lengthBytes());
       page.putInt(at + 8, piece.crc());
@@ -157,11 +157,11 @@ record Superblock(
   }
 
   private static Checkpoint checkpoint(ByteBuffer page) {
-    List<NodeLog.Piece> pieces = new ArrayList<>();
+    List<CheckpointPiece> pieces = new ArrayList<>();
     int count = Math.clamp(page.getInt(CHECKPOINT_OFFSET + 8), 0, PIECES_MAX);
     int at = CHECKPOINT_OFFSET + 16;
     for (int i = 0; i < count; i++) {
-      pieces.add(new NodeLog.Piece(page.getInt(at), page.getInt(at + 4), page.getInt(at + 8)));
+      pieces.add(new CheckpointPiece(page.getInt(at), page.getInt(at + 4), page.getInt(at + 8)));
       at += PIECE_BYTES;
     }
     return new Checkpoint(page.getLong(CHECKPOINT_OFFSET), pieces);

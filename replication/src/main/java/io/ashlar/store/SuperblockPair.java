@@ -129,7 +129,7 @@ final class SuperblockPair {
               + " replicas must be rebuilt from other nodes",
           current.segmentCount(), current.segmentBytes());
     }
-    if (current.segmentCount() > Segments.countMax(pages)) {
+    if (current.segmentCount() > Format.segmentCountMax(pages)) {
       throw new StoreOpenException(
           "the superblock geometry exceeds 16 TiB: segmentCount=%s segmentBytes=%s; the"
               + " disk's replicas must be rebuilt from other nodes",

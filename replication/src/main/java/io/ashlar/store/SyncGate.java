@@ -10,13 +10,11 @@ import java.util.List;
  */
 final class SyncGate {
   /** Callbacks into the engine. */
-  interface Host {
+  interface Host extends IoFailureHandler {
     /** Each stream's applied position, passed to {@link #durable} after the sync. */
     long[] appliedMarks();
 
     void durable(long[] marks);
-
-    void ioFailed(String operation, int errno);
   }
 
   private final Disk disk;

@@ -19,16 +19,16 @@ import java.util.List;
 final class TailScan extends Steps {
   private final ReplicaContent content;
   private final VolumeMap map;
-  private final LogStore store;
+  private final ReplicaIo io;
   private final long version;
   private final TailCallback done;
   private final List<TailEntry> tail = new ArrayList<>();
   private long at;
 
-  TailScan(ReplicaContent content, LogStore store, long version, TailCallback done) {
+  TailScan(ReplicaContent content, ReplicaIo io, long version, TailCallback done) {
     this.content = content;
     this.map = content.map();
-    this.store = store;
+    this.io = io;
     this.version = version;
     this.done = done;
   }
@@ -38,7 +38,7 @@ final class TailScan extends Steps {
     while (true) {
       at = map.nextExtentAbove(version, at);
       if (at < 0) {
-        store.answerLater(result -> done.done(result, tail));
+        io.answerLater(result -> done.done(result, tail));
         return false;
       }
       long tombstones = map.wholeTombstones(at);
@@ -53,8 +53,7 @@ final class TailScan extends Steps {
       }
       at += tombstones;
     }
-    store
-        .cache()
+    io.cache()
         .hold(
             map, at * EXTENT_BLOCKS, (at + 1) * EXTENT_BLOCKS, Need.READ, Version.NONE, this::look);
     return true;
@@ -62,7 +61,7 @@ final class TailScan extends Steps {
 
   private void look(Hold hold) {
     if (hold == null) {
-      store.answerLater(result -> done.done(result, List.of()));
+      io.answerLater(result -> done.done(result, List.of()));
       return;
     }
     if (map.extentVersion(at) > version) {

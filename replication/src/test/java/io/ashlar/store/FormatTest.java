@@ -88,7 +88,7 @@ final class FormatTest {
   @Test
   void noSegmentIsBehindTheLastPlaceThatCanBeNamed() {
     int pages = StoreFormat.SEGMENT_BYTES_DEFAULT / Format.PAGE_BYTES;
-    int last = Segments.countMax(pages) - 1;
+    int last = Format.segmentCountMax(pages) - 1;
     Segments segments = new Segments(last + 1, pages);
     long end = Format.DATA_OFFSET + (last + 1L) * StoreFormat.SEGMENT_BYTES_DEFAULT;
     assertThat(segments.offsetBytes(last, pages - 1)).isEqualTo(end - Format.PAGE_BYTES);

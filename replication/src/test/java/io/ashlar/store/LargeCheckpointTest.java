@@ -57,13 +57,13 @@ final class LargeCheckpointTest {
 
   @Test
   void itsPiecesFitIntoTheSuperblock() {
-    List<NodeLog.Piece> written = new ArrayList<>();
+    List<CheckpointPiece> written = new ArrayList<>();
     nodeLog().write(ByteBuffer.allocate(RECORD_BYTES), written::addAll);
     while (events.step()) {
       // until all is written
     }
 
-    assertThat(written.stream().mapToLong(NodeLog.Piece::lengthBytes).sum())
+    assertThat(written.stream().mapToLong(CheckpointPiece::lengthBytes).sum())
         .isEqualTo(RECORD_BYTES);
     assertThat(written.size()).isLessThanOrEqualTo(Superblock.PIECES_MAX);
   }

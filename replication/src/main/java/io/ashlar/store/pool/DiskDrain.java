@@ -36,7 +36,7 @@ final class DiskDrain {
 
   /** Starts the next move, or finishes. */
   void goOn() {
-    Deque<PoolReplica> there = new ArrayDeque<>(pool.thatNeed(disk));
+    Deque<PoolReplica> there = new ArrayDeque<>(pool.catalog().thatNeed(disk));
     if (!isWanted() || there.isEmpty()) {
       pool.later(this::end);
     } else {
@@ -47,7 +47,7 @@ final class DiskDrain {
 
   /** A cancelled drain may have been resumed meanwhile. */
   private void end() {
-    if (isWanted() && !pool.thatNeed(disk).isEmpty()) {
+    if (isWanted() && !pool.catalog().thatNeed(disk).isEmpty()) {
       stuck.clear();
       goOn();
     } else {
@@ -57,7 +57,7 @@ final class DiskDrain {
 
   /** The disk may have failed, or the drain been cancelled, during the previous attempt. */
   private void moveOneOf(Deque<PoolReplica> left) {
-    left.removeIf(replica -> !pool.has(replica));
+    left.removeIf(replica -> !pool.catalog().has(replica));
     if (!isWanted()) {
       goOn();
     } else if (!left.isEmpty()) {

@@ -125,7 +125,7 @@ final class Placing {
   }
 
   private Spread place(Spread old, Waiting what) {
-    Emptiest emptiest = pool.emptiest(candidates.get());
+    Emptiest emptiest = pool.catalog().emptiest(candidates.get());
     Spread next = old;
     for (int shard = old.shardOf(what.first); shard <= old.shardOf(what.end - 1); shard++) {
       boolean stays = (next.isPlaced(shard) && !isLost(shard)) || layout.isLeaving(shard);

@@ -159,7 +159,7 @@ final class PoolMeta {
     long sequence =
         provisional
             ? spread.sequence() | PROVISIONAL
-            : Math.max(spread.sequence(), pool.firstSequence());
+            : Math.max(spread.sequence(), pool.roster().firstSequence());
     return next.withSpread(spread.naming(pool.diskIds()).withSequence(sequence + 1));
   }
 
@@ -172,7 +172,9 @@ final class PoolMeta {
     there.remove(except);
     there.keySet().removeIf(PoolDisk::isGone); // deleted replicas are not notified of failures
     Gather written =
-        new Gather(there.size() + 1, ignored -> pool.whenRosterIsKept(() -> written(full, change)));
+        new Gather(
+            there.size() + 1,
+            ignored -> pool.roster().whenRosterIsKept(() -> written(full, change)));
     for (Map.Entry<PoolDisk, LogReplica> part : there.entrySet()) {
       PoolDisk disk = part.getKey();
       part.getValue()

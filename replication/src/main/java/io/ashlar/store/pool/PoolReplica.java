@@ -116,22 +116,23 @@ public final class PoolReplica implements ReplicaStore {
   void diskCame(PoolDisk disk, Callback done) {
     Runnable over = comings.begin();
     coming.add(disk);
-    pool.createPart(
-        disk,
-        notYetNewest(),
-        result -> {
-          coming.remove(disk);
-          if (result == Result.OK && !disk.isGone()) {
-            parts.put(disk, disk.store().replica(meta().volume()).orElseThrow());
-            promises.add(disk, parts.on(disk));
-            parts
-                .on(disk)
-                .keepSnapshots(snapshots, disk.asked(kept -> state.change(old -> old, done)));
-          } else {
-            done.done(result);
-          }
-          over.run();
-        });
+    pool.catalog()
+        .createPart(
+            disk,
+            notYetNewest(),
+            result -> {
+              coming.remove(disk);
+              if (result == Result.OK && !disk.isGone()) {
+                parts.put(disk, disk.store().replica(meta().volume()).orElseThrow());
+                promises.add(disk, parts.on(disk));
+                parts
+                    .on(disk)
+                    .keepSnapshots(snapshots, disk.asked(kept -> state.change(old -> old, done)));
+              } else {
+                done.done(result);
+              }
+              over.run();
+            });
   }
 
   /** The new part misses any change in flight, so it must not be trusted on its own. */
@@ -229,7 +230,7 @@ public final class PoolReplica implements ReplicaStore {
     boolean mayMove = layout.move().isEmpty() && settled && meta().incomplete().isEmpty();
     List<PoolDisk> others =
         staying().stream().filter(disk -> disk != from && candidates.contains(disk)).toList();
-    Optional<PoolDisk> to = mayMove ? pool.emptiest(others).next() : Optional.empty();
+    Optional<PoolDisk> to = mayMove ? pool.catalog().emptiest(others).next() : Optional.empty();
     if (to.isEmpty()) {
       pool.later(() -> done.done(mayMove ? Result.NO_SPACE : Result.GONE));
       return;

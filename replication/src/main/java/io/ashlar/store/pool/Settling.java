@@ -49,7 +49,7 @@ final class Settling {
     lookAtSnapshots();
     takeWhatParts(stayed);
     // An absent disk may hold a later change, which a new sequence must outrank.
-    needed |= meta.spread().sequence() < pool.firstSequence();
+    needed |= meta.spread().sequence() < pool.roster().firstSequence();
     provisional =
         isStale(stayed) && deleted.isEmpty() && meta.spread().equals(found) && drops.isEmpty();
   }
@@ -188,7 +188,7 @@ final class Settling {
   }
 
   private void delete(PoolDisk disk, Callback done) {
-    pool.deletePart(disk, volume, done);
+    pool.catalog().deletePart(disk, volume, done);
   }
 
   private void dropAll(PoolMeta state, Callback done) {
@@ -230,14 +230,15 @@ final class Settling {
 
   /** A full disk gets no part, and so no shard. */
   private void create(PoolDisk disk, Callback done) {
-    pool.createPart(
-        disk,
-        meta,
-        result -> {
-          if (result == Result.OK && !disk.isGone()) {
-            parts.put(disk, disk.store().replica(volume).orElseThrow());
-          }
-          done.done(result);
-        });
+    pool.catalog()
+        .createPart(
+            disk,
+            meta,
+            result -> {
+              if (result == Result.OK && !disk.isGone()) {
+                parts.put(disk, disk.store().replica(volume).orElseThrow());
+              }
+              done.done(result);
+            });
   }
 }

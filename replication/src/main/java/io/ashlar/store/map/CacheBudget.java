@@ -1,0 +1,18 @@
+package io.ashlar.store.map;
+
+/** The split of the cache's memory between leaves and interior pages, in pages. */
+record CacheBudget(int leavesMax, int midsMax) {
+
+  /** Interior pages get one quarter of the budget. */
+  private static final int MIDS_SHARE = 4;
+
+  static CacheBudget of(long bytes) {
+    return new CacheBudget(
+        (int) Math.max(16, (bytes - bytes / MIDS_SHARE) / Leaf.SLOT_BYTES),
+        (int) Math.max(4, bytes / MIDS_SHARE / Mid.SLOT_BYTES));
+  }
+
+  long leafBytesMax() {
+    return (long) leavesMax * Leaf.SLOT_BYTES;
+  }
+}

@@ -1,0 +1,161 @@
+package io.ashlar.store.map;
+
+import static io.ashlar.model.Invariants.check;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Tracks dirty index pages and writes them out, oldest first or all at once for a checkpoint.
+ * Invariant: a page that a checkpoint has yet to write is copied before it changes. Loop thread
+ * only.
+ */
+final class DirtyPages {
+  private final NodeStore store;
+  private final CacheBudget budget;
+
+  private final NodeChain dirtyLeaves = new NodeChain(NodeChain.DIRTY);
+  private final NodeChain dirtyMids = new NodeChain(NodeChain.DIRTY);
+  private Optional<FrozenMaps> checkpoint = Optional.empty();
+  private int leavesCleaned;
+
+  DirtyPages(NodeStore store, CacheBudget budget) {
+    this.store = store;
+    this.budget = budget;
+  }
+
+  long dirtyBytes() {
+    return dirtyLeaves.bytes() * NodeCodec.LEAF_BYTES_MAX_OF_SLOT / 16
+        + (long) dirtyMids.size() * NodeCodec.MID_BYTES_MAX;
+  }
+
+  boolean tooDirty() {
+    return dirtyLeaves.bytes() > budget.leafBytesMax() / 2 || dirtyMids.size() > budget.midsMax();
+  }
+
+  /** Marks a page dirty. Must be called before each change. */
+  void modify(Node node) {
+    if (node.inCheckpoint && node.frozen == null) {
+      FrozenMaps.keep(node);
+    }
+    if (!node.dirty) {
+      node.dirty = true;
+      (node.isLeaf() ? dirtyLeaves : dirtyMids).add(node);
+      if (manyDirtyLeaves() || dirtyMids.size() > budget.midsMax() / 2) {
+        store.cleaningNeeded();
+      }
+    }
+  }
+
+  boolean wantsCheckpoint() {
+    return leavesCleaned > budget.leavesMax();
+  }
+
+  void clean(Node node) {
+    node.dirty = false;
+    (node.isLeaf() ? dirtyLeaves : dirtyMids).remove(node);
+  }
+
+  boolean needsCleaning() {
+    return checkpoint.isEmpty() && (manyDirtyLeaves() || dirtyMids.size() > budget.midsMax() / 2);
+  }
+
+  private boolean manyDirtyLeaves() {
+    return dirtyLeaves.bytes() > budget.leafBytesMax() / 4;
+  }
+
+  List<NodeWrite> takeToClean(NodeBuffer into) {
+    List<NodeWrite> writes = new ArrayList<>();
+    if (checkpoint.isPresent()) {
+      return writes; // the checkpoint writes them all
+    }
+    Node node = manyDirtyLeaves() ? dirtyLeaves.oldest() : null;
+    while (node != null && into.hasRoom(NodeCodec.LEAF_BYTES_MAX)) {
+      Node next = dirtyLeaves.after(node);
+      take(node, into, writes);
+      node = next;
+    }
+    node = dirtyMids.size() > budget.midsMax() / 2 ? dirtyMids.oldest() : null;
+    while (node != null && into.hasRoom(NodeCodec.MID_BYTES_MAX)) {
+      Node next = dirtyMids.after(node);
+      take(node, into, writes);
+      node = next;
+    }
+    return writes;
+  }
+
+  private void take(Node node, NodeBuffer into, List<NodeWrite> writes) {
+    if (!node.writing) {
+      NodeWrite write = NodeWrite.ofMemory(node, into);
+      clean(node);
+      node.writing = true;
+      leavesCleaned += node.isLeaf() ? 1 : 0;
+      writes.add(write);
+    }
+  }
+
+  void written(NodeWrite write, long word) {
+    Node node = write.node();
+    node.writing = false;
+    if (write.ofCheckpoint()) {
+      checkpoint.ifPresent(frozen -> frozen.written(write, word));
+    }
+    if (!node.dead) {
+      long former = node.word();
+      setWord(node, word, write.ofCheckpoint());
+      if (NodeWord.isNode(former)) {
+        store.nodeLive(former, -1);
+      }
+      if (NodeWord.isNode(word)) {
+        store.nodeLive(word, 1);
+      }
+    }
+  }
+
+  private void setWord(Node node, long word, boolean ofCheckpoint) {
+    if (node instanceof Leaf leaf && !ofCheckpoint) {
+      // A checkpoint patches its own image of the parent instead of dirtying it.
+      modify(leaf.mid);
+    }
+    node.setWord(word);
+  }
+
+  FrozenMaps freeze(Iterable<VolumeMap> maps, FrozenMaps.LiveTable live) {
+    check(checkpoint.isEmpty(), "A checkpoint is already running");
+    for (Node leaf = dirtyLeaves.oldest(); leaf != null; leaf = dirtyLeaves.after(leaf)) {
+      modify(((Leaf) leaf).mid);
+    }
+    leavesCleaned = 0;
+    FrozenMaps frozen = new FrozenMaps(maps, live);
+    takeAll(dirtyLeaves, frozen);
+    takeAll(dirtyMids, frozen);
+    checkpoint = Optional.of(frozen);
+    return frozen;
+  }
+
+  private void takeAll(NodeChain chain, FrozenMaps frozen) {
+    while (chain.size() > 0) {
+      Node node = chain.oldest();
+      check(!node.writing, "Checkpoint started during an index page write");
+      clean(node);
+      node.inCheckpoint = true;
+      frozen.add(node);
+    }
+  }
+
+  void thawed() {
+    checkpoint = Optional.empty();
+  }
+
+  /** Moves a leaf to a wide slot, keeping the byte count of the dirty list right. */
+  void widen(Leaf leaf, SlotMemory wideSlots) {
+    if (leaf.dirty) {
+      dirtyLeaves.remove(leaf);
+    }
+    leaf.widen(wideSlots, wideSlots.take());
+    if (leaf.dirty) {
+      dirtyLeaves.add(leaf);
+    }
+  }
+}
