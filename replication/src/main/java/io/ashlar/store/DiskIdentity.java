@@ -12,7 +12,7 @@ import io.ashlar.model.NodeId;
  * @param diskId random, assigned at formatting; never 0
  */
 public record DiskIdentity(String cluster, NodeId node, String pool, long diskId) {
-  static final int NAME_BYTES_MAX = 64;
+  public static final int NAME_BYTES_MAX = 64;
 
   public DiskIdentity {
     requireName("cluster", cluster);

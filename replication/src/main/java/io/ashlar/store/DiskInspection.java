@@ -1,17 +1,29 @@
 package io.ashlar.store;
 
-import static io.ashlar.store.Format.PAGE_BYTES;
+import static io.ashlar.store.format.Format.PAGE_BYTES;
 
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.model.ReplicaMeta;
+import io.ashlar.store.format.EntryKind;
+import io.ashlar.store.format.Format;
+import io.ashlar.store.format.LogEntry;
+import io.ashlar.store.format.SegmentSummary;
+import io.ashlar.store.format.Superblock;
+import io.ashlar.store.format.SuperblockPair;
 import io.ashlar.store.map.LostNode;
 import io.ashlar.store.map.NodeReader;
 import io.ashlar.store.map.NodeWord;
 import io.ashlar.store.map.Place;
 import io.ashlar.store.map.Shard;
 import io.ashlar.store.map.VolumeMap;
+import io.ashlar.store.recovery.Recovery;
+import io.ashlar.store.recovery.SegmentWindow;
+import io.ashlar.store.replica.ReplicaContent;
+import io.ashlar.store.replica.SnapshotChain;
+import io.ashlar.store.segment.PlacedEntry;
+import io.ashlar.store.segment.Segments;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -46,7 +58,7 @@ public final class DiskInspection {
     this.disk = new OverlayDisk(disk);
     this.pool = pool;
     this.out = out;
-    SuperblockPair.look(this.disk, pool); // rejects a disk that is too small
+    SuperblockPair.probe(this.disk, pool); // rejects a disk that is too small
     superblock("A", Format.SUPERBLOCK_A_OFFSET);
     superblock("B", Format.SUPERBLOCK_B_OFFSET);
     this.found = Recovery.run(this.disk, pool, CACHE_BYTES);
@@ -73,7 +85,7 @@ public final class DiskInspection {
   private void superblock(String name, long offset) throws IOException {
     Payload page = pool.lease(PAGE_BYTES);
     disk.readNow(offset, page.view());
-    Superblock superblock = Superblock.isWhole(page.view()) ? Superblock.decode(page.view()) : null;
+    Superblock superblock = Superblock.isValid(page.view()) ? Superblock.decode(page.view()) : null;
     page.release();
     if (superblock == null) {
       line("superblock %s  damaged or not there", name);
@@ -147,12 +159,12 @@ public final class DiskInspection {
     for (Shard shard : map.shards()) {
       shard(map, shard);
     }
-    for (Snapshots.Kept kept : content.snapshots().all()) {
+    for (SnapshotChain.Layer kept : content.snapshots().all()) {
       line(
           "              snapshot %d up to version %x%s: %d blocks of data besides",
           kept.snapshot.number(),
           kept.snapshot.version(),
-          kept.folding() ? ", given up" : "",
+          kept.merging() ? ", given up" : "",
           kept.map.mappedBlocks());
       kept.map.shards().forEach(shard -> shard(kept.map, shard));
     }
@@ -167,7 +179,7 @@ public final class DiskInspection {
             blocks[1]++;
           } else if (place != Place.NONE) {
             blocks[0]++;
-            lives(place);
+            markLive(place);
           }
         });
     int nodes = 0;
@@ -181,7 +193,7 @@ public final class DiskInspection {
   }
 
   /** Page-aligned blocks take one bit each, to bound memory on large disks. */
-  private void lives(long place) {
+  private void markLive(long place) {
     if (Place.offsetBytes(place) == 0) {
       livePages.set(Place.page(place) - Format.DATA_PAGE);
     } else {
@@ -225,11 +237,13 @@ public final class DiskInspection {
     int pages = segments.segmentPages();
     SegmentSummary.Header header =
         SegmentSummary.header(
-            window.exactly(segment, pages - 1, 1), found.superblock().identity().diskId(), pages);
+            window.readExactly(segment, pages - 1, 1),
+            found.superblock().identity().diskId(),
+            pages);
     if (header == null) {
       return null;
     }
-    ByteBuffer summary = window.exactly(segment, pages - header.pages(), header.pages());
+    ByteBuffer summary = window.readExactly(segment, pages - header.pages(), header.pages());
     List<LogEntry> entries = SegmentSummary.decode(summary, header);
     return entries == null ? null : PlacedEntry.place(entries);
   }

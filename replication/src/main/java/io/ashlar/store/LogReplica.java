@@ -14,10 +14,21 @@ import io.ashlar.store.ReplicaStore.ExtentsCallback;
 import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.ReplicaStore.TailCallback;
+import io.ashlar.store.engine.LogIo;
 import io.ashlar.store.map.Hold;
 import io.ashlar.store.map.MapCache.Need;
 import io.ashlar.store.map.NodeWord;
 import io.ashlar.store.map.VolumeMap;
+import io.ashlar.store.replica.ExtentRaises;
+import io.ashlar.store.replica.ExtentScan;
+import io.ashlar.store.replica.OpenReplica;
+import io.ashlar.store.replica.RangeTrim;
+import io.ashlar.store.replica.RangeUnmap;
+import io.ashlar.store.replica.RepairWrite;
+import io.ashlar.store.replica.ReplicaContent;
+import io.ashlar.store.replica.RunEntries;
+import io.ashlar.store.replica.TailScan;
+import io.ashlar.store.segment.Segments;
 import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalLong;
@@ -90,10 +101,10 @@ public final class LogReplica implements ReplicaStore {
 
   @Override
   public void unreserve(int blocks) {
-    giveBack(blocks);
+    releaseReserved(blocks);
   }
 
-  private void giveBack(int blocks) {
+  private void releaseReserved(int blocks) {
     if (state.isDeleted()) {
       return; // the deletion released the reservation
     }
@@ -122,7 +133,7 @@ public final class LogReplica implements ReplicaStore {
   private void applyHeld(BlockRun run, boolean reserved, Hold hold, Callback done) {
     RunEntries entries = new RunEntries(content.number(), run);
     for (int i = 0; i < run.count(); i++) {
-      long here = state.versionToBe(run.firstBlock() + i);
+      long here = state.pendingVersion(run.firstBlock() + i);
       if (run.versions()[i] > here || (run.isUnknown(i) && here == Version.NONE)) {
         entries.take(i);
       } else {
@@ -130,7 +141,7 @@ public final class LogReplica implements ReplicaStore {
       }
     }
     if (reserved) {
-      giveBack(entries.dataBlocks());
+      releaseReserved(entries.dataBlocks());
     }
     io.appendRun(state, entries, reserved, hold, done);
   }
@@ -140,10 +151,10 @@ public final class LogReplica implements ReplicaStore {
     state.checkRange(firstBlock, blocks);
     check(version > Version.NONE, "Range write without a version");
     if (state.isDeleted()) {
-      state.answerGone(done);
+      state.completeGone(done);
       return;
     }
-    new RangeWrite(state, io, firstBlock, firstBlock + blocks, version, done).start();
+    new RangeTrim(state, io, firstBlock, firstBlock + blocks, version, done).start();
   }
 
   @Override
@@ -155,7 +166,7 @@ public final class LogReplica implements ReplicaStore {
   private void replaceHeld(BlockRun run, long keepFrom, Hold hold, Callback done) {
     RunEntries entries = new RunEntries(content.number(), run);
     for (int i = 0; i < run.count(); i++) {
-      long here = state.versionToBe(run.firstBlock() + i);
+      long here = state.pendingVersion(run.firstBlock() + i);
       boolean sameHere =
           switch (run.kinds()[i]) {
             case UNMAPPED -> here == Version.NONE && !state.isLost(run.firstBlock() + i);
@@ -184,11 +195,11 @@ public final class LogReplica implements ReplicaStore {
         extents,
         versions);
     if (extents.length == 0) {
-      io.answerLater(done);
+      io.completeLater(done);
       return;
     }
     state
-        .holds()
+        .pins()
         .hold(
             extents[0] * EXTENT_BLOCKS,
             (extents[extents.length - 1] + 1) * EXTENT_BLOCKS,
@@ -218,7 +229,7 @@ public final class LogReplica implements ReplicaStore {
             done.done(result);
           }
         };
-    new RangeDrop(state, io, maps.next(), true, firstBlock, endBlock, next).start();
+    new RangeUnmap(state, io, maps.next(), true, firstBlock, endBlock, next).start();
   }
 
   @Override
@@ -233,7 +244,7 @@ public final class LogReplica implements ReplicaStore {
 
   @Override
   public void vouch(Callback done) {
-    io.vouch(state, done);
+    io.appendWitness(state, done);
   }
 
   @Override
@@ -243,17 +254,17 @@ public final class LogReplica implements ReplicaStore {
 
   @Override
   public void keepSnapshots(List<Snapshot> wanted, Callback done) {
-    state.snapshots().keep(wanted, done);
+    state.snapshots().update(wanted, done);
   }
 
   @Override
   public void remakeSnapshots(List<Snapshot> wanted, Callback done) {
-    state.snapshots().remake(wanted, done);
+    state.snapshots().recreate(wanted, done);
   }
 
   /** Whether a deleted snapshot is still being merged. */
   public boolean isFolding() {
-    return state.snapshots().isFolding();
+    return state.snapshots().isMerging();
   }
 
   @Override
@@ -263,12 +274,12 @@ public final class LogReplica implements ReplicaStore {
 
   @Override
   public void peek(long firstBlock, int count, ReadCallback done) {
-    state.look(
+    state.lookUp(
         firstBlock,
         count,
         done,
         located ->
-            io.answerLater(
+            io.completeLater(
                 result -> done.done(result, result == Result.OK ? located.run() : null)));
   }
 
@@ -276,7 +287,7 @@ public final class LogReplica implements ReplicaStore {
    * Reads from a single map. For a snapshot address, that excludes blocks shared with newer maps.
    */
   public void readKept(long first, int count, ReadCallback done) {
-    state.lookInto(
+    state.lookUpIn(
         content.map(Address.snapshot(first)), first, count, done, found -> io.read(found, done));
   }
 
@@ -284,7 +295,7 @@ public final class LogReplica implements ReplicaStore {
   public void keptExtents(int snapshot, long fromExtent, ExtentsCallback done) {
     VolumeMap map = content.map(snapshot);
     if (map == null) {
-      state.answerGone(result -> done.done(result, null));
+      state.completeGone(result -> done.done(result, null));
     } else {
       new ExtentScan(map, io, Version.NONE, fromExtent, 1, done).start();
     }
@@ -313,7 +324,7 @@ public final class LogReplica implements ReplicaStore {
 
   @Override
   public OptionalLong damagedExtent() {
-    return state.damages().take();
+    return state.repairQueue().take();
   }
 
   @Override

@@ -9,7 +9,18 @@ import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.VolumeId;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.StoreEngine.Space;
+import io.ashlar.store.engine.Engine;
+import io.ashlar.store.engine.EngineStatus;
+import io.ashlar.store.engine.LogIo;
+import io.ashlar.store.engine.ReplicaTable;
+import io.ashlar.store.format.Format;
+import io.ashlar.store.log.Append;
 import io.ashlar.store.map.MapCache;
+import io.ashlar.store.recovery.Recovery;
+import io.ashlar.store.replica.OpenReplica;
+import io.ashlar.store.replica.ReplicaContent;
+import io.ashlar.store.segment.Segments;
+import io.ashlar.store.segment.SpaceBudget;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -19,8 +30,8 @@ import java.util.TreeSet;
 
 /**
  * The log-structured store of one disk (docs/internals/store.md): its lifecycle and its replicas by
- * volume. {@link Recovery} opens it, {@link LogIo} is the foreground path, and {@link LogParts}
- * runs the log and the background work.
+ * volume. {@link Recovery} opens it, {@link LogIo} is the foreground path, and {@link Engine} runs
+ * the log and the background work.
  *
  * <p>Invariant: a failed write or sync is final, and all pending and later operations get FAILED. A
  * failed read only makes its blocks CORRUPT. Loop thread only; deterministic given its ports.
@@ -31,13 +42,13 @@ public final class LogStore implements StoreEngine {
   private final Timers timers;
   private final DiskIdentity identity;
   private final SpaceBudget budget;
-  private final LogParts parts;
+  private final Engine engine;
   private final EngineStatus status;
   private final ReplicaTable table;
   private final LogIo io;
   private final TreeMap<VolumeId, LogReplica> replicas = new TreeMap<>();
   private final TreeSet<VolumeId> creating = new TreeSet<>();
-  private final Recovery.Figures opened;
+  private final Recovery.Stats opened;
   private Runnable whenFailed = () -> {};
 
   private LogStore(
@@ -47,18 +58,18 @@ public final class LogStore implements StoreEngine {
     this.timers = timers;
     this.identity = found.superblock().identity();
     this.budget = new SpaceBudget(found.segments());
-    this.opened = found.figures();
+    this.opened = found.stats();
     this.table = new ReplicaTable(budget, found.nextNumber());
-    this.parts = new LogParts(disk, pool, timers, found, options, table, this::fail);
-    this.io = new LogIo(disk, pool, timers, parts, budget, table, status);
+    this.engine = new Engine(disk, pool, timers, found, options, table, this::fail);
+    this.io = new LogIo(disk, pool, timers, engine, budget, table, status);
     found.contents().forEach(this::adopt);
-    parts.reclaimer.restore(found.deadNodes());
+    engine.reclaimer.restore(found.deadNodes());
     timers.after(0, () -> begin(found));
   }
 
   private void begin(Recovery found) {
     if (status.isRunning()) {
-      parts.begin(found);
+      engine.begin(found);
     }
   }
 
@@ -83,7 +94,7 @@ public final class LogStore implements StoreEngine {
   }
 
   public StoreCounters counters() {
-    return parts.counters;
+    return engine.counters;
   }
 
   /** The amount of log that recovery replayed, for logging. */
@@ -92,22 +103,22 @@ public final class LogStore implements StoreEngine {
   }
 
   MapCache cache() {
-    return parts.cache;
+    return engine.cache;
   }
 
   /** Dead index pages that await reclamation. */
   int deadNodes() {
-    return parts.reclaimer.left();
+    return engine.reclaimer.pending();
   }
 
   /** Requests a checkpoint, which shortens the next recovery. */
   public void checkpoint() {
-    parts.checkpointer.start();
+    engine.checkpointer.start();
   }
 
   /** The length of the disk that superblocks and segments cover. */
   public long formattedBytes() {
-    return parts.growth.formattedBytes();
+    return engine.growth.formattedBytes();
   }
 
   /**
@@ -118,11 +129,11 @@ public final class LogStore implements StoreEngine {
    *     is closed
    */
   public void grow(Runnable done) {
-    parts.growth.start(done);
+    engine.growth.start(done);
   }
 
   Segments segments() {
-    return parts.segments;
+    return engine.segments;
   }
 
   private void adopt(ReplicaContent content) {
@@ -130,9 +141,9 @@ public final class LogStore implements StoreEngine {
     table.add(replica.state());
     LogReplica older = replicas.put(replica.meta().volume(), replica);
     if (older == null) {
-      budget.replicas(1);
+      budget.addReplicas(1);
     } else {
-      forget(older);
+      markDeleted(older);
       io.deleteSuperseded(older.state());
     }
   }
@@ -154,30 +165,30 @@ public final class LogStore implements StoreEngine {
         !replicas.containsKey(volume) && creating.add(volume),
         "The disk already has a replica of %s",
         volume);
-    Append.Done answer =
-        status.answer(
+    Append.Done completion =
+        status.completion(
             result -> {
               creating.remove(volume);
               done.done(result);
             });
-    if (io.freeBlocks() < budget.blocksAReplica()) {
+    if (io.freeBlocks() < budget.blocksPerReplica()) {
       creating.remove(volume);
       status.later(done, Result.NO_SPACE);
       return;
     }
     int number = table.allocateNumber();
-    ReplicaContent content = new ReplicaContent(number, parts.cache);
+    ReplicaContent content = new ReplicaContent(number, engine.cache);
     LogReplica replica = new LogReplica(this, io, content, meta);
     table.add(replica.state());
-    budget.replicas(1);
-    io.submitMeta(replica.state(), meta, failure -> created(replica, failure, answer));
+    budget.addReplicas(1);
+    io.submitMeta(replica.state(), meta, failure -> created(replica, failure, completion));
   }
 
-  private void created(LogReplica replica, boolean failure, Append.Done answer) {
+  private void created(LogReplica replica, boolean failure, Append.Done completion) {
     if (!failure) {
       replicas.put(replica.meta().volume(), replica);
     }
-    answer.done(failure);
+    completion.done(failure);
   }
 
   @Override
@@ -187,20 +198,20 @@ public final class LogStore implements StoreEngine {
       status.later(done, status.isFailed() ? Result.FAILED : Result.OK);
       return;
     }
-    budget.replicas(-1);
-    forget(replica);
+    budget.addReplicas(-1);
+    markDeleted(replica);
     io.appendDelete(replica.state(), done);
   }
 
   /** Rejects new operations. Queued ones are still written, and become garbage. */
-  private void forget(LogReplica replica) {
+  private void markDeleted(LogReplica replica) {
     replica.state().delete();
     budget.unreserve(replica.takeReserved());
     table.cancelProgress(replica.state());
   }
 
   boolean reserve(int blocks) {
-    return budget.reserve(blocks, parts.reclaimer.units());
+    return budget.reserve(blocks, engine.reclaimer.units());
   }
 
   void unreserve(int blocks) {
@@ -240,8 +251,8 @@ public final class LogStore implements StoreEngine {
   public void close() {
     if (!status.isClosed()) {
       status.close();
-      parts.cache.stop();
-      parts.stop();
+      engine.cache.stop();
+      engine.stop();
       disk.close();
     }
   }
@@ -250,8 +261,8 @@ public final class LogStore implements StoreEngine {
     if (status.isRunning()) {
       status.fail(what);
       timers.after(0, whenFailed);
-      parts.stop();
-      parts.cache.fail();
+      engine.stop();
+      engine.cache.fail();
       table.all().forEach(OpenReplica::diskFailed); // including those being deleted
     }
   }

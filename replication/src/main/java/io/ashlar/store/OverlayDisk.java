@@ -1,6 +1,6 @@
 package io.ashlar.store;
 
-import static io.ashlar.store.Format.PAGE_BYTES;
+import static io.ashlar.store.format.Format.PAGE_BYTES;
 
 import io.ashlar.env.Disk;
 import java.io.IOException;

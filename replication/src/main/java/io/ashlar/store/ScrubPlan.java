@@ -24,12 +24,12 @@ public record ScrubPlan(long roundNanos, long bytesPerSecondMax) {
         bytesPerSecondMax);
   }
 
-  boolean never() {
+  public boolean never() {
     return roundNanos == 0;
   }
 
   /** The delay after reading this many bytes. */
-  long pauseNanos(long bytes, long diskBytes) {
+  public long pauseNanos(long bytes, long diskBytes) {
     double share = (double) bytes / diskBytes;
     double atMostSpeed = (double) bytes / bytesPerSecondMax * Duration.ofSeconds(1).toNanos();
     return (long) Math.max(share * roundNanos, atMostSpeed);

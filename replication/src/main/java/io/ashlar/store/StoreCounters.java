@@ -51,32 +51,32 @@ public final class StoreCounters {
     return lastLoss;
   }
 
-  void checkpointed() {
+  public void checkpointed() {
     checkpoints++;
   }
 
-  void collected(int blocks) {
+  public void collected(int blocks) {
     collectedBlocks += blocks;
   }
 
-  void corrupt(int blocks) {
+  public void corrupt(int blocks) {
     corruptBlocks += blocks;
   }
 
-  void repaired(int blocks) {
+  public void repaired(int blocks) {
     repairedBlocks += blocks;
   }
 
-  void scrubbed(long bytes) {
+  public void scrubbed(long bytes) {
     scrubbedBytes += bytes;
   }
 
-  void nodeLost(String description) {
+  public void nodeLost(String description) {
     lostNodes++;
     lastLoss = description;
   }
 
-  void summaryDamaged() {
+  public void summaryCorrupt() {
     damagedSummaries++;
   }
 }

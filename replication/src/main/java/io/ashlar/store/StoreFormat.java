@@ -4,6 +4,9 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
+import io.ashlar.store.format.Format;
+import io.ashlar.store.format.Superblock;
+import io.ashlar.store.format.SuperblockPair;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -15,7 +18,7 @@ public final class StoreFormat {
   /** Segment size for real disks. */
   public static final int SEGMENT_BYTES_DEFAULT = 64 << 20;
 
-  private static final int LOOK_BYTES = 64 << 10;
+  private static final int PROBE_BYTES = 64 << 10;
 
   private StoreFormat() {}
 
@@ -26,7 +29,7 @@ public final class StoreFormat {
 
   /** Identity of a formatted disk; empty if the disk is blank. */
   public static Optional<DiskIdentity> identify(Disk disk, PayloadPool pool) throws IOException {
-    SuperblockPair pair = SuperblockPair.look(disk, pool);
+    SuperblockPair pair = SuperblockPair.probe(disk, pool);
     return switch (pair.state()) {
       case BLANK -> Optional.empty();
       case FORMATTED, FOREIGN, DAMAGED ->
@@ -61,7 +64,7 @@ public final class StoreFormat {
     Optional<DiskIdentity> found = identify(disk, pool);
     if (found.isEmpty()) {
       segmentCount(disk, segmentBytes);
-      checkNothingElse(disk, pool);
+      requireNoSignatures(disk, pool);
     } else if (!found.get().serves(wanted)) {
       throw new StoreOpenException(
           "the disk belongs to %s, but this is %s; if it is this node's disk, restore"
@@ -84,9 +87,9 @@ public final class StoreFormat {
   public static void formatAnew(
       Disk disk, PayloadPool pool, DiskIdentity identity, int segmentBytes) throws IOException {
     segmentCount(disk, segmentBytes);
-    var zeros = pool.lease(LOOK_BYTES);
+    var zeros = pool.lease(PROBE_BYTES);
     try {
-      zeros.view().put(0, new byte[LOOK_BYTES]);
+      zeros.view().put(0, new byte[PROBE_BYTES]);
       for (long at : signatures(disk)) {
         disk.writeNow(at, zeros.view().duplicate());
       }
@@ -99,15 +102,15 @@ public final class StoreFormat {
 
   /**
    * Where signatures of file systems, partition tables and volume managers are, in pieces of {@link
-   * #LOOK_BYTES}: the first MiB and the last 64 KiB.
+   * #PROBE_BYTES}: the first MiB and the last 64 KiB.
    */
   private static long[] signatures(Disk disk) {
-    int first = Math.toIntExact(Format.DATA_OFFSET / LOOK_BYTES);
+    int first = Math.toIntExact(Format.DATA_OFFSET / PROBE_BYTES);
     long[] places = new long[first + 1];
     for (int i = 0; i < first; i++) {
-      places[i] = (long) i * LOOK_BYTES;
+      places[i] = (long) i * PROBE_BYTES;
     }
-    places[first] = (disk.sizeBytes() - LOOK_BYTES) & -Format.PAGE_BYTES;
+    places[first] = (disk.sizeBytes() - PROBE_BYTES) & -Format.PAGE_BYTES;
     return places;
   }
 
@@ -136,7 +139,7 @@ public final class StoreFormat {
     int count = segmentCount(disk, segmentBytes);
     Superblock superblock =
         new Superblock(identity, 1, segmentBytes, count, Superblock.Checkpoint.NONE);
-    SuperblockPair pair = SuperblockPair.look(disk, pool);
+    SuperblockPair pair = SuperblockPair.probe(disk, pool);
     wipeSegments(disk, pool, superblock);
     pair.write(superblock, Format.SUPERBLOCK_A_OFFSET);
     disk.syncNow();
@@ -145,13 +148,13 @@ public final class StoreFormat {
   }
 
   /** All signature areas must be zero, except for superblock A. */
-  private static void checkNothingElse(Disk disk, PayloadPool pool) throws IOException {
-    var piece = pool.lease(LOOK_BYTES);
+  private static void requireNoSignatures(Disk disk, PayloadPool pool) throws IOException {
+    var piece = pool.lease(PROBE_BYTES);
     try {
       for (long at : signatures(disk)) {
         disk.readNow(at, piece.view());
         int from = at == 0 ? Format.PAGE_BYTES : 0;
-        checkZero(Format.isZero(piece.view(), from, LOOK_BYTES - from), at);
+        checkZero(Format.isZero(piece.view(), from, PROBE_BYTES - from), at);
       }
     } finally {
       piece.release();

@@ -25,7 +25,7 @@ public final class UnderWay {
     mine.count++;
     return () -> {
       mine.count--;
-      look();
+      runReady();
     };
   }
 
@@ -33,10 +33,10 @@ public final class UnderWay {
   public void afterThese(Runnable task) {
     spans.getLast().whenOver = task;
     spans.add(new Span());
-    look();
+    runReady();
   }
 
-  private void look() {
+  private void runReady() {
     while (spans.size() > 1 && spans.peek().count == 0) {
       spans.poll().whenOver.run();
     }

@@ -5,8 +5,11 @@ import static io.ashlar.model.Invariants.check;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
-import io.ashlar.store.KeptWrites.Kept;
-import io.ashlar.store.KeptWrites.Left;
+import io.ashlar.store.WriteBackBuffer.Entry;
+import io.ashlar.store.WriteBackBuffer.Unflushed;
+import io.ashlar.store.format.Format;
+import io.ashlar.store.format.Superblock;
+import io.ashlar.store.format.SuperblockPair;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -18,13 +21,13 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * A write-back cache: acknowledges small writes from shared memory ({@link KeptWrites}) and flushes
- * them in coalesced runs. Invariant, as for any {@link Disk}: an acknowledged write survives a
- * process crash, and survives power loss once synced. Loop thread only, after opening.
+ * A write-back cache: acknowledges small writes from shared memory ({@link WriteBackBuffer}) and
+ * flushes them in coalesced runs. Invariant, as for any {@link Disk}: an acknowledged write
+ * survives a process crash, and survives power loss once synced. Loop thread only, after opening.
  */
 public final class WriteBackDisk implements Disk {
   /** Copying a larger write costs as much latency as it saves. */
-  private static final int KEPT_BYTES_MAX = 64 << 10;
+  private static final int BUFFERED_BYTES_MAX = 64 << 10;
 
   /** Buffered bytes that trigger a flush. */
   private static final int DUE_BYTES = 128 << 10;
@@ -33,24 +36,24 @@ public final class WriteBackDisk implements Disk {
   private static final long DUE_NANOS = 2_000_000;
 
   /** If the last sync followed at most this many writes, the next one is issued speculatively. */
-  private static final int WRITES_A_SYNC_MAX = 4;
+  private static final int WRITES_PER_SYNC_MAX = 4;
 
   /** A callback that waits until all earlier buffered writes are on disk. */
   private record Waiting(long upTo, Callback next) {}
 
   private final Disk disk;
-  private final KeptWrites kept;
+  private final WriteBackBuffer buffer;
   private final Timers timers;
-  private final ArrayDeque<Kept> fresh = new ArrayDeque<>();
+  private final ArrayDeque<Entry> unsubmitted = new ArrayDeque<>();
 
   /** Buffered writes by disk offset. They never overlap. */
-  private final TreeMap<Long, Kept> missing = new TreeMap<>();
+  private final TreeMap<Long, Entry> buffered = new TreeMap<>();
 
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-  private int freshBytes;
+  private int unsubmittedBytes;
 
   /** Completed disk writes. Starts at 1, because earlier processes' writes may be unsynced. */
-  private long had = 1;
+  private long completed = 1;
 
   private long synced;
 
@@ -69,16 +72,16 @@ public final class WriteBackDisk implements Disk {
   private int failure;
   private boolean closed;
 
-  private WriteBackDisk(Disk disk, KeptWrites kept, Timers timers) {
+  private WriteBackDisk(Disk disk, WriteBackBuffer buffer, Timers timers) {
     this.disk = disk;
-    this.kept = kept;
+    this.buffer = buffer;
     this.timers = timers;
   }
 
   /** The id of the disk that has unflushed writes in this memory, if any. */
   public static OptionalLong leftBy(ByteBuffer memory) {
-    KeptWrites kept = new KeptWrites(memory);
-    return kept.left().isEmpty() ? OptionalLong.empty() : OptionalLong.of(kept.diskId());
+    WriteBackBuffer buffer = new WriteBackBuffer(memory);
+    return buffer.unflushed().isEmpty() ? OptionalLong.empty() : OptionalLong.of(buffer.diskId());
   }
 
   /**
@@ -90,16 +93,16 @@ public final class WriteBackDisk implements Disk {
    */
   public static WriteBackDisk open(Disk disk, ByteBuffer memory, PayloadPool pool, Timers timers)
       throws IOException {
-    KeptWrites kept = new KeptWrites(memory);
+    WriteBackBuffer buffer = new WriteBackBuffer(memory);
     SuperblockPair superblocks = SuperblockPair.read(disk, pool);
     long diskId = superblocks.current().identity().diskId();
-    if (kept.isOf(diskId, superblocks.checksum())) {
-      for (Left left : kept.left()) {
+    if (buffer.belongsTo(diskId, superblocks.checksum())) {
+      for (Unflushed left : buffer.unflushed()) {
         disk.writeNow(left.offsetBytes(), left.bytes());
       }
     }
-    kept.begin(diskId, superblocks.checksum());
-    return new WriteBackDisk(disk, kept, timers);
+    buffer.reset(diskId, superblocks.checksum());
+    return new WriteBackDisk(disk, buffer, timers);
   }
 
   @Override
@@ -117,17 +120,17 @@ public final class WriteBackDisk implements Disk {
   @Override
   public void write(long offsetBytes, ByteBuffer from, Callback done) {
     if (failure != 0) {
-      answer(done);
+      completeLater(done);
     } else if (offsetBytes < Format.DATA_OFFSET) {
       noteSuperblock(from);
       writeThrough(offsetBytes, from, done);
     } else if (overlaps(offsetBytes, from.remaining())) {
-      whenDone(errno -> write(offsetBytes, from, done));
-    } else if (from.remaining() > KEPT_BYTES_MAX || !keep(offsetBytes, from)) {
+      afterFlush(errno -> write(offsetBytes, from, done));
+    } else if (from.remaining() > BUFFERED_BYTES_MAX || !tryBuffer(offsetBytes, from)) {
       writeThrough(offsetBytes, from, done);
     } else {
-      answer(done);
-      goOn();
+      completeLater(done);
+      scheduleFlush();
     }
   }
 
@@ -136,19 +139,19 @@ public final class WriteBackDisk implements Disk {
         offsetBytes,
         from,
         errno -> {
-          had++;
+          completed++;
           done.done(errno);
         });
   }
 
-  private boolean keep(long offsetBytes, ByteBuffer from) {
-    Kept one = kept.add(offsetBytes, from);
+  private boolean tryBuffer(long offsetBytes, ByteBuffer from) {
+    Entry one = buffer.add(offsetBytes, from);
     if (one == null) {
       return false;
     }
-    missing.put(offsetBytes, one);
-    fresh.add(one);
-    freshBytes += one.lengthBytes;
+    buffered.put(offsetBytes, one);
+    unsubmitted.add(one);
+    unsubmittedBytes += one.lengthBytes;
     sinceSync++;
     return true;
   }
@@ -160,22 +163,22 @@ public final class WriteBackDisk implements Disk {
       disk.read(offsetBytes, into, done);
       return;
     }
-    Map.Entry<Long, Kept> before = missing.floorEntry(offsetBytes);
+    Map.Entry<Long, Entry> before = buffered.floorEntry(offsetBytes);
     if (before != null && before.getValue().endBytes() >= offsetBytes + into.remaining()) {
-      kept.copy(before.getValue(), offsetBytes, into);
+      buffer.copy(before.getValue(), offsetBytes, into);
       timers.after(0, () -> finish(done, 0));
     } else if (failure != 0) {
-      answer(done);
+      completeLater(done);
     } else {
-      whenDone(errno -> read(offsetBytes, into, done));
+      afterFlush(errno -> read(offsetBytes, into, done));
     }
   }
 
   private boolean overlaps(long offsetBytes, int lengthBytes) {
-    if (missing.isEmpty()) {
+    if (buffered.isEmpty()) {
       return false;
     }
-    Map.Entry<Long, Kept> last = missing.lowerEntry(offsetBytes + lengthBytes);
+    Map.Entry<Long, Entry> last = buffered.lowerEntry(offsetBytes + lengthBytes);
     return last != null && last.getValue().endBytes() > offsetBytes;
   }
 
@@ -183,10 +186,10 @@ public final class WriteBackDisk implements Disk {
   public void sync(Callback done) {
     beforeSync = sinceSync;
     sinceSync = 0;
-    if (kept.isEmpty() && failure == 0) {
+    if (buffer.isEmpty() && failure == 0) {
       syncDisk(done);
     } else {
-      whenDone(
+      afterFlush(
           errno -> {
             if (errno == 0) {
               syncDisk(done);
@@ -199,14 +202,14 @@ public final class WriteBackDisk implements Disk {
 
   /** Skips a redundant sync, or joins a running one that covers all writes. */
   private void syncDisk(Callback done) {
-    if (synced == had) {
-      answer(done);
-    } else if (syncing == had) {
+    if (synced == completed) {
+      completeLater(done);
+    } else if (syncing == completed) {
       awaitSync.add(done);
     } else if (syncing >= 0) {
       awaitNext.add(done);
     } else {
-      syncing = had;
+      syncing = completed;
       awaitSync.add(done);
       disk.sync(this::synced);
     }
@@ -233,7 +236,7 @@ public final class WriteBackDisk implements Disk {
     }
   }
 
-  private void answer(Callback done) {
+  private void completeLater(Callback done) {
     timers.after(0, () -> finish(done, failure));
   }
 
@@ -246,74 +249,74 @@ public final class WriteBackDisk implements Disk {
   // ---- flushing
 
   /** Calls back when all writes buffered so far are on disk, or the disk has failed. */
-  private void whenDone(Callback next) {
+  private void afterFlush(Callback next) {
     if (failure != 0) {
       timers.after(0, () -> finish(next, failure));
       return;
     }
-    waiting.add(new Waiting(kept.next(), next));
-    writeFresh();
+    waiting.add(new Waiting(buffer.next(), next));
+    flush();
   }
 
-  private void goOn() {
-    if (freshBytes >= DUE_BYTES) {
-      writeFresh();
-    } else if (sinceSync == beforeSync && sinceSync <= WRITES_A_SYNC_MAX) {
+  private void scheduleFlush() {
+    if (unsubmittedBytes >= DUE_BYTES) {
+      flush();
+    } else if (sinceSync == beforeSync && sinceSync <= WRITES_PER_SYNC_MAX) {
       syncExpected = true;
-      timers.after(0, this::writeFresh);
+      timers.after(0, this::flush);
     } else if (!timed) {
       timed = true;
       timers.after(
           DUE_NANOS,
           () -> {
             timed = false;
-            writeFresh();
+            flush();
           });
     }
   }
 
-  private void writeFresh() {
-    while (!fresh.isEmpty() && !closed && failure == 0) {
-      List<Kept> run = new ArrayList<>(List.of(fresh.poll()));
-      while (!fresh.isEmpty() && run.getLast().isFollowedBy(fresh.peek())) {
-        run.add(fresh.poll());
+  private void flush() {
+    while (!unsubmitted.isEmpty() && !closed && failure == 0) {
+      List<Entry> run = new ArrayList<>(List.of(unsubmitted.poll()));
+      while (!unsubmitted.isEmpty() && run.getLast().isFollowedBy(unsubmitted.peek())) {
+        run.add(unsubmitted.poll());
       }
       long offsetBytes = run.getFirst().offsetBytes;
-      if (syncExpected && fresh.isEmpty() && synced == had) {
-        disk.writeSynced(offsetBytes, kept.bytes(run), errno -> writtenSynced(run, errno));
+      if (syncExpected && unsubmitted.isEmpty() && synced == completed) {
+        disk.writeSynced(offsetBytes, buffer.bytes(run), errno -> writtenSynced(run, errno));
       } else {
-        disk.write(offsetBytes, kept.bytes(run), errno -> written(run, errno));
+        disk.write(offsetBytes, buffer.bytes(run), errno -> written(run, errno));
       }
     }
-    freshBytes = 0;
+    unsubmittedBytes = 0;
   }
 
   /** A synchronous write leaves the disk fully synced only if it was before. */
-  private void writtenSynced(List<Kept> run, int errno) {
-    if (errno == 0 && synced == had) {
+  private void writtenSynced(List<Entry> run, int errno) {
+    if (errno == 0 && synced == completed) {
       synced++;
     }
     written(run, errno);
   }
 
-  private void written(List<Kept> run, int errno) {
+  private void written(List<Entry> run, int errno) {
     if (errno != 0) {
       failure = errno;
     } else {
-      had++;
-      for (Kept one : run) {
-        missing.remove(one.offsetBytes);
-        kept.done(one);
+      completed++;
+      for (Entry one : run) {
+        buffered.remove(one.offsetBytes);
+        buffer.done(one);
       }
     }
     while (!closed
         && !waiting.isEmpty()
-        && (failure != 0 || kept.oldest() >= waiting.peek().upTo())) {
+        && (failure != 0 || buffer.oldest() >= waiting.peek().upTo())) {
       waiting.poll().next().done(failure);
     }
-    if (syncExpected && kept.isEmpty() && !closed && failure == 0) {
+    if (syncExpected && buffer.isEmpty() && !closed && failure == 0) {
       syncExpected = false;
-      if (synced != had) {
+      if (synced != completed) {
         syncDisk(ignored -> {});
       }
     }
@@ -324,7 +327,7 @@ public final class WriteBackDisk implements Disk {
   @Override
   public void readNow(long offsetBytes, ByteBuffer into) throws IOException {
     disk.readNow(offsetBytes, into.duplicate());
-    addMissing(offsetBytes, into);
+    overlayBuffered(offsetBytes, into);
   }
 
   @Override
@@ -334,43 +337,43 @@ public final class WriteBackDisk implements Disk {
     return () -> {
       int[] outcomes = begun.await();
       for (int i = 0; i < into.length; i++) {
-        addMissing(offsetsBytes[i], into[i]);
+        overlayBuffered(offsetsBytes[i], into[i]);
       }
       return outcomes;
     };
   }
 
   /** Overlays buffered writes on data read from the disk. */
-  private void addMissing(long offsetBytes, ByteBuffer into) {
+  private void overlayBuffered(long offsetBytes, ByteBuffer into) {
     long end = offsetBytes + into.remaining();
-    for (Kept one : missing.headMap(end).values()) {
+    for (Entry one : buffered.headMap(end).values()) {
       long from = Math.max(offsetBytes, one.offsetBytes);
       long to = Math.min(end, one.endBytes());
       if (from < to) {
         int at = into.position() + (int) (from - offsetBytes);
-        kept.copy(one, from, into.duplicate().position(at).limit(at + (int) (to - from)));
+        buffer.copy(one, from, into.duplicate().position(at).limit(at + (int) (to - from)));
       }
     }
   }
 
   @Override
   public void writeNow(long offsetBytes, ByteBuffer from) throws IOException {
-    check(missing.isEmpty(), "Blocking write while writes are buffered");
+    check(buffered.isEmpty(), "Blocking write while writes are buffered");
     if (offsetBytes < Format.DATA_OFFSET) {
       noteSuperblock(from);
     }
-    had++;
+    completed++;
     disk.writeNow(offsetBytes, from);
   }
 
   @Override
   public void syncNow() throws IOException {
-    check(missing.isEmpty(), "Blocking sync while writes are buffered");
+    check(buffered.isEmpty(), "Blocking sync while writes are buffered");
     disk.syncNow();
   }
 
   private void noteSuperblock(ByteBuffer page) {
-    kept.superblock(Superblock.checksumIn(page));
+    buffer.superblock(Superblock.checksumIn(page));
   }
 
   @Override

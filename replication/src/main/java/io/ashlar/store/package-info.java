@@ -1,7 +1,7 @@
 /**
- * What a replica keeps on a node's disk: the {@link io.ashlar.store.ReplicaStore} port and its
- * engine, a log of checksummed batches on an {@link io.ashlar.env.Disk}. One loop thread owns an
- * engine and all of its replicas. Knows nothing of the replication protocol: it applies what it is
- * told, in order.
+ * The log-structured store (docs/internals/store.md). This package holds its ports, such as {@link
+ * io.ashlar.store.ReplicaStore}, and its entry points, such as {@link io.ashlar.store.LogStore}.
+ * All subpackages but {@code pool} are internal. The store is deterministic, runs on one loop
+ * thread, and knows nothing of replication.
  */
 package io.ashlar.store;

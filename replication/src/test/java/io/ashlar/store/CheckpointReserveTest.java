@@ -4,6 +4,7 @@ import static io.ashlar.store.ReplicaStore.Result.OK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.block.BlockKind;
+import io.ashlar.store.format.Format;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
+import io.ashlar.store.format.Format;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,7 +44,7 @@ final class CorruptSummaryTest {
     fixture.settle();
     fixture.medium.flipBit(summaryOffset() + 100, 1);
     fixture.medium.flipBit(StoreProbe.offset(replica, 0).orElseThrow() - Format.PAGE_BYTES, 1);
-    fixture.store.segments().nodeWasLost();
+    fixture.store.segments().markIndexPageLost();
     churn();
 
     assertIntact();

@@ -2,8 +2,8 @@ package io.ashlar.store;
 
 import static io.ashlar.block.BlockKind.CORRUPT;
 import static io.ashlar.block.BlockKind.DATA;
-import static io.ashlar.store.Format.DATA_OFFSET;
 import static io.ashlar.store.ReplicaStore.Result.OK;
+import static io.ashlar.store.format.Format.DATA_OFFSET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +11,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.sim.SimDisk;
 import io.ashlar.sim.SimMedium;
 import io.ashlar.sim.SimRng;
+import io.ashlar.store.format.Format;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;

@@ -8,6 +8,8 @@ import io.ashlar.block.BlockSeal;
 import io.ashlar.block.Codec;
 import io.ashlar.block.Payload;
 import io.ashlar.store.ReplicaStore.Result;
+import io.ashlar.store.format.Format;
+import io.ashlar.store.segment.Segments;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

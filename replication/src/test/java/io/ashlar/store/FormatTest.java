@@ -3,6 +3,11 @@ package io.ashlar.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.model.Snapshot;
+import io.ashlar.store.format.BatchHeader;
+import io.ashlar.store.format.EntryKind;
+import io.ashlar.store.format.Format;
+import io.ashlar.store.format.LogEntry;
+import io.ashlar.store.segment.Segments;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -28,13 +33,13 @@ final class FormatTest {
 
   @Test
   void tablesOfTheDocumentAreThoseOfTheCode() throws IOException {
-    assertThat(documented("superblock")).isEqualTo(inSource("Superblock.java"));
-    assertThat(documented("batch")).isEqualTo(inSource("BatchHeader.java"));
-    assertThat(documented("summary")).isEqualTo(inSource("SegmentSummary.java"));
-    assertThat(documented("entry")).isEqualTo(inSource("LogEntry.java"));
+    assertThat(documented("superblock")).isEqualTo(inSource("format/Superblock.java"));
+    assertThat(documented("batch")).isEqualTo(inSource("format/BatchHeader.java"));
+    assertThat(documented("summary")).isEqualTo(inSource("format/SegmentSummary.java"));
+    assertThat(documented("entry")).isEqualTo(inSource("format/LogEntry.java"));
     List<String> nodes = new ArrayList<>(documented("node"));
     nodes.addAll(documented("run"));
-    assertThat(inSource("map/NodeCodec.java")).containsSequence(nodes);
+    assertThat(inSource("map/PageCodec.java")).containsSequence(nodes);
   }
 
   @Test
@@ -92,7 +97,7 @@ final class FormatTest {
     Segments segments = new Segments(last + 1, pages);
     long end = Format.DATA_OFFSET + (last + 1L) * StoreFormat.SEGMENT_BYTES_DEFAULT;
     assertThat(segments.offsetBytes(last, pages - 1)).isEqualTo(end - Format.PAGE_BYTES);
-    assertThat(segments.segmentOf(segments.place(last, pages - 1))).isEqualTo(last);
+    assertThat(segments.segmentOf(segments.diskPage(last, pages - 1))).isEqualTo(last);
     assertThat(end).isBetween((16L << 40) - 2L * StoreFormat.SEGMENT_BYTES_DEFAULT, 16L << 40);
   }
 

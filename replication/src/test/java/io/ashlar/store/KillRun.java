@@ -8,6 +8,7 @@ import io.ashlar.block.BlockRun;
 import io.ashlar.disk.FileDisk;
 import io.ashlar.net.DataLoop;
 import io.ashlar.sim.SimRng;
+import io.ashlar.store.format.Format;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;

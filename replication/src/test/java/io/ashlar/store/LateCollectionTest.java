@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.block.BlockKind;
 import io.ashlar.env.Disk;
+import io.ashlar.store.format.Format;
 import io.ashlar.store.map.Place;
+import io.ashlar.store.segment.Segments;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -79,7 +81,7 @@ final class LateCollectionTest {
   void aSegmentThatWasFilledAnewMeanwhileIsNotTakenForEmpty() {
     fixture.between = this::holdingReads;
     fixture.format().open();
-    fixture.store.segments().nodeWasLost();
+    fixture.store.segments().markIndexPageLost();
     fillUntilHeld();
     fixture.delete("old");
     fixture.settle();

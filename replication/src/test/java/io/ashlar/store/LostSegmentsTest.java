@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.env.Disk;
 import io.ashlar.model.Version;
 import io.ashlar.sim.SimMedium;
+import io.ashlar.store.format.Format;
+import io.ashlar.store.segment.Segments;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;

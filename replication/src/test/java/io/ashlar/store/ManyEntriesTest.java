@@ -9,6 +9,7 @@ import io.ashlar.block.Codec;
 import io.ashlar.block.Payload;
 import io.ashlar.model.Version;
 import io.ashlar.sim.SimMedium;
+import io.ashlar.store.format.Format;
 import java.util.Arrays;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;

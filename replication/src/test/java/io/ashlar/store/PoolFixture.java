@@ -11,6 +11,7 @@ import io.ashlar.sim.SimDisk;
 import io.ashlar.sim.SimMedium;
 import io.ashlar.sim.SimPool;
 import io.ashlar.sim.SimRng;
+import io.ashlar.store.format.Format;
 import io.ashlar.store.pool.DiskPool;
 import io.ashlar.store.pool.PoolOptions;
 import io.ashlar.store.pool.PoolReplica;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.model.Address;
 import io.ashlar.model.Snapshot;
 import io.ashlar.sim.SimRng;
+import io.ashlar.store.format.Format;
 import io.ashlar.store.map.NodeWord;
 import io.ashlar.store.map.Place;
 import io.ashlar.store.map.VolumeMap;

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
+import io.ashlar.store.format.Format;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.Set;

@@ -22,6 +22,7 @@ import io.ashlar.sim.SimEvents;
 import io.ashlar.sim.SimMedium;
 import io.ashlar.sim.SimPool;
 import io.ashlar.sim.SimRng;
+import io.ashlar.store.format.Format;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -3,11 +3,14 @@ package io.ashlar.store;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.BlockSeal;
+import io.ashlar.store.format.Format;
 import io.ashlar.store.map.NodeWord;
 import io.ashlar.store.map.Place;
 import io.ashlar.store.map.Shard;
 import io.ashlar.store.map.VolumeMap;
 import io.ashlar.store.pool.PoolReplica;
+import io.ashlar.store.replica.BlockLookup;
+import io.ashlar.store.segment.Segments;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -40,7 +43,7 @@ public final class StoreProbe {
       if (part(store, firstBlock + i) != null) {
         load(store, firstBlock + i, 1);
         VolumeMap map = part(store, firstBlock + i).content().map();
-        BlockRun one = Located.in(map, firstBlock + i, 1).run();
+        BlockRun one = BlockLookup.in(map, firstBlock + i, 1).run();
         kinds[i] = one.kinds()[0];
         versions[i] = one.versions()[0];
         crcs[i] = one.crcs()[0];

@@ -10,6 +10,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.sim.SimRng;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.SnapshotModel.Written;
+import io.ashlar.store.format.Format;
 import io.ashlar.store.map.NodeWord;
 import io.ashlar.store.map.VolumeMap;
 import java.time.Duration;

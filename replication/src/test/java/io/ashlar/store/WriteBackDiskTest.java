@@ -1,6 +1,6 @@
 package io.ashlar.store;
 
-import static io.ashlar.store.Format.PAGE_BYTES;
+import static io.ashlar.store.format.Format.PAGE_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.model.NodeId;
@@ -9,6 +9,9 @@ import io.ashlar.sim.SimEvents;
 import io.ashlar.sim.SimMedium;
 import io.ashlar.sim.SimPool;
 import io.ashlar.sim.SimRng;
+import io.ashlar.store.format.Format;
+import io.ashlar.store.format.Superblock;
+import io.ashlar.store.format.SuperblockPair;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -63,7 +63,7 @@ public final class DeviceSelection {
     DeviceSelection selection = new DeviceSelection(filter);
     devices.forEach(device -> selection.consider(device, look));
     if (selection.usable.isEmpty()) {
-      NoDeviceException none = new NoDeviceException(selection.nothing());
+      NoDeviceException none = new NoDeviceException(selection.describeNoMatch());
       selection.refused.values().forEach(none::addSuppressed);
       throw none;
     }
@@ -77,7 +77,7 @@ public final class DeviceSelection {
       return;
     }
     try {
-      refusePart(device);
+      refuseStackedMember(device);
       look.at(path);
       usable.add(path);
     } catch (IOException unusable) {
@@ -88,13 +88,13 @@ public final class DeviceSelection {
   /**
    * A RAID or multipath member may show our superblock, but the stacked device is the one to use.
    */
-  private static void refusePart(Device device) throws IOException {
+  private static void refuseStackedMember(Device device) throws IOException {
     if (!device.holders().isEmpty()) {
       throw new IOException("it is part of " + String.join(", ", device.holders()));
     }
   }
 
-  private String nothing() {
+  private String describeNoMatch() {
     if (refused.isEmpty()) {
       return "--device-filter %s matches no block device; there are: %s"
           .formatted(filter, others.stream().map(Path::toString).collect(Collectors.joining(", ")));

@@ -64,8 +64,8 @@ public final class DiskChanges {
       String detail) {}
 
   private final NodeDisks disks;
-  private final OrderBook orders;
-  private final AddedDisk adding;
+  private final DiskOrdersFile orders;
+  private final NewDiskOpener adding;
   private final DataLoop loop;
   private final DiskDrains drains;
   private final ReentrantLock changing = new ReentrantLock();
@@ -73,7 +73,7 @@ public final class DiskChanges {
   /** Disks whose removal is not yet persisted. Guarded by {@link #changing}. */
   private final Map<Long, NodeDisk> halfRemoved = new HashMap<>();
 
-  DiskChanges(NodeDisks disks, OrderBook orders, AddedDisk adding, DataLoop loop) {
+  DiskChanges(NodeDisks disks, DiskOrdersFile orders, NewDiskOpener adding, DataLoop loop) {
     this.disks = disks;
     this.orders = orders;
     this.adding = adding;
@@ -105,7 +105,7 @@ public final class DiskChanges {
         space.totalBytes(),
         space.freeBytes(),
         shards,
-        disk.store().failed() ? disk.store().failure() : drains.hindrance(disk.id()));
+        disk.store().failed() ? disk.store().failure() : drains.stallReason(disk.id()));
   }
 
   private State state(NodeDisk disk) {
@@ -139,8 +139,9 @@ public final class DiskChanges {
             throw new DiskRefusal(
                 Kind.WRONG_STATE, "the node has the maximum of %s disks: remove one first", count);
           }
-          DiskOpener.Ready ready = opened(new AddedDisk.Wanted(path, fileBytes, erase), count + 1);
-          return takeIn(ready);
+          DiskOpener.Ready ready =
+              openNew(new NewDiskOpener.Request(path, fileBytes, erase), count + 1);
+          return addToPool(ready);
         });
   }
 
@@ -158,9 +159,9 @@ public final class DiskChanges {
     }
   }
 
-  private DiskOpener.Ready opened(AddedDisk.Wanted wanted, int count) throws DiskRefusal {
+  private DiskOpener.Ready openNew(NewDiskOpener.Request wanted, int count) throws DiskRefusal {
     try {
-      return adding.open(wanted, orders.now(), count);
+      return adding.open(wanted, orders.current(), count);
     } catch (DiskRefusedException | DiskInUseException refused) {
       throw new DiskRefusal(Kind.WRONG_STATE, "%s", refused.getMessage());
     } catch (IOException failed) {
@@ -169,9 +170,9 @@ public final class DiskChanges {
     }
   }
 
-  private View takeIn(DiskOpener.Ready ready) throws DiskRefusal, InterruptedException {
+  private View addToPool(DiskOpener.Ready ready) throws DiskRefusal, InterruptedException {
     NodeDisk disk = ready.disk();
-    boolean holds = onLoop(() -> closeIfItHolds(ready));
+    boolean holds = onLoop(() -> closeIfNotEmpty(ready));
     if (holds) {
       throw new DiskRefusal(
           Kind.WRONG_STATE,
@@ -180,16 +181,16 @@ public final class DiskChanges {
           disk.path(),
           disk.name());
     }
-    keepFirst(disk);
+    persistAddition(disk);
     halfRemoved.remove(disk.id());
     Result result =
-        awaited(
+        awaitOnLoop(
             done -> {
               ready.timers().release();
               disks.pool().add(disk.store(), done::complete);
             });
     if (result != Result.OK) {
-      order(now -> now.forgetting(disk.id()));
+      persist(now -> now.forgetting(disk.id()));
       throw new DiskRefusal(
           Kind.DISK,
           "%s failed while being added: check the kernel log, and replace the disk",
@@ -198,12 +199,12 @@ public final class DiskChanges {
     LOG.info("event=disk_added disk={} path={}", disk.name(), disk.path());
     return onLoop(
         () -> {
-          disks.came(disk);
+          disks.add(disk);
           return view(disk);
         });
   }
 
-  private static boolean closeIfItHolds(DiskOpener.Ready ready) {
+  private static boolean closeIfNotEmpty(DiskOpener.Ready ready) {
     boolean holds = !ready.disk().store().replicas().isEmpty();
     if (holds) {
       ready.disk().store().close();
@@ -215,9 +216,9 @@ public final class DiskChanges {
    * Persists the addition before the disk receives data, or a restart would not open it. Closes the
    * disk on failure.
    */
-  private void keepFirst(NodeDisk disk) throws DiskRefusal, InterruptedException {
+  private void persistAddition(NodeDisk disk) throws DiskRefusal, InterruptedException {
     try {
-      order(now -> now.adding(disk.id(), disk.path()));
+      persist(now -> now.adding(disk.id(), disk.path()));
     } catch (DiskRefusal notKept) {
       onLoop(
           () -> {
@@ -232,14 +233,14 @@ public final class DiskChanges {
 
   /** Starts or cancels a drain, which runs in the background and survives restarts. */
   public View drain(long id, boolean drain) throws DiskRefusal, InterruptedException {
-    NodeDisk disk = known(id);
+    NodeDisk disk = requireDisk(id);
     if (drain && onLoop(() -> disks.pool().size()) == 1) {
       throw new DiskRefusal(
           Kind.WRONG_STATE,
           "disk %s is the only one of this node that works: add another one first",
           NodeDisk.name(id));
     }
-    order(now -> now.draining(id, drain));
+    persist(now -> now.draining(id, drain));
     LOG.info("event={} disk={}", drain ? "drain_ordered" : "drain_cancelled", NodeDisk.name(id));
     return onLoop(
         () -> {
@@ -254,10 +255,10 @@ public final class DiskChanges {
 
   /** Resumes persisted drains. Loop thread only. */
   void resumeDrains() {
-    orders.now().draining().forEach(drains::begin);
+    orders.current().draining().forEach(drains::begin);
   }
 
-  private NodeDisk known(long id) throws DiskRefusal, InterruptedException {
+  private NodeDisk requireDisk(long id) throws DiskRefusal, InterruptedException {
     Optional<NodeDisk> disk = onLoop(() -> disks.find(id));
     return disk.orElseThrow(
         () ->
@@ -274,25 +275,25 @@ public final class DiskChanges {
     oneAtATime(
         () -> {
           if (!halfRemoved.containsKey(id)) {
-            takeOut(known(id));
+            removeFromPool(requireDisk(id));
           }
           NodeDisk disk = halfRemoved.get(id);
-          order(now -> now.removing(id, disk.path()));
+          persist(now -> now.removing(id, disk.path()));
           halfRemoved.remove(id);
           LOG.info("event=disk_removed disk={} path={}", disk.name(), disk.path());
           return null;
         });
   }
 
-  private void takeOut(NodeDisk disk) throws DiskRefusal, InterruptedException {
+  private void removeFromPool(NodeDisk disk) throws DiskRefusal, InterruptedException {
     long id = disk.id();
     Optional<String> hindrance = onLoop(() -> whyNotRemoved(disk));
     if (hindrance.isPresent()) {
       throw new DiskRefusal(Kind.WRONG_STATE, "%s", hindrance.get());
     }
-    Result result = awaited(done -> disks.pool().remove(id, done::complete));
+    Result result = awaitOnLoop(done -> disks.pool().remove(id, done::complete));
     if (result != Result.OK) {
-      onLoop(() -> used(id));
+      onLoop(() -> restoreDrainState(id));
       throw new DiskRefusal(
           Kind.WRONG_STATE,
           "disk %s has just received a shard or failed: check \"ashlar disk list\" and retry",
@@ -301,15 +302,15 @@ public final class DiskChanges {
     halfRemoved.put(id, disk);
     onLoop(
         () -> {
-          disks.left(disk);
+          disks.remove(disk);
           drains.forget(id);
           return null;
         });
   }
 
   /** Restores the disk's drain state after a failed removal. */
-  private boolean used(long id) {
-    boolean stays = !orders.now().draining().contains(id);
+  private boolean restoreDrainState(long id) {
+    boolean stays = !orders.current().draining().contains(id);
     if (stays) {
       disks.pool().stays(id);
     }
@@ -363,7 +364,7 @@ public final class DiskChanges {
     }
   }
 
-  private void order(UnaryOperator<DiskOrders> step) throws DiskRefusal {
+  private void persist(UnaryOperator<DiskOrders> step) throws DiskRefusal {
     try {
       orders.change(step);
     } catch (IOException failed) {
@@ -376,17 +377,18 @@ public final class DiskChanges {
   }
 
   private <T> T onLoop(Supplier<T> task) throws InterruptedException {
-    return got(CompletableFuture.supplyAsync(task, loop));
+    return await(CompletableFuture.supplyAsync(task, loop));
   }
 
   /** Starts an operation on the loop and waits for its result. */
-  private Result awaited(Consumer<CompletableFuture<Result>> begin) throws InterruptedException {
+  private Result awaitOnLoop(Consumer<CompletableFuture<Result>> begin)
+      throws InterruptedException {
     CompletableFuture<Result> done = new CompletableFuture<>();
     loop.execute(() -> begin.accept(done));
-    return got(done);
+    return await(done);
   }
 
-  private static <T> T got(CompletableFuture<T> future) throws InterruptedException {
+  private static <T> T await(CompletableFuture<T> future) throws InterruptedException {
     try {
       return future.get();
     } catch (ExecutionException broken) {

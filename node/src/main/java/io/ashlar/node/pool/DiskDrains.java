@@ -53,10 +53,10 @@ final class DiskDrains {
         result == Result.NO_SPACE
             ? "the other disks lack the free space: grow or add a disk"
             : "a shard could not be moved; retrying");
-    timers.after(RETRY_NANOS, () -> again(id));
+    timers.after(RETRY_NANOS, () -> retry(id));
   }
 
-  private void again(long id) {
+  private void retry(long id) {
     if (pool.isDraining(id)) {
       run(id);
     } else {
@@ -74,7 +74,7 @@ final class DiskDrains {
   }
 
   /** Why the drain is stalled, or an empty string. */
-  String hindrance(long id) {
+  String stallReason(long id) {
     return underWay.getOrDefault(id, "");
   }
 }

@@ -34,7 +34,7 @@ final class DiskOpener {
   }
 
   /** An open store that stays idle until its timers are released. */
-  record Ready(NodeDisk disk, HeldTimers timers) {}
+  record Ready(NodeDisk disk, DeferredTimers timers) {}
 
   private final DiskSettings settings;
   private final DiskOpening.Owner owner;
@@ -68,14 +68,14 @@ final class DiskOpener {
   Optional<Ready> open(Path path, int disks, Check check) throws IOException {
     AlignedPool buffers =
         new AlignedPool(Math.max(BUFFER_BYTES_PER_CLASS / disks, BUFFER_BYTES_PER_CLASS_MIN));
-    HeldTimers timers = new HeldTimers(loop);
+    DeferredTimers timers = new DeferredTimers(loop);
     DiskIdentity ours = owner.disk(random);
     int segmentBytes = StoreFormat.SEGMENT_BYTES_DEFAULT;
     try (DataDisk disk = DataDisk.claim(path, segmentBytes, buffers, loop, loop)) {
       if (!check.at(disk, ours)) {
         return Optional.empty();
       }
-      LogStore store = disk.open(ours, settings.storeOfOne(disks), memory, timers);
+      LogStore store = disk.open(ours, settings.optionsPerDisk(disks), memory, timers);
       disk.growOnline(store, settings.fileBytesMin(path), timers);
       return Optional.of(new Ready(new NodeDisk(path, store), timers));
     }

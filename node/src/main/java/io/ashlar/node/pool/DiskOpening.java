@@ -70,7 +70,7 @@ public final class DiskOpening {
   private final LongSupplier random;
   private final PayloadPool payloads;
   private final DataLoop loop;
-  private final HeldTimers timers;
+  private final DeferredTimers timers;
   private final DiskOpener opener;
   private final List<Ready> opened = new ArrayList<>();
   private final Map<Path, IOException> leftOut = new LinkedHashMap<>();
@@ -93,7 +93,7 @@ public final class DiskOpening {
     this.random = random;
     this.payloads = payloads;
     this.loop = loop;
-    this.timers = new HeldTimers(loop);
+    this.timers = new DeferredTimers(loop);
     this.opener = new DiskOpener(settings, owner, random, loop, memory);
   }
 
@@ -106,23 +106,23 @@ public final class DiskOpening {
    * @throws IllegalArgumentException if a disk is named twice
    */
   public NodeDisks open() throws IOException, InterruptedException {
-    OrderBook orders = OrderBook.open(stateDir.resolve(ORDERS));
+    DiskOrdersFile orders = DiskOrdersFile.open(stateDir.resolve(ORDERS));
     RosterFile roster = RosterFile.open(stateDir.resolve(ROSTER), loop);
     try {
-      List<Path> paths = paths(orders.now(), roster);
+      List<Path> paths = paths(orders.current(), roster);
       if (paths.isEmpty() && settings.filter().isPresent()) {
         LOG.warn(
             "event=compute_only: this node has no disk; it stores no replicas and attaches volumes"
                 + " over the network");
       } else {
-        openAll(paths, orders.now());
+        openAll(paths, orders.current());
       }
       List<NodeDisk> disks = opened.stream().map(Ready::disk).toList();
       List<LogStore> stores = disks.stream().map(NodeDisk::store).toList();
       DiskPool pool = DiskPool.open(stores, payloads, timers, roster, PoolOptions.DEFAULT);
       opened.forEach(each -> each.timers().release());
       timers.release();
-      return new NodeDisks(pool, disks, leftOut, roster, orders, new AddedDisk(opener), loop);
+      return new NodeDisks(pool, disks, leftOut, roster, orders, new NewDiskOpener(opener), loop);
     } catch (IOException | InterruptedException | RuntimeException e) {
       opened.forEach(each -> each.disk().store().close());
       roster.close();
@@ -139,11 +139,11 @@ public final class DiskOpening {
     Set<String> known = new HashSet<>();
     for (Path path : there) {
       if (Files.exists(path)) {
-        known.add(whatItIs(path));
+        known.add(fileKey(path));
       }
     }
     for (Path added : orders.added().values()) {
-      if (!Files.exists(added) || known.add(whatItIs(added))) {
+      if (!Files.exists(added) || known.add(fileKey(added))) {
         there.add(added);
       }
     }
@@ -157,7 +157,7 @@ public final class DiskOpening {
         continue; // do not recreate the file of a removed disk
       }
       try {
-        makeIfMissing(disk);
+        createIfMissing(disk);
         there.add(disk);
       } catch (IOException failed) {
         leftOut.put(disk, failed);
@@ -168,7 +168,7 @@ public final class DiskOpening {
   }
 
   /** Never creates a file in place of a missing device or a dangling link. */
-  private void makeIfMissing(Path disk) throws IOException {
+  private void createIfMissing(Path disk) throws IOException {
     if (!Files.exists(disk, LinkOption.NOFOLLOW_LINKS) && !disk.toAbsolutePath().startsWith(DEV)) {
       FileDisk.createFile(disk, settings.fileBytes());
     }
@@ -178,14 +178,14 @@ public final class DiskOpening {
     Map<String, Path> seen = new HashMap<>();
     for (Path disk : disks) {
       if (Files.exists(disk)) {
-        Path same = seen.put(whatItIs(disk), disk);
+        Path same = seen.put(fileKey(disk), disk);
         require(same == null, "--disk %s and --disk %s are the same: name it once", same, disk);
       }
     }
   }
 
   /** A key that is equal for all paths to one file or device. */
-  private static String whatItIs(Path disk) throws IOException {
+  private static String fileKey(Path disk) throws IOException {
     Map<String, Object> found = Files.readAttributes(disk, "unix:dev,ino,rdev");
     return Files.isRegularFile(disk)
         ? "file " + found.get("dev") + " " + found.get("ino")
@@ -253,7 +253,8 @@ public final class DiskOpening {
           path,
           Opening.begin(
               "opening-" + path.getFileName(),
-              () -> opener.open(path, disks.size(), (disk, ours) -> isWanted(path, disk, orders))));
+              () ->
+                  opener.open(path, disks.size(), (disk, ours) -> shouldOpen(path, disk, orders))));
     }
     Optional<DiskInUseException> inUse = Optional.empty();
     for (Map.Entry<Path, Opening<Optional<Ready>>> each : opening.entrySet()) {
@@ -285,7 +286,8 @@ public final class DiskOpening {
   }
 
   /** Skips a removed disk, and refuses a different disk at an added disk's path. */
-  private static boolean isWanted(Path path, DataDisk disk, DiskOrders orders) throws IOException {
+  private static boolean shouldOpen(Path path, DataDisk disk, DiskOrders orders)
+      throws IOException {
     Optional<Long> id = disk.found().map(DiskIdentity::diskId);
     if (id.isPresent() && orders.removed().containsKey(id.get())) {
       LOG.info(

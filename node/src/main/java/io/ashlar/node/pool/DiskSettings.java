@@ -57,7 +57,7 @@ public record DiskSettings(
   }
 
   /** One disk's options, with its share of the index page cache. */
-  StoreOptions storeOfOne(int disks) {
+  StoreOptions optionsPerDisk(int disks) {
     long share = store.mapCacheBytes() / Math.max(1, disks);
     return new StoreOptions(Math.max(share, MAP_CACHE_BYTES_MIN), store.scrub());
   }

@@ -41,8 +41,8 @@ public final class NodeDisks implements AutoCloseable {
       List<NodeDisk> disks,
       Map<Path, IOException> leftOut,
       RosterFile roster,
-      OrderBook orders,
-      AddedDisk adding,
+      DiskOrdersFile orders,
+      NewDiskOpener adding,
       DataLoop loop) {
     this.pool = pool;
     this.disks = new ArrayList<>(disks);
@@ -92,12 +92,12 @@ public final class NodeDisks implements AutoCloseable {
     return new LinkedHashMap<>(leftOut);
   }
 
-  void came(NodeDisk disk) {
+  void add(NodeDisk disk) {
     disks.add(disk);
     leftOut.remove(disk.path());
   }
 
-  void left(NodeDisk disk) {
+  void remove(NodeDisk disk) {
     disks.remove(disk);
     metrics.ifPresent(seen -> seen.forgetDisk(disk.name()));
   }
@@ -110,12 +110,12 @@ public final class NodeDisks implements AutoCloseable {
     for (NodeDisk disk : disks) {
       LogStore store = disk.store();
       into.observe(disk.name(), store.counters(), store.space(), store.failed());
-      tellOfFailure(disk);
-      tellOfLosses(disk);
+      logFailure(disk);
+      logLostPages(disk);
     }
   }
 
-  private void tellOfFailure(NodeDisk disk) {
+  private void logFailure(NodeDisk disk) {
     if (disk.store().failed() && failuresTold.add(disk)) {
       LOG.error(
           "event=disk_failed disk={} path={} reason=\"{}\": its replicas are rebuilt"
@@ -127,7 +127,7 @@ public final class NodeDisks implements AutoCloseable {
     }
   }
 
-  private void tellOfLosses(NodeDisk disk) {
+  private void logLostPages(NodeDisk disk) {
     long lost = disk.store().counters().lostNodes();
     if (lost > lossesTold.getOrDefault(disk, 0L)) {
       lossesTold.put(disk, lost);

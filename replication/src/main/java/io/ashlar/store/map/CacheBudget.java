@@ -9,7 +9,7 @@ record CacheBudget(int leavesMax, int midsMax) {
   static CacheBudget of(long bytes) {
     return new CacheBudget(
         (int) Math.max(16, (bytes - bytes / MIDS_SHARE) / Leaf.SLOT_BYTES),
-        (int) Math.max(4, bytes / MIDS_SHARE / Mid.SLOT_BYTES));
+        (int) Math.max(4, bytes / MIDS_SHARE / InteriorPage.SLOT_BYTES));
   }
 
   long leafBytesMax() {

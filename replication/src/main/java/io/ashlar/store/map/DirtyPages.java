@@ -15,8 +15,8 @@ final class DirtyPages {
   private final NodeStore store;
   private final CacheBudget budget;
 
-  private final NodeChain dirtyLeaves = new NodeChain(NodeChain.DIRTY);
-  private final NodeChain dirtyMids = new NodeChain(NodeChain.DIRTY);
+  private final PageList dirtyLeaves = new PageList(PageList.DIRTY);
+  private final PageList dirtyMids = new PageList(PageList.DIRTY);
   private Optional<FrozenMaps> checkpoint = Optional.empty();
   private int leavesCleaned;
 
@@ -26,8 +26,8 @@ final class DirtyPages {
   }
 
   long dirtyBytes() {
-    return dirtyLeaves.bytes() * NodeCodec.LEAF_BYTES_MAX_OF_SLOT / 16
-        + (long) dirtyMids.size() * NodeCodec.MID_BYTES_MAX;
+    return dirtyLeaves.bytes() * PageCodec.LEAF_BYTES_MAX_OF_SLOT / 16
+        + (long) dirtyMids.size() * PageCodec.MID_BYTES_MAX;
   }
 
   boolean tooDirty() {
@@ -35,9 +35,9 @@ final class DirtyPages {
   }
 
   /** Marks a page dirty. Must be called before each change. */
-  void modify(Node node) {
+  void markDirty(Node node) {
     if (node.inCheckpoint && node.frozen == null) {
-      FrozenMaps.keep(node);
+      FrozenMaps.saveImage(node);
     }
     if (!node.dirty) {
       node.dirty = true;
@@ -52,12 +52,12 @@ final class DirtyPages {
     return leavesCleaned > budget.leavesMax();
   }
 
-  void clean(Node node) {
+  void markClean(Node node) {
     node.dirty = false;
     (node.isLeaf() ? dirtyLeaves : dirtyMids).remove(node);
   }
 
-  boolean needsCleaning() {
+  boolean needsFlush() {
     return checkpoint.isEmpty() && (manyDirtyLeaves() || dirtyMids.size() > budget.midsMax() / 2);
   }
 
@@ -65,19 +65,19 @@ final class DirtyPages {
     return dirtyLeaves.bytes() > budget.leafBytesMax() / 4;
   }
 
-  List<NodeWrite> takeToClean(NodeBuffer into) {
+  List<NodeWrite> takeToFlush(NodeBuffer into) {
     List<NodeWrite> writes = new ArrayList<>();
     if (checkpoint.isPresent()) {
       return writes; // the checkpoint writes them all
     }
     Node node = manyDirtyLeaves() ? dirtyLeaves.oldest() : null;
-    while (node != null && into.hasRoom(NodeCodec.LEAF_BYTES_MAX)) {
+    while (node != null && into.hasRoom(PageCodec.LEAF_BYTES_MAX)) {
       Node next = dirtyLeaves.after(node);
       take(node, into, writes);
       node = next;
     }
     node = dirtyMids.size() > budget.midsMax() / 2 ? dirtyMids.oldest() : null;
-    while (node != null && into.hasRoom(NodeCodec.MID_BYTES_MAX)) {
+    while (node != null && into.hasRoom(PageCodec.MID_BYTES_MAX)) {
       Node next = dirtyMids.after(node);
       take(node, into, writes);
       node = next;
@@ -88,7 +88,7 @@ final class DirtyPages {
   private void take(Node node, NodeBuffer into, List<NodeWrite> writes) {
     if (!node.writing) {
       NodeWrite write = NodeWrite.ofMemory(node, into);
-      clean(node);
+      markClean(node);
       node.writing = true;
       leavesCleaned += node.isLeaf() ? 1 : 0;
       writes.add(write);
@@ -116,7 +116,7 @@ final class DirtyPages {
   private void setWord(Node node, long word, boolean ofCheckpoint) {
     if (node instanceof Leaf leaf && !ofCheckpoint) {
       // A checkpoint patches its own image of the parent instead of dirtying it.
-      modify(leaf.mid);
+      markDirty(leaf.mid);
     }
     node.setWord(word);
   }
@@ -124,7 +124,7 @@ final class DirtyPages {
   FrozenMaps freeze(Iterable<VolumeMap> maps, FrozenMaps.LiveTable live) {
     check(checkpoint.isEmpty(), "A checkpoint is already running");
     for (Node leaf = dirtyLeaves.oldest(); leaf != null; leaf = dirtyLeaves.after(leaf)) {
-      modify(((Leaf) leaf).mid);
+      markDirty(((Leaf) leaf).mid);
     }
     leavesCleaned = 0;
     FrozenMaps frozen = new FrozenMaps(maps, live);
@@ -134,11 +134,11 @@ final class DirtyPages {
     return frozen;
   }
 
-  private void takeAll(NodeChain chain, FrozenMaps frozen) {
+  private void takeAll(PageList chain, FrozenMaps frozen) {
     while (chain.size() > 0) {
       Node node = chain.oldest();
       check(!node.writing, "Checkpoint started during an index page write");
-      clean(node);
+      markClean(node);
       node.inCheckpoint = true;
       frozen.add(node);
     }
@@ -149,11 +149,11 @@ final class DirtyPages {
   }
 
   /** Moves a leaf to a wide slot, keeping the byte count of the dirty list right. */
-  void widen(Leaf leaf, SlotMemory wideSlots) {
+  void widen(Leaf leaf, SlabAllocator wideSlots) {
     if (leaf.dirty) {
       dirtyLeaves.remove(leaf);
     }
-    leaf.widen(wideSlots, wideSlots.take());
+    leaf.widen(wideSlots, wideSlots.allocate());
     if (leaf.dirty) {
       dirtyLeaves.add(leaf);
     }

@@ -61,16 +61,16 @@ public final class FrozenMaps {
   }
 
   /** Saves the page's content before it changes. */
-  static void keep(Node node) {
+  static void saveImage(Node node) {
     if (node instanceof Leaf leaf) {
       NodeBuffer bytes =
-          new NodeBuffer(NodeWrite.littleEndian(new byte[NodeCodec.LEAF_BYTES_MAX]), 1);
+          new NodeBuffer(NodeWrite.littleEndian(new byte[PageCodec.LEAF_BYTES_MAX]), 1);
       int length = NodeWrite.encoded(leaf, bytes.bytes(), 0);
       leaf.frozen = new byte[length];
       bytes.bytes().get(0, leaf.frozen);
       leaf.frozenMapped = leaf.mappedBlocks();
     } else {
-      node.frozen = new byte[Mid.SLOT_BYTES];
+      node.frozen = new byte[InteriorPage.SLOT_BYTES];
       node.memory.get(node.base, node.frozen);
     }
   }
@@ -78,9 +78,9 @@ public final class FrozenMaps {
   /** Encodes the next pages. Returns none when finished, or while waiting for leaf writes. */
   public List<NodeWrite> take(NodeBuffer into) {
     List<NodeWrite> writes = new ArrayList<>();
-    takeFrom(leaves, NodeCodec.LEAF_BYTES_MAX, into, writes);
+    takeFrom(leaves, PageCodec.LEAF_BYTES_MAX, into, writes);
     if (leaves.isEmpty() && writes.isEmpty() && outstanding == 0) {
-      takeFrom(mids, NodeCodec.MID_BYTES_MAX, into, writes);
+      takeFrom(mids, PageCodec.MID_BYTES_MAX, into, writes);
     }
     outstanding += writes.size();
     return writes;
@@ -109,7 +109,7 @@ public final class FrozenMaps {
     if (write.node() instanceof Leaf leaf) {
       former = patch(leaf, word);
     } else {
-      Mid mid = (Mid) write.node();
+      InteriorPage mid = (InteriorPage) write.node();
       Shard shard = of(mid.map).shards().get(mid.shard.number());
       former = shard.word(mid.index);
       shard.setWord(mid.index, word);
@@ -128,7 +128,7 @@ public final class FrozenMaps {
     if (image == null) {
       return leaf.word();
     }
-    int at = leaf.index * Mid.ENTRY_BYTES + Long.BYTES;
+    int at = leaf.index * InteriorPage.ENTRY_BYTES + Long.BYTES;
     long former = NodeWrite.littleEndian(image).getLong(at);
     NodeWrite.littleEndian(image).putLong(at, word);
     return former;

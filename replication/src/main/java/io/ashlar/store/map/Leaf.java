@@ -35,13 +35,13 @@ final class Leaf extends Node {
   private static final int UNIT_MASK = 0xff;
   private static final int CODEC_MASK = 0xf;
 
-  final Mid mid;
+  final InteriorPage mid;
   final int index;
 
   /** The number of data blocks in {@link #frozen}. */
   int frozenMapped;
 
-  Leaf(Mid mid, int index, SlotMemory slots, int slot) {
+  Leaf(InteriorPage mid, int index, SlabAllocator slots, int slot) {
     super(mid.map, slots, slot);
     this.mid = mid;
     this.index = index;
@@ -52,7 +52,7 @@ final class Leaf extends Node {
   }
 
   /** Moves to a wide slot. The caller frees the old one. */
-  void widen(SlotMemory slots, int wideSlot) {
+  void widen(SlabAllocator slots, int wideSlot) {
     ByteBuffer wide = slots.memory(wideSlot);
     int at = slots.offset(wideSlot);
     wide.put(at, memory, base, SLOT_BYTES);
@@ -171,7 +171,7 @@ final class Leaf extends Node {
   }
 
   /** Marks all blocks as lost. */
-  void lose() {
+  void markLost() {
     for (int i = 0; i < EXTENT_BLOCKS; i++) {
       set(i, 0, (int) Place.LOST, 0);
     }

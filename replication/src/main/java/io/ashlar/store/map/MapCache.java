@@ -75,7 +75,7 @@ public final class MapCache {
     Set<PinRequest> all = new LinkedHashSet<>(waiting);
     all.addAll(loader.stop());
     waiting.clear();
-    all.forEach(PinRequest::give);
+    all.forEach(PinRequest::fail);
   }
 
   /**
@@ -104,11 +104,11 @@ public final class MapCache {
 
   /** Loads and pins one interior page if it exists, bypassing backpressure. */
   public void holdMid(VolumeMap map, long number, HoldCallback done) {
-    long first = number << Mid.LEAVES_SHIFT << io.ashlar.model.Blocks.EXTENT_SHIFT;
+    long first = number << InteriorPage.LEAVES_SHIFT << io.ashlar.model.Blocks.EXTENT_SHIFT;
     new PinRequest(loader, resident, map, first, first + 1, Need.ABOVE, 0, done).advance();
   }
 
-  private void letIn() {
+  private void admitWaiting() {
     while (!waiting.isEmpty() && !dirty.tooDirty()) {
       waiting.poll().advance();
     }
@@ -116,14 +116,14 @@ public final class MapCache {
 
   /** A set of extents to prefetch, limited to what fits in the cache. */
   public final class Wanted {
-    private final Set<LoadKey> leavesWanted = new LinkedHashSet<>();
-    private final Set<LoadKey> midsWanted = new LinkedHashSet<>();
+    private final Set<PageKey> leavesWanted = new LinkedHashSet<>();
+    private final Set<PageKey> midsWanted = new LinkedHashSet<>();
 
     private Wanted() {}
 
     public void add(VolumeMap map, long extent) {
-      leavesWanted.add(new LoadKey(map, true, extent));
-      midsWanted.add(new LoadKey(map, false, extent >>> Mid.LEAVES_SHIFT));
+      leavesWanted.add(new PageKey(map, true, extent));
+      midsWanted.add(new PageKey(map, false, extent >>> InteriorPage.LEAVES_SHIFT));
     }
 
     public boolean isFull() {
@@ -141,24 +141,24 @@ public final class MapCache {
     loader.loadNow(wanted.midsWanted, wanted.leavesWanted);
   }
 
-  Leaf leafNow(VolumeMap map, long extent) {
-    return loader.leafNow(map, extent);
+  Leaf loadLeaf(VolumeMap map, long extent) {
+    return loader.loadLeaf(map, extent);
   }
 
-  Mid midNow(VolumeMap map, long extent) {
-    return loader.midNow(map, extent);
+  InteriorPage loadInterior(VolumeMap map, long extent) {
+    return loader.loadInterior(map, extent);
   }
 
-  void forget(Node node) {
-    resident.forget(node);
+  void remove(Node node) {
+    resident.remove(node);
   }
 
   void widen(Leaf leaf) {
     resident.widen(leaf);
   }
 
-  void modify(Node node) {
-    dirty.modify(node);
+  void markDirty(Node node) {
+    dirty.markDirty(node);
   }
 
   /**
@@ -171,19 +171,19 @@ public final class MapCache {
 
   /** Whether dirty pages should be flushed with {@link #takeToClean}. */
   public boolean needsCleaning() {
-    return dirty.needsCleaning();
+    return dirty.needsFlush();
   }
 
   /** Encodes the oldest dirty pages into the buffer, so that they can be evicted once written. */
   public List<NodeWrite> takeToClean(NodeBuffer into) {
-    return dirty.takeToClean(into);
+    return dirty.takeToFlush(into);
   }
 
   /** Completes a page write and updates the parent's reference. */
   public void written(NodeWrite write, long word) {
     dirty.written(write, word);
-    resident.shrink();
-    letIn();
+    resident.evict();
+    admitWaiting();
   }
 
   /**
@@ -198,7 +198,7 @@ public final class MapCache {
   /** Ends the checkpoint and admits waiting writers. */
   public void thawed() {
     dirty.thawed();
-    resident.shrink();
-    letIn();
+    resident.evict();
+    admitWaiting();
   }
 }

@@ -5,7 +5,7 @@ import static io.ashlar.model.Blocks.EXTENT_SHIFT;
 
 /** Splits block ranges at index page boundaries. Stateless. */
 final class MapWalk {
-  private static final int MID_SHIFT = EXTENT_SHIFT + Mid.LEAVES_SHIFT;
+  private static final int MID_SHIFT = EXTENT_SHIFT + InteriorPage.LEAVES_SHIFT;
 
   /** Receives a subrange within one interior page. */
   interface Part {

@@ -29,18 +29,18 @@ abstract class Node {
   boolean writing;
   byte[] frozen;
 
-  /** Links for the LRU and dirty {@link NodeChain}s. */
-  final Node[] older = new Node[NodeChain.KINDS];
+  /** Links for the LRU and dirty {@link PageList}s. */
+  final Node[] older = new Node[PageList.KINDS];
 
-  final Node[] newer = new Node[NodeChain.KINDS];
+  final Node[] newer = new Node[PageList.KINDS];
 
-  Node(VolumeMap map, SlotMemory slots, int slot) {
+  Node(VolumeMap map, SlabAllocator slots, int slot) {
     this.map = map;
     moveTo(slots, slot);
   }
 
   /** Points the page at another slot. */
-  final void moveTo(SlotMemory slots, int slotThere) {
+  final void moveTo(SlabAllocator slots, int slotThere) {
     slot = slotThere;
     slotBytes = slots.slotBytes();
     memory = slots.memory(slotThere);

@@ -24,14 +24,14 @@ public final class NodeReader {
 
   public static Finding check(ByteBuffer bytes, int replica, boolean leaf, long number) {
     return leaf
-        ? NodeCodec.checkLeaf(bytes, replica, number)
-        : NodeCodec.checkMid(bytes, replica, number);
+        ? PageCodec.checkLeaf(bytes, replica, number)
+        : PageCodec.checkInterior(bytes, replica, number);
   }
 
   /** Returns false, without visiting anything, if the page fails verification. */
   public static boolean read(ByteBuffer bytes, DeadNode node, Visitor visitor) {
     return node.leaf()
-        ? NodeCodec.visitLeaf(bytes, node, visitor)
-        : NodeCodec.visitMid(bytes, node, visitor);
+        ? PageCodec.visitLeaf(bytes, node, visitor)
+        : PageCodec.visitInterior(bytes, node, visitor);
   }
 }

@@ -23,7 +23,7 @@ public record NodeWrite(
   private static NodeWrite of(Node node, byte[] frozen, NodeBuffer into, boolean ofCheckpoint) {
     return node instanceof Leaf leaf
         ? ofLeaf(leaf, frozen, into, ofCheckpoint)
-        : ofMid((Mid) node, frozen, into, ofCheckpoint);
+        : ofMid((InteriorPage) node, frozen, into, ofCheckpoint);
   }
 
   private static NodeWrite ofLeaf(Leaf leaf, byte[] frozen, NodeBuffer into, boolean ofCheckpoint) {
@@ -40,18 +40,20 @@ public record NodeWrite(
 
   /** Encodes a leaf and returns its length, or 0 if it is empty. */
   static int encoded(Leaf leaf, ByteBuffer into, int at) {
-    int length = NodeCodec.encode(leaf, leaf.map.letGo(), into, at);
-    return length == NodeCodec.EMPTY_LEAF_BYTES ? 0 : length;
+    int length = PageCodec.encode(leaf, leaf.map.letGo(), into, at);
+    return length == PageCodec.EMPTY_LEAF_BYTES ? 0 : length;
   }
 
-  private static NodeWrite ofMid(Mid mid, byte[] frozen, NodeBuffer into, boolean ofCheckpoint) {
+  private static NodeWrite ofMid(
+      InteriorPage mid, byte[] frozen, NodeBuffer into, boolean ofCheckpoint) {
     ByteBuffer content = frozen == null ? mid.memory : littleEndian(frozen);
     int base = frozen == null ? mid.base : 0;
     int mapped = 0;
-    for (int i = 0; i < Mid.LEAVES; i++) {
-      mapped += NodeWord.mappedBlocks(content.getLong(base + i * Mid.ENTRY_BYTES + Long.BYTES));
+    for (int i = 0; i < InteriorPage.LEAVES; i++) {
+      mapped +=
+          NodeWord.mappedBlocks(content.getLong(base + i * InteriorPage.ENTRY_BYTES + Long.BYTES));
     }
-    int length = NodeCodec.encode(mid, content, base, into.bytes(), into.end());
+    int length = PageCodec.encode(mid, content, base, into.bytes(), into.end());
     return new NodeWrite(mid, into.added(length), length, mapped, ofCheckpoint);
   }
 

@@ -16,7 +16,7 @@ final class PageLoader {
   private final NodeStore store;
   private final ResidentPages resident;
 
-  private final Map<LoadKey, List<PinRequest>> loading = new LinkedHashMap<>();
+  private final Map<PageKey, List<PinRequest>> loading = new LinkedHashMap<>();
   private boolean stopped;
 
   PageLoader(NodeStore store, ResidentPages resident) {
@@ -36,22 +36,22 @@ final class PageLoader {
     return waiters;
   }
 
-  void load(LoadKey key, long word, PinRequest waiter) {
+  void load(PageKey key, long word, PinRequest waiter) {
     List<PinRequest> waiters = loading.get(key);
     if (waiters == null) {
       waiters = new ArrayList<>();
       loading.put(key, waiters);
-      store.readNode(word, bytes -> arrived(key, word, bytes));
+      store.readNode(word, bytes -> readDone(key, word, bytes));
     }
     waiters.add(waiter);
   }
 
-  private void arrived(LoadKey key, long word, ByteBuffer bytes) {
+  private void readDone(PageKey key, long word, ByteBuffer bytes) {
     List<PinRequest> waiters = loading.remove(key);
     if (stopped || waiters == null) {
       return;
     }
-    if (!isStillThere(key, word)) {
+    if (!isStillReferenced(key, word)) {
       // The page was rewritten, trimmed or created during the read, so the waiters retry.
       waiters.forEach(PinRequest::loaded);
       return;
@@ -59,35 +59,35 @@ final class PageLoader {
     Node node =
         key.leaf()
             ? resident.newLeaf(key.map(), key.number())
-            : resident.newMid(key.map(), midExtent(key.number()));
-    take(key, word, node, bytes);
+            : resident.newInterior(key.map(), midExtent(key.number()));
+    install(key, word, node, bytes);
     node.pins++;
-    resident.shrink();
+    resident.evict();
     waiters.forEach(PinRequest::loaded);
     node.pins--;
   }
 
   private static long midExtent(long number) {
-    return number << Mid.LEAVES_SHIFT;
+    return number << InteriorPage.LEAVES_SHIFT;
   }
 
-  private static boolean isStillThere(LoadKey key, long word) {
+  private static boolean isStillReferenced(PageKey key, long word) {
     if (!key.leaf()) {
       long extent = midExtent(key.number());
       return key.map().mid(extent) == null && key.map().midWord(extent) == word;
     }
-    Mid mid = key.map().mid(key.number());
+    InteriorPage mid = key.map().mid(key.number());
     return mid != null
         && mid.leaf(VolumeMap.indexInMid(key.number())) == null
         && mid.word(VolumeMap.indexInMid(key.number())) == word;
   }
 
   /** Marks the blocks of a corrupt page as lost; they can be overwritten or repaired. */
-  private void lost(LoadKey key, long word, Node node) {
+  private void markLost(PageKey key, long word, Node node) {
     if (node instanceof Leaf leaf) {
-      key.map().lost(leaf, word);
+      key.map().markLost(leaf, word);
     } else {
-      key.map().lost((Mid) node, word);
+      key.map().markLost((InteriorPage) node, word);
     }
     long name = Address.of(key.map().snapshot(), key.number());
     store.nodeLost(new LostNode(key.map().replica(), key.leaf(), name, NodeWord.place(word)));
@@ -95,13 +95,13 @@ final class PageLoader {
 
   private static boolean decode(ByteBuffer bytes, Node node) {
     return node instanceof Leaf leaf
-        ? NodeCodec.decode(bytes, leaf)
-        : NodeCodec.decode(bytes, (Mid) node);
+        ? PageCodec.decode(bytes, leaf)
+        : PageCodec.decode(bytes, (InteriorPage) node);
   }
 
   /** Returns the leaf, creating it or reading it with blocking I/O if needed. */
-  Leaf leafNow(VolumeMap map, long extent) {
-    Mid mid = map.mid(extent) != null ? map.mid(extent) : midNow(map, extent);
+  Leaf loadLeaf(VolumeMap map, long extent) {
+    InteriorPage mid = map.mid(extent) != null ? map.mid(extent) : loadInterior(map, extent);
     Leaf leaf = mid.leaf(VolumeMap.indexInMid(extent));
     if (leaf != null) {
       return leaf;
@@ -109,46 +109,46 @@ final class PageLoader {
     long word = mid.word(VolumeMap.indexInMid(extent));
     leaf = resident.newLeaf(map, extent);
     if (NodeWord.isNode(word)) {
-      readNow(new LoadKey(map, true, extent), word, leaf);
+      readNow(new PageKey(map, true, extent), word, leaf);
     } else if (word == NodeWord.LOST) {
-      map.lost(leaf, word);
+      map.markLost(leaf, word);
     } else {
       leaf.fill(word == NodeWord.TOMBSTONES ? mid.version(leaf.index) : 0);
     }
-    resident.keeping(leaf);
+    resident.evictExcept(leaf);
     return leaf;
   }
 
-  Mid midNow(VolumeMap map, long extent) {
-    Mid mid = map.mid(extent);
+  InteriorPage loadInterior(VolumeMap map, long extent) {
+    InteriorPage mid = map.mid(extent);
     if (mid != null) {
       return mid;
     }
     long word = map.midWord(extent);
-    mid = resident.newMid(map, extent);
+    mid = resident.newInterior(map, extent);
     if (NodeWord.isNode(word)) {
-      readNow(new LoadKey(map, false, extent >>> Mid.LEAVES_SHIFT), word, mid);
+      readNow(new PageKey(map, false, extent >>> InteriorPage.LEAVES_SHIFT), word, mid);
     } else {
       boolean tombstones = word == NodeWord.TOMBSTONES;
       mid.fill(tombstones ? map.midVersion(extent) : 0, word);
     }
-    resident.keeping(mid);
+    resident.evictExcept(mid);
     return mid;
   }
 
-  private void take(LoadKey key, long word, Node node, ByteBuffer bytes) {
-    if (bytes != null && node instanceof Leaf leaf && NodeCodec.tellsOfSeals(bytes)) {
+  private void install(PageKey key, long word, Node node, ByteBuffer bytes) {
+    if (bytes != null && node instanceof Leaf leaf && PageCodec.hasEncodedBlocks(bytes)) {
       resident.widen(leaf);
     }
     if (bytes == null || !decode(bytes, node)) {
-      lost(key, word, node);
+      markLost(key, word, node);
     }
   }
 
   /** Prefetches with blocking I/O, during recovery. */
-  void loadNow(Set<LoadKey> midsWanted, Set<LoadKey> leavesWanted) {
-    Map<LoadKey, Long> above = new LinkedHashMap<>();
-    for (LoadKey key : midsWanted) {
+  void loadNow(Set<PageKey> midsWanted, Set<PageKey> leavesWanted) {
+    Map<PageKey, Long> above = new LinkedHashMap<>();
+    for (PageKey key : midsWanted) {
       long extent = midExtent(key.number());
       long word = key.map().midWord(extent);
       if (key.map().mid(extent) == null && NodeWord.isNode(word)) {
@@ -156,8 +156,8 @@ final class PageLoader {
       }
     }
     readNow(above);
-    Map<LoadKey, Long> here = new LinkedHashMap<>();
-    for (LoadKey key : leavesWanted) {
+    Map<PageKey, Long> here = new LinkedHashMap<>();
+    for (PageKey key : leavesWanted) {
       long word = key.map().leafWord(key.number());
       if (key.map().mid(key.number()) != null
           && key.map().leaf(key.number()) == null
@@ -168,23 +168,23 @@ final class PageLoader {
     readNow(here);
   }
 
-  private void readNow(LoadKey key, long word, Node node) {
-    store.readNodesNow(new long[] {word}, (index, bytes) -> take(key, word, node, bytes));
+  private void readNow(PageKey key, long word, Node node) {
+    store.readNodesNow(new long[] {word}, (index, bytes) -> install(key, word, node, bytes));
   }
 
-  private void readNow(Map<LoadKey, Long> wanted) {
-    LoadKey[] keys = wanted.keySet().toArray(LoadKey[]::new);
+  private void readNow(Map<PageKey, Long> wanted) {
+    PageKey[] keys = wanted.keySet().toArray(PageKey[]::new);
     long[] words = wanted.values().stream().mapToLong(Long::longValue).toArray();
     store.readNodesNow(
         words,
         (index, bytes) -> {
-          LoadKey key = keys[index];
+          PageKey key = keys[index];
           Node node =
               key.leaf()
                   ? resident.newLeaf(key.map(), key.number())
-                  : resident.newMid(key.map(), midExtent(key.number()));
-          take(key, words[index], node, bytes);
+                  : resident.newInterior(key.map(), midExtent(key.number()));
+          install(key, words[index], node, bytes);
         });
-    resident.shrink();
+    resident.evict();
   }
 }

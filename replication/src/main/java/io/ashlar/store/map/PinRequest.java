@@ -20,7 +20,7 @@ final class PinRequest {
   private final HoldCallback done;
   private final Hold hold = new Hold();
   private int missing;
-  private boolean given;
+  private boolean failed;
 
   PinRequest(
       PageLoader loader,
@@ -44,13 +44,13 @@ final class PinRequest {
   /** Pins cached pages and loads missing ones, repeating until all are present. */
   void advance() {
     if (loader.isStopped()) {
-      give();
+      fail();
       return;
     }
     missing = 1;
-    MapWalk.over(firstBlock, endBlock, (from, until) -> look(from, until, false));
+    MapWalk.over(firstBlock, endBlock, (from, until) -> pinInterior(from, until, false));
     if (--missing == 0) {
-      MapWalk.over(firstBlock, endBlock, (from, until) -> look(from, until, true));
+      MapWalk.over(firstBlock, endBlock, (from, until) -> pinInterior(from, until, true));
       done.done(hold);
     }
   }
@@ -62,9 +62,9 @@ final class PinRequest {
   }
 
   /** Fails the request, once. */
-  void give() {
-    if (!given) {
-      given = true;
+  void fail() {
+    if (!failed) {
+      failed = true;
       hold.release();
       done.done(null);
     }
@@ -75,22 +75,22 @@ final class PinRequest {
    *
    * @param create whether to create pages that do not exist yet
    */
-  private void look(long from, long until, boolean create) {
+  private void pinInterior(long from, long until, boolean create) {
     long extent = MapWalk.extent(from);
-    Mid mid = map.mid(extent);
+    InteriorPage mid = map.mid(extent);
     if (mid == null) {
       boolean whole = MapWalk.isWholeMid(from, until);
       if (need == Need.ASSIGN && whole && map.assignsWholeMid(extent, version)) {
         return;
       }
       if (NodeWord.isNode(map.midWord(extent))) {
-        want(false, extent >>> Mid.LEAVES_SHIFT, map.midWord(extent));
+        load(false, extent >>> InteriorPage.LEAVES_SHIFT, map.midWord(extent));
         return;
       }
       if (need == Need.READ || need == Need.ABOVE || !create) {
         return;
       }
-      mid = loader.midNow(map, extent);
+      mid = loader.loadInterior(map, extent);
     }
     resident.touch(mid);
     hold.add(mid);
@@ -100,12 +100,12 @@ final class PinRequest {
     long block = from;
     while (block < until) {
       long end = Math.min(until, MapWalk.endOfExtent(block));
-      lookAtLeaf(mid, block, end, create);
+      pinLeaf(mid, block, end, create);
       block = end;
     }
   }
 
-  private void lookAtLeaf(Mid mid, long from, long until, boolean create) {
+  private void pinLeaf(InteriorPage mid, long from, long until, boolean create) {
     long extent = MapWalk.extent(from);
     Leaf leaf = mid.leaf(VolumeMap.indexInMid(extent));
     if (leaf == null) {
@@ -115,20 +115,20 @@ final class PinRequest {
         return;
       }
       if (NodeWord.isNode(word)) {
-        want(true, extent, word);
+        load(true, extent, word);
         return;
       }
       if (need == Need.READ || !create) {
         return;
       }
-      leaf = loader.leafNow(map, extent);
+      leaf = loader.loadLeaf(map, extent);
     }
     resident.touch(leaf);
     hold.add(leaf);
   }
 
-  private void want(boolean leaf, long number, long word) {
+  private void load(boolean leaf, long number, long word) {
     missing++;
-    loader.load(new LoadKey(map, leaf, number), word, this);
+    loader.load(new PageKey(map, leaf, number), word, this);
   }
 }

@@ -11,11 +11,11 @@ final class ResidentPages {
   private final CacheBudget budget;
   private final DirtyPages dirty;
 
-  private final SlotMemory leafSlots = new SlotMemory(Leaf.SLOT_BYTES);
-  private final SlotMemory wideSlots = new SlotMemory(Leaf.WIDE_SLOT_BYTES);
-  private final SlotMemory midSlots = new SlotMemory(Mid.SLOT_BYTES);
-  private final NodeChain leaves = new NodeChain(NodeChain.BY_USE);
-  private final NodeChain mids = new NodeChain(NodeChain.BY_USE);
+  private final SlabAllocator leafSlots = new SlabAllocator(Leaf.SLOT_BYTES);
+  private final SlabAllocator wideSlots = new SlabAllocator(Leaf.WIDE_SLOT_BYTES);
+  private final SlabAllocator midSlots = new SlabAllocator(InteriorPage.SLOT_BYTES);
+  private final PageList leaves = new PageList(PageList.BY_USE);
+  private final PageList mids = new PageList(PageList.BY_USE);
 
   ResidentPages(CacheBudget budget, DirtyPages dirty) {
     this.budget = budget;
@@ -33,37 +33,38 @@ final class ResidentPages {
 
   Leaf newLeaf(VolumeMap map, long extent) {
     Leaf leaf =
-        new Leaf(map.mid(extent), VolumeMap.indexInMid(extent), leafSlots, leafSlots.take());
+        new Leaf(map.mid(extent), VolumeMap.indexInMid(extent), leafSlots, leafSlots.allocate());
     leaf.mid.attach(leaf);
     leaves.add(leaf);
     return leaf;
   }
 
-  Mid newMid(VolumeMap map, long extent) {
-    long number = extent >>> Mid.LEAVES_SHIFT;
+  InteriorPage newInterior(VolumeMap map, long extent) {
+    long number = extent >>> InteriorPage.LEAVES_SHIFT;
     Shard shard = map.shardForWrite(number);
-    Mid mid = new Mid(map, shard, VolumeMap.indexInShard(number), midSlots, midSlots.take());
+    InteriorPage mid =
+        new InteriorPage(map, shard, VolumeMap.indexInShard(number), midSlots, midSlots.allocate());
     shard.attach(mid);
     mids.add(mid);
     return mid;
   }
 
-  void keeping(Node node) {
+  void evictExcept(Node node) {
     node.pins++;
-    shrink();
+    evict();
     node.pins--;
   }
 
-  void shrink() {
-    shrink(leaves, budget.leafBytesMax());
-    shrink(mids, (long) budget.midsMax() * Mid.SLOT_BYTES);
+  void evict() {
+    evict(leaves, budget.leafBytesMax());
+    evict(mids, (long) budget.midsMax() * InteriorPage.SLOT_BYTES);
   }
 
-  private void shrink(NodeChain chain, long bytesMax) {
+  private void evict(PageList chain, long bytesMax) {
     for (int i = 0; i < EVICTION_TRIES && chain.bytes() > bytesMax; i++) {
       Node node = chain.oldest();
       if (mayBeEvicted(node)) {
-        forget(node);
+        remove(node);
       } else {
         chain.touch(node);
       }
@@ -75,27 +76,27 @@ final class ResidentPages {
   }
 
   /** Removes a page from the cache, saving its image if the running checkpoint needs it. */
-  void forget(Node node) {
+  void remove(Node node) {
     if (node.inCheckpoint && node.frozen == null) {
-      FrozenMaps.keep(node);
+      FrozenMaps.saveImage(node);
     }
     node.dead = true;
     if (node.dirty) {
-      dirty.clean(node);
+      dirty.markClean(node);
     }
     if (node instanceof Leaf leaf) {
       leaf.mid.detach(leaf);
       leaves.remove(leaf);
-      slotsOf(leaf).give(leaf.slot);
+      slotsOf(leaf).free(leaf.slot);
     } else {
-      Mid mid = (Mid) node;
+      InteriorPage mid = (InteriorPage) node;
       mid.shard.detach(mid);
       mids.remove(mid);
-      midSlots.give(mid.slot);
+      midSlots.free(mid.slot);
     }
   }
 
-  private SlotMemory slotsOf(Leaf leaf) {
+  private SlabAllocator slotsOf(Leaf leaf) {
     return leaf.wide() ? wideSlots : leafSlots;
   }
 
@@ -104,7 +105,7 @@ final class ResidentPages {
     int former = leaf.slot;
     leaves.remove(leaf);
     dirty.widen(leaf, wideSlots);
-    leafSlots.give(former);
+    leafSlots.free(former);
     leaves.add(leaf);
   }
 }

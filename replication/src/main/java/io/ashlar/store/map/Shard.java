@@ -11,7 +11,7 @@ public final class Shard {
 
   /** Blocks of a shard, as a power of two. */
   static final int BLOCKS_SHIFT =
-      io.ashlar.model.Blocks.EXTENT_SHIFT + Mid.LEAVES_SHIFT + MIDS_SHIFT;
+      io.ashlar.model.Blocks.EXTENT_SHIFT + InteriorPage.LEAVES_SHIFT + MIDS_SHIFT;
 
   private final int number;
   private long[] versions;
@@ -19,7 +19,7 @@ public final class Shard {
   private boolean shared;
 
   /** Cached children, allocated lazily. */
-  private Mid[] mids;
+  private InteriorPage[] mids;
 
   public Shard(int number) {
     this(number, new long[MIDS], new long[MIDS]);
@@ -39,7 +39,7 @@ public final class Shard {
     return copy;
   }
 
-  private void own() {
+  private void copyIfShared() {
     if (shared) {
       versions = versions.clone();
       words = words.clone();
@@ -64,27 +64,27 @@ public final class Shard {
   }
 
   public void setVersion(int i, long version) {
-    own();
+    copyIfShared();
     versions[i] = version;
   }
 
   public void setWord(int i, long word) {
-    own();
+    copyIfShared();
     words[i] = word;
   }
 
-  Mid mid(int i) {
+  InteriorPage mid(int i) {
     return mids == null ? null : mids[i];
   }
 
-  void attach(Mid mid) {
+  void attach(InteriorPage mid) {
     if (mids == null) {
-      mids = new Mid[MIDS];
+      mids = new InteriorPage[MIDS];
     }
     mids[mid.index] = mid;
   }
 
-  void detach(Mid mid) {
+  void detach(InteriorPage mid) {
     mids[mid.index] = null;
   }
 }

@@ -13,16 +13,16 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The block map of a volume or snapshot: a three-level radix tree of {@link Shard}, {@link Mid} and
- * {@link Leaf}. Replaced blocks move to the map that the {@link Keeper} selects. Invariant: it
- * reflects exactly the applied log entries. Callers pin the pages they use ({@link MapCache#hold}).
- * Loop thread only.
+ * The block map of a volume or snapshot: a three-level radix tree of {@link Shard}, {@link
+ * InteriorPage} and {@link Leaf}. Replaced blocks move to the map that the {@link Keeper} selects.
+ * Invariant: it reflects exactly the applied log entries. Callers pin the pages they use ({@link
+ * MapCache#hold}). Loop thread only.
  */
 public final class VolumeMap {
   /** Extents per interior page. */
-  public static final int EXTENTS_IN_NODE = Mid.LEAVES;
+  public static final int EXTENTS_IN_NODE = InteriorPage.LEAVES;
 
-  private static final int MID_BLOCKS_SHIFT = EXTENT_SHIFT + Mid.LEAVES_SHIFT;
+  private static final int MID_BLOCKS_SHIFT = EXTENT_SHIFT + InteriorPage.LEAVES_SHIFT;
 
   private final MapCache cache;
   private final int replica;
@@ -111,7 +111,7 @@ public final class VolumeMap {
   // ---- navigation
 
   static int indexInMid(long extent) {
-    return (int) extent & (Mid.LEAVES - 1);
+    return (int) extent & (InteriorPage.LEAVES - 1);
   }
 
   Shard shard(long midNumber) {
@@ -127,32 +127,32 @@ public final class VolumeMap {
   }
 
   /** The extent's interior page if cached, otherwise null. */
-  Mid mid(long extent) {
-    long number = extent >>> Mid.LEAVES_SHIFT;
+  InteriorPage mid(long extent) {
+    long number = extent >>> InteriorPage.LEAVES_SHIFT;
     Shard shard = shard(number);
     return shard == null ? null : shard.mid(indexInShard(number));
   }
 
   Leaf leaf(long extent) {
-    Mid mid = mid(extent);
+    InteriorPage mid = mid(extent);
     return mid == null ? null : mid.leaf(indexInMid(extent));
   }
 
   /** The reference to the extent's interior page. */
   public long midWord(long extent) {
-    long number = extent >>> Mid.LEAVES_SHIFT;
+    long number = extent >>> InteriorPage.LEAVES_SHIFT;
     Shard shard = shard(number);
     return shard == null ? NodeWord.NONE : shard.word(indexInShard(number));
   }
 
   /** The first extent of an interior page. */
   public static long firstExtentOf(long mid) {
-    return mid << Mid.LEAVES_SHIFT;
+    return mid << InteriorPage.LEAVES_SHIFT;
   }
 
   /** The number of the extent's interior page. */
   public static long midOf(long extent) {
-    return extent >>> Mid.LEAVES_SHIFT;
+    return extent >>> InteriorPage.LEAVES_SHIFT;
   }
 
   /**
@@ -160,24 +160,24 @@ public final class VolumeMap {
    */
   public long wholeTombstones(long extent) {
     boolean whole = mid(extent) == null && midWord(extent) == NodeWord.TOMBSTONES;
-    return whole ? ((midOf(extent) + 1) << Mid.LEAVES_SHIFT) - extent : 0;
+    return whole ? ((midOf(extent) + 1) << InteriorPage.LEAVES_SHIFT) - extent : 0;
   }
 
   public long midVersion(long extent) {
-    long number = extent >>> Mid.LEAVES_SHIFT;
+    long number = extent >>> InteriorPage.LEAVES_SHIFT;
     Shard shard = shard(number);
     return shard == null ? 0 : shard.version(indexInShard(number));
   }
 
   /** The reference to the extent's leaf. A stored interior page must be cached. */
   public long leafWord(long extent) {
-    Mid mid = mid(extent);
+    InteriorPage mid = mid(extent);
     return mid == null ? midWord(extent) : mid.word(indexInMid(extent));
   }
 
   /** At least the version of every block ever applied in the extent. */
   public long extentVersion(long extent) {
-    Mid mid = mid(extent);
+    InteriorPage mid = mid(extent);
     return mid == null ? midVersion(extent) : mid.version(indexInMid(extent));
   }
 
@@ -205,7 +205,7 @@ public final class VolumeMap {
   public long nextExtentAbove(long version, long fromExtent) {
     long extent = fromExtent;
     while (true) {
-      long mid = extent >>> Mid.LEAVES_SHIFT;
+      long mid = extent >>> InteriorPage.LEAVES_SHIFT;
       Integer shardNumber = shards.ceilingKey((int) (mid >>> Shard.MIDS_SHIFT));
       if (shardNumber == null) {
         return -1;
@@ -213,22 +213,22 @@ public final class VolumeMap {
       Shard shard = shards.get(shardNumber);
       if (shard.firstMid() > mid) {
         mid = shard.firstMid();
-        extent = mid << Mid.LEAVES_SHIFT;
+        extent = mid << InteriorPage.LEAVES_SHIFT;
       }
       if (shard.version(indexInShard(mid)) > version && extentOrLater(extent, version) >= 0) {
         return extentOrLater(extent, version);
       }
-      extent = (mid + 1) << Mid.LEAVES_SHIFT;
+      extent = (mid + 1) << InteriorPage.LEAVES_SHIFT;
     }
   }
 
   /** Searches one interior page. */
   private long extentOrLater(long extent, long version) {
-    Mid mid = mid(extent);
+    InteriorPage mid = mid(extent);
     if (mid == null) {
       return extent;
     }
-    for (int i = indexInMid(extent); i < Mid.LEAVES; i++) {
+    for (int i = indexInMid(extent); i < InteriorPage.LEAVES; i++) {
       if (mid.version(i) > version) {
         return mid.firstExtent() + i;
       }
@@ -300,10 +300,10 @@ public final class VolumeMap {
         extent <= (endBlock - 1) >>> EXTENT_SHIFT;
         extent++) {
       if (mid(extent) == null && NodeWord.isNode(midWord(extent))) {
-        cache.midNow(this, extent);
+        cache.loadInterior(this, extent);
       }
       if (leaf(extent) == null && NodeWord.isNode(leafWord(extent))) {
-        cache.leafNow(this, extent);
+        cache.loadLeaf(this, extent);
       }
     }
   }
@@ -342,7 +342,7 @@ public final class VolumeMap {
   public void put(long block, long version, long place, int crc, BlockSeal seal) {
     long extent = block >>> EXTENT_SHIFT;
     Leaf leaf = leafForWrite(extent);
-    cache.modify(leaf);
+    cache.markDirty(leaf);
     if (seal != null) {
       sealed = true;
       if (!leaf.wide()) {
@@ -350,18 +350,18 @@ public final class VolumeMap {
       }
     }
     int i = inLeaf(block);
-    keep(keeper, leaf, i, version);
+    retainInSnapshot(keeper, leaf, i, version);
     if (leaf.page(i) == 0) {
       mappedBlocks++;
     }
-    gone(leaf, i);
+    releaseBlock(leaf, i);
     leaf.set(i, version, place, crc, seal);
-    live(leaf, i, 1);
+    addLive(leaf, i, 1);
     raise(leaf.mid, leaf.index, version);
   }
 
   /** Passes a block that is being replaced to the snapshot that needs it. */
-  private static void keep(Keeper keeper, Leaf leaf, int i, long by) {
+  private static void retainInSnapshot(Keeper keeper, Leaf leaf, int i, long by) {
     VolumeMap other = leaf.page(i) == 0 ? null : keeper.keeperOf(leaf.version(i), by);
     if (other != null) {
       long block = (leaf.number() << EXTENT_SHIFT) + i;
@@ -381,7 +381,7 @@ public final class VolumeMap {
    */
   public void putLost(long block, long extentVersion) {
     Leaf leaf = leafForWrite(block >>> EXTENT_SHIFT);
-    cache.modify(leaf);
+    cache.markDirty(leaf);
     int i = inLeaf(block);
     if (leaf.page(i) == 0) { // otherwise the snapshot's block is known
       mappedBlocks++;
@@ -390,13 +390,13 @@ public final class VolumeMap {
     }
   }
 
-  private void gone(Leaf leaf, int i) {
+  private void releaseBlock(Leaf leaf, int i) {
     if (Place.isData(leaf.place(i))) {
-      live(leaf, i, -1);
+      addLive(leaf, i, -1);
     }
   }
 
-  private void live(Leaf leaf, int i, int sign) {
+  private void addLive(Leaf leaf, int i, int sign) {
     int units = sign * leaf.liveUnits(i);
     storedUnits += units;
     cache.store().blockLive(leaf.page(i), units);
@@ -409,10 +409,10 @@ public final class VolumeMap {
     }
     Leaf leaf = leafForWrite(block >>> EXTENT_SHIFT);
     int i = inLeaf(block);
-    cache.modify(leaf);
-    live(leaf, i, -1);
+    cache.markDirty(leaf);
+    addLive(leaf, i, -1);
     leaf.move(i, to);
-    live(leaf, i, 1);
+    addLive(leaf, i, 1);
     return true;
   }
 
@@ -423,35 +423,35 @@ public final class VolumeMap {
   }
 
   /** Marks all blocks of a leaf as lost and corrects the block count. */
-  void lost(Leaf leaf, long word) {
-    leaf.lose();
+  void markLost(Leaf leaf, long word) {
+    leaf.markLost();
     mappedBlocks += EXTENT_BLOCKS - NodeWord.mappedBlocks(word);
-    cache.modify(leaf);
+    cache.markDirty(leaf);
   }
 
   /** Marks all leaves of an interior page as lost; only the version in the root survives. */
-  void lost(Mid mid, long word) {
+  void markLost(InteriorPage mid, long word) {
     mid.fill(mid.shard.version(mid.index), NodeWord.LOST);
     mappedBlocks -= NodeWord.mappedBlocks(word);
-    cache.modify(mid);
+    cache.markDirty(mid);
   }
 
   private Leaf leafForWrite(long extent) {
     Leaf leaf = leaf(extent);
-    return leaf != null ? leaf : cache.leafNow(this, extent);
+    return leaf != null ? leaf : cache.loadLeaf(this, extent);
   }
 
-  private void raise(Mid mid, int index, long version) {
+  private void raise(InteriorPage mid, int index, long version) {
     if (version > mid.version(index) && mid.word(index) == NodeWord.TOMBSTONES) {
       // Implicit tombstones share the extent's version, so they need a leaf before it rises.
-      cache.modify(cache.leafNow(this, mid.firstExtent() + index));
+      cache.markDirty(cache.loadLeaf(this, mid.firstExtent() + index));
     }
-    note(mid, index, version);
+    raiseVersions(mid, index, version);
   }
 
-  private void note(Mid mid, int index, long version) {
+  private void raiseVersions(InteriorPage mid, int index, long version) {
     if (version > mid.version(index)) {
-      cache.modify(mid);
+      cache.markDirty(mid);
       mid.setVersion(index, version);
     }
     if (version > mid.shard.version(mid.index)) {
@@ -463,8 +463,8 @@ public final class VolumeMap {
   /** Raises extents to at least this version. */
   public void raise(long firstExtent, long endExtent, long version) {
     for (long extent = firstExtent; extent < endExtent; extent++) {
-      Mid mid = mid(extent);
-      raise(mid != null ? mid : cache.midNow(this, extent), indexInMid(extent), version);
+      InteriorPage mid = mid(extent);
+      raise(mid != null ? mid : cache.loadInterior(this, extent), indexInMid(extent), version);
     }
   }
 
@@ -498,14 +498,14 @@ public final class VolumeMap {
   /** Trims an uncached interior page whole; returns false if it must be loaded. */
   private boolean assignMid(Keeper to, long firstExtent, long version) {
     long word = midWord(firstExtent);
-    if (mid(firstExtent) != null || !fitsWhole(firstExtent, version) || looksBelow(to, word)) {
+    if (mid(firstExtent) != null || !fitsWhole(firstExtent, version) || mustDescend(to, word)) {
       return false;
     }
-    long number = firstExtent >>> Mid.LEAVES_SHIFT;
+    long number = firstExtent >>> InteriorPage.LEAVES_SHIFT;
     if (word == NodeWord.NONE && version == 0) {
       return true;
     }
-    letGoOf(false, number, word);
+    reclaimSubtree(false, number, word);
     Shard shard = shardForWrite(number);
     shard.setWord(indexInShard(number), NodeWord.TOMBSTONES);
     shard.setVersion(indexInShard(number), version);
@@ -519,19 +519,19 @@ public final class VolumeMap {
         : version >= midVersion(firstExtent);
   }
 
-  private static boolean looksBelow(Keeper to, long word) {
+  private static boolean mustDescend(Keeper to, long word) {
     boolean data = NodeWord.isNode(word) && NodeWord.mappedBlocks(word) > 0;
     return !to.isEmpty() && (data || word == NodeWord.LOST);
   }
 
   /** Whether {@link #assign} can skip loading this interior page. */
   boolean assignsWholeMid(long firstExtent, long version) {
-    return fitsWhole(firstExtent, version) && !looksBelow(keeper, midWord(firstExtent));
+    return fitsWhole(firstExtent, version) && !mustDescend(keeper, midWord(firstExtent));
   }
 
   /** Whether {@link #assign} can skip loading this leaf. */
   boolean assignsWholeLeaf(long word) {
-    return !looksBelow(keeper, word);
+    return !mustDescend(keeper, word);
   }
 
   /**
@@ -554,10 +554,10 @@ public final class VolumeMap {
 
   /** Whether snapshots may need blocks under this extent's interior page. */
   public boolean mayBeKept(long extent) {
-    return !keeper.isEmpty() && (mid(extent) != null || looksBelow(keeper, midWord(extent)));
+    return !keeper.isEmpty() && (mid(extent) != null || mustDescend(keeper, midWord(extent)));
   }
 
-  private void letGoOf(boolean leaf, long number, long word) {
+  private void reclaimSubtree(boolean leaf, long number, long word) {
     if (NodeWord.isNode(word)) {
       mappedBlocks -= NodeWord.mappedBlocks(word);
       long name = Address.of(snapshot, number);
@@ -567,24 +567,24 @@ public final class VolumeMap {
 
   private void assignInMid(Keeper to, long first, long end, long version) {
     long extent = first >>> EXTENT_SHIFT;
-    Mid mid = mid(extent) != null ? mid(extent) : cache.midNow(this, extent);
-    cache.modify(mid);
+    InteriorPage mid = mid(extent) != null ? mid(extent) : cache.loadInterior(this, extent);
+    cache.markDirty(mid);
     for (long block = first; block < end; ) {
       extent = block >>> EXTENT_SHIFT;
       long until = Math.min(end, (extent + 1) << EXTENT_SHIFT);
       assignInExtent(to, mid, block, until, version);
-      note(mid, indexInMid(extent), version);
+      raiseVersions(mid, indexInMid(extent), version);
       block = until;
     }
   }
 
-  private void assignInExtent(Keeper to, Mid mid, long first, long end, long version) {
+  private void assignInExtent(Keeper to, InteriorPage mid, long first, long end, long version) {
     long extent = first >>> EXTENT_SHIFT;
     int index = indexInMid(extent);
     Leaf leaf = mid.leaf(index);
     boolean whole = end - first == EXTENT_BLOCKS;
-    if (leaf == null && whole && !looksBelow(to, mid.word(index))) {
-      letGoOf(true, extent, mid.word(index));
+    if (leaf == null && whole && !mustDescend(to, mid.word(index))) {
+      reclaimSubtree(true, extent, mid.word(index));
       mid.setWord(index, NodeWord.NONE);
       if (version == 0) {
         return;
@@ -594,14 +594,14 @@ public final class VolumeMap {
         return;
       }
     }
-    Leaf filled = leaf != null ? leaf : cache.leafNow(this, extent);
-    cache.modify(filled);
+    Leaf filled = leaf != null ? leaf : cache.loadLeaf(this, extent);
+    cache.markDirty(filled);
     for (long block = first; block < end; block++) {
-      keep(to, filled, inLeaf(block), version);
+      retainInSnapshot(to, filled, inLeaf(block), version);
       if (filled.page(inLeaf(block)) != 0) {
         mappedBlocks--;
       }
-      gone(filled, inLeaf(block));
+      releaseBlock(filled, inLeaf(block));
       filled.set(inLeaf(block), version, 0, 0);
     }
   }
@@ -617,7 +617,7 @@ public final class VolumeMap {
   public boolean rewriteIfAt(boolean above, long number, int place, int offsetBytes) {
     Node node = nodeAt(above, number, place, offsetBytes);
     if (node != null) {
-      cache.modify(node);
+      cache.markDirty(node);
     }
     return node != null;
   }
@@ -629,7 +629,7 @@ public final class VolumeMap {
 
   private Node nodeAt(boolean above, long number, int place, int offsetBytes) {
     long extent = above ? firstExtentOf(number) : number;
-    Mid mid = mid(extent);
+    InteriorPage mid = mid(extent);
     Node node = above || mid == null ? mid : mid.leaf(indexInMid(extent));
     boolean there =
         node != null
@@ -643,9 +643,9 @@ public final class VolumeMap {
   public void drop() {
     for (Shard shard : shards.values()) {
       for (int i = 0; i < Shard.MIDS; i++) {
-        Mid mid = shard.mid(i);
+        InteriorPage mid = shard.mid(i);
         if (mid == null) {
-          letGoOf(false, shard.firstMid() + i, shard.word(i));
+          reclaimSubtree(false, shard.firstMid() + i, shard.word(i));
         } else {
           drop(mid);
         }
@@ -655,14 +655,14 @@ public final class VolumeMap {
     mappedBlocks = 0;
   }
 
-  private void drop(Mid mid) {
-    for (int i = 0; i < Mid.LEAVES; i++) {
+  private void drop(InteriorPage mid) {
+    for (int i = 0; i < InteriorPage.LEAVES; i++) {
       Leaf leaf = mid.leaf(i);
       if (leaf == null) {
-        letGoOf(true, mid.firstExtent() + i, mid.word(i));
+        reclaimSubtree(true, mid.firstExtent() + i, mid.word(i));
       } else {
         for (int block = 0; block < EXTENT_BLOCKS; block++) {
-          gone(leaf, block);
+          releaseBlock(leaf, block);
         }
         drop((Node) leaf);
       }
@@ -674,6 +674,6 @@ public final class VolumeMap {
     if (NodeWord.isNode(node.word())) {
       cache.store().nodeLive(node.word(), -1);
     }
-    cache.forget(node);
+    cache.remove(node);
   }
 }

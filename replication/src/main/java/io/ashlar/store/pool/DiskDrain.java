@@ -30,14 +30,14 @@ final class DiskDrain {
     this.done = done;
   }
 
-  private boolean isWanted() {
-    return !disk.isGone() && disk.isDraining();
+  private boolean isActive() {
+    return !disk.isOffline() && disk.isDraining();
   }
 
   /** Starts the next move, or finishes. */
-  void goOn() {
-    Deque<PoolReplica> there = new ArrayDeque<>(pool.catalog().thatNeed(disk));
-    if (!isWanted() || there.isEmpty()) {
+  void advance() {
+    Deque<PoolReplica> there = new ArrayDeque<>(pool.catalog().replicasNeeding(disk));
+    if (!isActive() || there.isEmpty()) {
       pool.later(this::end);
     } else {
       there.removeAll(stuck);
@@ -47,24 +47,24 @@ final class DiskDrain {
 
   /** A cancelled drain may have been resumed meanwhile. */
   private void end() {
-    if (isWanted() && !pool.catalog().thatNeed(disk).isEmpty()) {
+    if (isActive() && !pool.catalog().replicasNeeding(disk).isEmpty()) {
       stuck.clear();
-      goOn();
+      advance();
     } else {
-      done.done(disk.isGone() ? Result.GONE : Result.OK);
+      done.done(disk.isOffline() ? Result.GONE : Result.OK);
     }
   }
 
   /** The disk may have failed, or the drain been cancelled, during the previous attempt. */
   private void moveOneOf(Deque<PoolReplica> left) {
-    left.removeIf(replica -> !pool.catalog().has(replica));
-    if (!isWanted()) {
-      goOn();
+    left.removeIf(replica -> !pool.catalog().contains(replica));
+    if (!isActive()) {
+      advance();
     } else if (!left.isEmpty()) {
       PoolReplica next = left.poll();
       next.moveOne(disk, result -> moved(next, result, left));
     } else if (stuck.isEmpty()) {
-      pool.after(RETRY_NANOS, this::goOn);
+      pool.after(RETRY_NANOS, this::advance);
     } else {
       pool.later(() -> done.done(Result.NO_SPACE));
     }
@@ -72,10 +72,10 @@ final class DiskDrain {
 
   private void moved(PoolReplica replica, Result result, Deque<PoolReplica> left) {
     switch (result) {
-      case OK -> goOn();
+      case OK -> advance();
       case NO_SPACE -> {
         stuck.add(replica);
-        goOn();
+        advance();
       }
       case FAILED -> done.done(result);
       case GONE -> moveOneOf(left);

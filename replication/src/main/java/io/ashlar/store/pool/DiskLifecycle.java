@@ -41,20 +41,20 @@ final class DiskLifecycle {
     }
     pool.attach(disk);
     List<PoolReplica> all = catalog.all();
-    Gather came =
-        new Gather(
+    FanIn came =
+        new FanIn(
             all.size() + 1,
             ignored -> {
-              roster.comeIntoUse(List.of(disk));
-              roster.whenRosterIsKept(() -> added(disk, done));
+              roster.admit(List.of(disk));
+              roster.whenDurable(() -> added(disk, done));
             });
-    all.forEach(replica -> replica.diskCame(disk, came));
+    all.forEach(replica -> replica.createPart(disk, came));
     came.done(Result.OK);
   }
 
   /** Closes a disk that failed while being added, so that it can be added again. */
   private void added(PoolDisk disk, ReplicaStore.Callback done) {
-    if (disk.isGone()) {
+    if (disk.isOffline()) {
       close(disk, closed -> done.done(Result.FAILED));
     } else {
       done.done(Result.OK);
@@ -67,24 +67,24 @@ final class DiskLifecycle {
       pool.later(() -> done.done(Result.GONE));
       return;
     }
-    disk.get().drains(true);
-    whenEverywhere(() -> new DiskDrain(pool, disk.get(), done).goOn());
+    disk.get().setDraining(true);
+    createMissingParts(() -> new DiskDrain(pool, disk.get(), done).advance());
   }
 
   /** First retries creating the replica parts that did not fit on a full disk. */
-  private void whenEverywhere(Runnable task) {
+  private void createMissingParts(Runnable task) {
     Map<PoolReplica, List<PoolDisk>> lacking = new LinkedHashMap<>();
-    catalog.all().forEach(replica -> lacking.put(replica, replica.lacking()));
+    catalog.all().forEach(replica -> lacking.put(replica, replica.disksWithoutPart()));
     int count = lacking.values().stream().mapToInt(List::size).sum();
-    Gather came = new Gather(count + 1, ignored -> task.run());
-    lacking.forEach((replica, its) -> its.forEach(disk -> replica.diskCame(disk, came)));
+    FanIn came = new FanIn(count + 1, ignored -> task.run());
+    lacking.forEach((replica, its) -> its.forEach(disk -> replica.createPart(disk, came)));
     came.done(Result.OK);
   }
 
   void remove(long id, ReplicaStore.Callback done) {
     Optional<PoolDisk> failed = pool.failedDisk(id);
     if (failed.isPresent() && !pool.failed()) {
-      roster.whenRosterIsKept(() -> close(failed.get(), done));
+      roster.whenDurable(() -> close(failed.get(), done));
       return;
     }
     Optional<PoolDisk> disk = pool.disk(id);
@@ -92,14 +92,14 @@ final class DiskLifecycle {
       pool.later(() -> done.done(Result.GONE));
       return;
     }
-    disk.get().drains(true);
-    whenEverywhere(() -> removeOncePlaced(disk.get(), done));
+    disk.get().setDraining(true);
+    createMissingParts(() -> removeOncePlaced(disk.get(), done));
   }
 
   private void removeOncePlaced(PoolDisk disk, ReplicaStore.Callback done) {
     List<PoolReplica> all = catalog.all();
-    Gather placed = new Gather(all.size() + 1, ignored -> removeUnused(disk, done));
-    all.forEach(replica -> replica.respread(old -> old, placed)); // waits for pending placements
+    FanIn placed = new FanIn(all.size() + 1, ignored -> removeUnused(disk, done));
+    all.forEach(replica -> replica.updateTable(old -> old, placed)); // waits for pending placements
     placed.done(Result.OK);
   }
 
@@ -110,17 +110,17 @@ final class DiskLifecycle {
       return;
     }
     boolean isLast = catalog.all().stream().anyMatch(replica -> replica.isOnlyOn(disk));
-    if (disk.isGone() || catalog.isNeeded(disk) || isLast || pool.disks().size() == 1) {
+    if (disk.isOffline() || catalog.isNeeded(disk) || isLast || pool.disks().size() == 1) {
       pool.later(() -> done.done(Result.GONE));
       return;
     }
     pool.diskFailed(disk);
-    roster.whenRosterIsKept(() -> close(disk, done));
+    roster.whenDurable(() -> close(disk, done));
   }
 
   /** Waits for in-flight operations, which a closed disk would never complete. */
   private void close(PoolDisk disk, ReplicaStore.Callback done) {
-    disk.afterAnswers(
+    disk.whenIdle(
         () ->
             pool.later(
                 () -> {

@@ -64,14 +64,14 @@ public final class DiskPool implements StoreEngine {
       PoolOptions options)
       throws IOException {
     DiskPool pool = new DiskPool(payloads, timers, roster, options);
-    pool.take(stores);
+    pool.load(stores);
     return pool;
   }
 
-  private void take(List<LogStore> stores) throws IOException {
+  private void load(List<LogStore> stores) throws IOException {
     stores.forEach(store -> attach(new PoolDisk(store)));
     List<Long> present = diskIds();
-    OpeningChecks.refuseOddPools(present);
+    OpeningChecks.checkDiskIds(present);
     Map<VolumeId, Map<PoolDisk, LogReplica>> found = new TreeMap<>();
     for (PoolDisk disk : disks) {
       for (LogReplica part : disk.store().replicas()) {
@@ -79,26 +79,24 @@ public final class DiskPool implements StoreEngine {
       }
     }
     Known stayed = roster.open(found, present);
-    disks.stream()
-        .filter(disk -> stayed.disks().contains(disk.id()))
-        .forEach(PoolDisk::comesIntoUse);
+    disks.stream().filter(disk -> stayed.disks().contains(disk.id())).forEach(PoolDisk::markInUse);
     catalog.restore(found, stayed);
-    timers.after(0, this::settle);
+    timers.after(0, this::recover);
   }
 
   /** New and returning disks enter the roster once every replica's metadata is on them. */
-  private void settle() {
+  private void recover() {
     List<PoolReplica> waiting =
         catalog.all().stream().filter(replica -> !replica.isSettled()).toList();
     List<PoolDisk> found = disks();
-    Gather all =
-        new Gather(
+    FanIn all =
+        new FanIn(
             waiting.size() + 1,
             ignored -> {
               roster.recoveryFinished();
-              roster.comeIntoUse(found);
+              roster.admit(found);
             });
-    waiting.forEach(replica -> replica.settle(all));
+    waiting.forEach(replica -> replica.recover(all));
     all.done(Result.OK);
   }
 
@@ -124,7 +122,7 @@ public final class DiskPool implements StoreEngine {
   }
 
   Optional<PoolDisk> failedDisk(long id) {
-    return disks.stream().filter(disk -> disk.isGone() && disk.id() == id).findFirst();
+    return disks.stream().filter(disk -> disk.isOffline() && disk.id() == id).findFirst();
   }
 
   Optional<PoolDisk> disk(long id) {
@@ -133,30 +131,30 @@ public final class DiskPool implements StoreEngine {
 
   /** The working disks. */
   List<PoolDisk> disks() {
-    return disks.stream().filter(disk -> !disk.isGone()).toList();
+    return disks.stream().filter(disk -> !disk.isOffline()).toList();
   }
 
   List<Long> diskIds() {
-    return disks.stream().filter(disk -> !disk.isGone()).map(PoolDisk::id).toList();
+    return disks.stream().filter(disk -> !disk.isOffline()).map(PoolDisk::id).toList();
   }
 
   /** Takes a failed or removed disk out of service. */
   void diskFailed(PoolDisk disk) {
-    if (disk.isGone() || closed) {
+    if (disk.isOffline() || closed) {
       return;
     }
-    disk.goes();
-    roster.keepRoster();
+    disk.markOffline();
+    roster.update();
     for (PoolReplica replica : catalog.all()) {
       // A flush or shard move may have depended on a disk that held no shard.
-      if (replica.diskGone(disk) || disk.store().failed()) {
+      if (replica.diskRemoved(disk) || disk.store().failed()) {
         listener.partLost(replica.meta().volume());
       }
     }
   }
 
   /** Maps a disk's result to the replica's, taking a failed disk out of service. */
-  Result seen(PoolDisk disk, Result result) {
+  Result observe(PoolDisk disk, Result result) {
     if (result != Result.FAILED) {
       return result;
     }
@@ -212,12 +210,12 @@ public final class DiskPool implements StoreEngine {
 
   /** Marks the disk as draining, which also resumes a cancelled drain that has not yet ended. */
   public void drains(long id) {
-    disk(id).ifPresent(disk -> disk.drains(true));
+    disk(id).ifPresent(disk -> disk.setDraining(true));
   }
 
   /** Cancels a drain. */
   public void stays(long id) {
-    disk(id).ifPresent(disk -> disk.drains(false));
+    disk(id).ifPresent(disk -> disk.setDraining(false));
   }
 
   /** Whether the disk works and is draining. */
@@ -280,7 +278,7 @@ public final class DiskPool implements StoreEngine {
 
   @Override
   public boolean failed() {
-    return disks.stream().allMatch(PoolDisk::isGone);
+    return disks.stream().allMatch(PoolDisk::isOffline);
   }
 
   /** The number of working disks. */

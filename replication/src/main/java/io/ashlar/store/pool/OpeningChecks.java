@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 final class OpeningChecks {
   private OpeningChecks() {}
 
-  static void refuseOddPools(List<Long> present) throws StoreOpenException {
+  static void checkDiskIds(List<Long> present) throws StoreOpenException {
     if (present.size() > Spread.DISKS_MAX) {
       throw new StoreOpenException(
           "found %s disks, but a pool takes at most %s: pass fewer --disk flags or"
@@ -30,7 +30,7 @@ final class OpeningChecks {
     }
   }
 
-  static void refuseHalfPools(Map<VolumeId, Map<PoolDisk, LogReplica>> found, List<Long> present)
+  static void requireAllDisks(Map<VolumeId, Map<PoolDisk, LogReplica>> found, List<Long> present)
       throws StoreOpenException {
     for (Map<PoolDisk, LogReplica> parts : found.values()) {
       ReplicaMeta meta = PoolReplica.newest(parts.values()).meta();
@@ -49,7 +49,7 @@ final class OpeningChecks {
   /**
    * Finding only blank disks suggests a missing mount, unless the previous disks had all failed.
    */
-  static void refuseToBeginAnew(Known known) throws StoreOpenException {
+  static void refuseBlankReplacement(Known known) throws StoreOpenException {
     if (!known.disks().isEmpty() && !known.failed()) {
       throw new StoreOpenException(
           "this node's disks %s are missing, and only blank ones were found. Check that"

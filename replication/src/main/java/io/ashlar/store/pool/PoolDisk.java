@@ -10,13 +10,13 @@ import io.ashlar.store.StoreEngine.Space;
  */
 final class PoolDisk {
   private final LogStore store;
-  private boolean gone;
+  private boolean offline;
   private boolean draining;
   private boolean inUse;
 
-  private int unanswered;
+  private int inFlight;
 
-  private Runnable whenAnswered = () -> {};
+  private Runnable onIdle = () -> {};
 
   PoolDisk(LogStore store) {
     this.store = store;
@@ -31,12 +31,12 @@ final class PoolDisk {
   }
 
   /** Whether the disk has failed or was removed. */
-  boolean isGone() {
-    return gone;
+  boolean isOffline() {
+    return offline;
   }
 
-  void goes() {
-    gone = true;
+  void markOffline() {
+    offline = true;
   }
 
   /** Whether it has every replica's metadata, and so belongs in the roster. */
@@ -44,23 +44,23 @@ final class PoolDisk {
     return inUse;
   }
 
-  void comesIntoUse() {
+  void markInUse() {
     inUse = true;
   }
 
   /** Registers an operation. Run the result exactly once, after its callback. */
-  Runnable asked() {
-    unanswered++;
+  Runnable track() {
+    inFlight++;
     return () -> {
-      if (--unanswered == 0) {
-        whenAnswered.run();
+      if (--inFlight == 0) {
+        onIdle.run();
       }
     };
   }
 
   /** Registers an operation that completes through this callback. */
-  Callback asked(Callback done) {
-    Runnable over = asked();
+  Callback track(Callback done) {
+    Runnable over = track();
     return result -> {
       done.done(result);
       over.run();
@@ -68,12 +68,12 @@ final class PoolDisk {
   }
 
   /** Runs the task once no operation is in flight, possibly inside the call. */
-  void afterAnswers(Runnable task) {
-    if (unanswered == 0) {
+  void whenIdle(Runnable task) {
+    if (inFlight == 0) {
       task.run();
     } else {
-      Runnable before = whenAnswered;
-      whenAnswered =
+      Runnable before = onIdle;
+      onIdle =
           () -> {
             before.run();
             task.run();
@@ -86,7 +86,7 @@ final class PoolDisk {
     return draining;
   }
 
-  void drains(boolean now) {
+  void setDraining(boolean now) {
     draining = now;
   }
 

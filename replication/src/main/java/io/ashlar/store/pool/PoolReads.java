@@ -23,39 +23,39 @@ import java.util.TreeMap;
  */
 final class PoolReads {
   /** A read or peek of one part. */
-  interface Look {
+  interface PartRead {
     void at(LogReplica part, long firstBlock, int count, ReadCallback done);
   }
 
   private final DiskPool pool;
-  private final Parts parts;
-  private final Layout layout;
+  private final ReplicaParts parts;
+  private final ShardRouter router;
   private final UnderWay underWay = new UnderWay();
   private int damagedTurn;
 
-  PoolReads(DiskPool pool, Parts parts, Layout layout) {
+  PoolReads(DiskPool pool, ReplicaParts parts, ShardRouter router) {
     this.pool = pool;
     this.parts = parts;
-    this.layout = layout;
+    this.router = router;
   }
 
   /** Runs the task once all earlier reads have completed. */
-  void afterThese(Runnable task) {
+  void afterPending(Runnable task) {
     underWay.afterThese(task);
   }
 
-  void look(long firstBlock, int count, Look look, ReadCallback done) {
-    List<Stretch> stretches = layout.stretches(firstBlock, firstBlock + count);
-    if (stretches.size() == 1) {
-      lookAt(stretches.getFirst(), look, done);
+  void read(long firstBlock, int count, PartRead look, ReadCallback done) {
+    List<DiskRange> ranges = router.split(firstBlock, firstBlock + count);
+    if (ranges.size() == 1) {
+      readRange(ranges.getFirst(), look, done);
       return;
     }
-    BlockRun[] found = new BlockRun[stretches.size()];
-    Gather all = new Gather(stretches.size(), result -> looked(result, found, done));
+    BlockRun[] found = new BlockRun[ranges.size()];
+    FanIn all = new FanIn(ranges.size(), result -> join(result, found, done));
     for (int i = 0; i < found.length; i++) {
       int index = i;
-      lookAt(
-          stretches.get(i),
+      readRange(
+          ranges.get(i),
           look,
           (result, run) -> {
             found[index] = run;
@@ -64,27 +64,27 @@ final class PoolReads {
     }
   }
 
-  private void lookAt(Stretch stretch, Look look, ReadCallback done) {
-    if (stretch.disk() != null && parts.has(stretch.disk())) {
-      Runnable over = stretch.disk().asked();
+  private void readRange(DiskRange range, PartRead look, ReadCallback done) {
+    if (range.disk() != null && parts.has(range.disk())) {
+      Runnable over = range.disk().track();
       Runnable read = underWay.begin();
       look.at(
-          parts.on(stretch.disk()),
-          stretch.first(),
-          stretch.count(),
+          parts.on(range.disk()),
+          range.first(),
+          range.count(),
           (result, run) -> {
-            done.done(pool.seen(stretch.disk(), result), run);
+            done.done(pool.observe(range.disk(), result), run);
             read.run();
             over.run();
           });
-    } else if (stretch.placed()) {
-      pool.later(() -> done.done(parts.gone(), null));
+    } else if (range.placed()) {
+      pool.later(() -> done.done(parts.missingDiskResult(), null));
     } else {
-      pool.later(() -> done.done(Result.OK, Runs.unmapped(stretch.first(), stretch.count())));
+      pool.later(() -> done.done(Result.OK, Runs.unmapped(range.first(), range.count())));
     }
   }
 
-  private void looked(Result result, BlockRun[] found, ReadCallback done) {
+  private void join(Result result, BlockRun[] found, ReadCallback done) {
     if (result != Result.OK) {
       for (BlockRun run : found) {
         if (run != null) {
@@ -105,15 +105,15 @@ final class PoolReads {
   void above(long version, TailCallback done) {
     List<TailEntry> tail = new ArrayList<>();
     Runnable over = underWay.begin();
-    Layout asked = new Layout(); // a shard may move between two disks' responses
-    asked.update(layout.spread(), parts.disks());
+    ShardRouter asked = new ShardRouter(); // a shard may move between two disks' responses
+    asked.update(router.spread(), parts.disks());
     parts.onAll(
-        (part, told) ->
+        (part, partDone) ->
             part.above(
                 version,
                 (result, found) -> {
                   found.forEach(entry -> addOwn(asked, part, entry, tail));
-                  told.done(result);
+                  partDone.done(result);
                 }),
         result -> {
           tail.sort(Comparator.comparingLong(TailEntry::firstBlock));
@@ -123,13 +123,13 @@ final class PoolReads {
   }
 
   /** Ignores partial copies and leftovers of moves. */
-  private void addOwn(Layout asked, LogReplica part, TailEntry entry, List<TailEntry> tail) {
-    for (Stretch stretch : asked.stretches(entry.firstBlock(), entry.endBlock())) {
-      if (parts.on(stretch.disk()) == part) {
-        long later = entry.tombstone() ? 0 : stretch.first() - entry.firstBlock();
+  private void addOwn(ShardRouter asked, LogReplica part, TailEntry entry, List<TailEntry> tail) {
+    for (DiskRange range : asked.split(entry.firstBlock(), entry.endBlock())) {
+      if (parts.on(range.disk()) == part) {
+        long later = entry.tombstone() ? 0 : range.first() - entry.firstBlock();
         tail.add(
             new TailEntry(
-                stretch.first(), stretch.count(), entry.version() + later, entry.tombstone()));
+                range.first(), range.count(), entry.version() + later, entry.tombstone()));
       }
     }
   }
@@ -147,7 +147,7 @@ final class PoolReads {
     TreeMap<Long, Long> found = new TreeMap<>();
     Runnable over = underWay.begin();
     parts.onAll(
-        (part, told) ->
+        (part, partDone) ->
             part.extentsAbove(
                 version,
                 fromExtent,
@@ -156,7 +156,7 @@ final class PoolReads {
                   for (int i = 0; some != null && i < some.extents().length; i++) {
                     found.merge(some.extents()[i], some.versions()[i], Math::max);
                   }
-                  told.done(result);
+                  partDone.done(result);
                 }),
         result -> {
           boolean good = result == Result.OK || result == Result.GONE;

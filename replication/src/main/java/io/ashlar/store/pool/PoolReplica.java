@@ -26,26 +26,26 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * A replica sharded over several disks. {@link Layout} routes operations, {@link Placing} allocates
- * shards, {@link ShardMove} migrates them, and {@link PoolMeta} persists the table. Invariant: each
- * allocated shard has one owning disk. Loop thread only.
+ * A replica sharded over several disks. {@link ShardRouter} routes operations, {@link
+ * ShardPlacement} allocates shards, {@link ShardMove} migrates them, and {@link MetadataMirror}
+ * persists the table. Invariant: each allocated shard has one owning disk. Loop thread only.
  */
 public final class PoolReplica implements ReplicaStore {
   private final DiskPool pool;
-  private final Parts parts;
-  private final Settling settling;
-  private final PoolMeta state;
-  private final Layout layout = new Layout();
+  private final ReplicaParts parts;
+  private final PoolRecovery recovery;
+  private final MetadataMirror state;
+  private final ShardRouter router = new ShardRouter();
   private final PoolReads reads;
-  private final Promises promises = new Promises(this::doesWithout);
-  private final Placing placing;
+  private final SpaceReservation reservation = new SpaceReservation(this::canReleaseDisk);
+  private final ShardPlacement placement;
   private final UnderWay writes = new UnderWay();
 
   /** Part creations in flight. */
-  private final UnderWay comings = new UnderWay();
+  private final UnderWay partCreations = new UnderWay();
 
   /** The disks on which a part is being created. */
-  private final Set<PoolDisk> coming = new HashSet<>();
+  private final Set<PoolDisk> creatingOn = new HashSet<>();
 
   /** The latest requested list, which new parts must adopt. */
   private List<Snapshot> snapshots;
@@ -59,16 +59,16 @@ public final class PoolReplica implements ReplicaStore {
   PoolReplica(DiskPool pool, Map<PoolDisk, LogReplica> found, Roster.Known stayed) {
     this.pool = pool;
     Map<PoolDisk, LogReplica> byDisk = new LinkedHashMap<>(found);
-    this.parts = new Parts(pool, byDisk);
-    this.reads = new PoolReads(pool, parts, layout);
-    this.settling = new Settling(pool, byDisk, stayed);
-    this.settled = !settling.isNeeded();
+    this.parts = new ReplicaParts(pool, byDisk);
+    this.reads = new PoolReads(pool, parts, router);
+    this.recovery = new PoolRecovery(pool, byDisk, stayed);
+    this.settled = !recovery.isNeeded();
     this.state =
-        new PoolMeta(
-            pool, byDisk, settling.meta(), settled, settling.isProvisional(), this::changed);
-    this.placing = new Placing(pool, state, layout, this::forNewShards, this::vouch);
-    parts.forEach(promises::add);
-    snapshots = settling.snapshots();
+        new MetadataMirror(
+            pool, byDisk, recovery.meta(), settled, recovery.isProvisional(), this::changed);
+    this.placement = new ShardPlacement(pool, state, router, this::forNewShards, this::vouch);
+    parts.forEach(reservation::add);
+    snapshots = recovery.snapshots();
     changed();
   }
 
@@ -80,20 +80,20 @@ public final class PoolReplica implements ReplicaStore {
   }
 
   private void changed() {
-    layout.update(state.durable().spread(), parts.disks());
+    router.update(state.durable().spread(), parts.disks());
   }
 
   // ---- the disks
 
   /** Runs recovery across the disks. */
-  void settle(Callback done) {
-    Runnable over = comings.begin();
-    settling.run(
+  void recover(Callback done) {
+    Runnable over = partCreations.begin();
+    recovery.run(
         state,
         result -> {
           settled = true;
-          parts.disks().forEach(promises::remove);
-          parts.forEach(promises::add);
+          parts.disks().forEach(reservation::remove);
+          parts.forEach(reservation::add);
           changed();
           over.run();
           done.done(result);
@@ -101,9 +101,9 @@ public final class PoolReplica implements ReplicaStore {
   }
 
   /** Disks on which a part neither exists nor is being created. */
-  List<PoolDisk> lacking() {
+  List<PoolDisk> disksWithoutPart() {
     return pool.disks().stream()
-        .filter(disk -> settled && !parts.has(disk) && !coming.contains(disk))
+        .filter(disk -> settled && !parts.has(disk) && !creatingOn.contains(disk))
         .toList();
   }
 
@@ -113,21 +113,21 @@ public final class PoolReplica implements ReplicaStore {
   }
 
   /** Creates a part on a disk that is new or was full. */
-  void diskCame(PoolDisk disk, Callback done) {
-    Runnable over = comings.begin();
-    coming.add(disk);
+  void createPart(PoolDisk disk, Callback done) {
+    Runnable over = partCreations.begin();
+    creatingOn.add(disk);
     pool.catalog()
         .createPart(
             disk,
-            notYetNewest(),
+            metaForNewPart(),
             result -> {
-              coming.remove(disk);
-              if (result == Result.OK && !disk.isGone()) {
+              creatingOn.remove(disk);
+              if (result == Result.OK && !disk.isOffline()) {
                 parts.put(disk, disk.store().replica(meta().volume()).orElseThrow());
-                promises.add(disk, parts.on(disk));
+                reservation.add(disk, parts.on(disk));
                 parts
                     .on(disk)
-                    .keepSnapshots(snapshots, disk.asked(kept -> state.change(old -> old, done)));
+                    .keepSnapshots(snapshots, disk.track(kept -> state.change(old -> old, done)));
               } else {
                 done.done(result);
               }
@@ -136,21 +136,21 @@ public final class PoolReplica implements ReplicaStore {
   }
 
   /** The new part misses any change in flight, so it must not be trusted on its own. */
-  private ReplicaMeta notYetNewest() {
+  private ReplicaMeta metaForNewPart() {
     ReplicaMeta meta = meta();
     Spread older = meta.spread().withSequence(meta.spread().sequence() - 1);
     return meta.withUnclean(true).withSpread(older);
   }
 
   /** Forgets a failed disk and returns whether it held shards. */
-  boolean diskGone(PoolDisk disk) {
+  boolean diskRemoved(PoolDisk disk) {
     if (!parts.remove(disk)) {
       return false;
     }
-    promises.remove(disk);
+    reservation.remove(disk);
     boolean had = shardsOn(disk) > 0;
     changed();
-    layout.move().filter(move -> move.involves(disk)).ifPresent(move -> move.giveUp(Result.GONE));
+    router.move().filter(move -> move.involves(disk)).ifPresent(move -> move.abort(Result.GONE));
     return had;
   }
 
@@ -158,40 +158,40 @@ public final class PoolReplica implements ReplicaStore {
    * Whether the reservation on a full disk can be released. Aborts a move to that disk, leaving the
    * writes to the source.
    */
-  private boolean doesWithout(PoolDisk disk) {
-    if (shardsOn(disk) > 0 || placing.chose(disk)) {
+  private boolean canReleaseDisk(PoolDisk disk) {
+    if (shardsOn(disk) > 0 || placement.chose(disk)) {
       return false;
     }
-    layout.move().filter(move -> move.to() == disk).ifPresent(m -> m.giveUp(Result.NO_SPACE));
-    return layout.move().filter(move -> move.mayWriteTo(disk)).isEmpty();
+    router.move().filter(move -> move.to() == disk).ifPresent(m -> m.abort(Result.NO_SPACE));
+    return router.move().filter(move -> move.mayWriteTo(disk)).isEmpty();
   }
 
   /** Whether the disk holds a shard or takes part in a move. */
   boolean needs(PoolDisk disk) {
-    return layout.needs(disk);
+    return router.needs(disk);
   }
 
   int shardsOn(PoolDisk disk) {
-    return layout.spread().countOn(disk.id());
+    return router.spread().countOn(disk.id());
   }
 
   /** Disks that have space and are not draining. */
-  private List<PoolDisk> staying() {
-    return promises.candidates().stream().filter(disk -> !disk.isDraining()).toList();
+  private List<PoolDisk> eligibleDisks() {
+    return reservation.candidates().stream().filter(disk -> !disk.isDraining()).toList();
   }
 
   /** Falls back to draining disks, because a first write must go somewhere. */
   private List<PoolDisk> forNewShards() {
-    List<PoolDisk> staying = staying();
-    return staying.isEmpty() ? promises.candidates() : staying;
+    List<PoolDisk> staying = eligibleDisks();
+    return staying.isEmpty() ? reservation.candidates() : staying;
   }
 
   Spread spread() {
-    return layout.spread();
+    return router.spread();
   }
 
-  void respread(UnaryOperator<Spread> step, Callback done) {
-    state.spread(step, done);
+  void updateTable(UnaryOperator<Spread> step, Callback done) {
+    state.updateTable(step, done);
   }
 
   void handOver(PoolDisk owner, UnaryOperator<Spread> step, Callback done) {
@@ -204,7 +204,7 @@ public final class PoolReplica implements ReplicaStore {
 
   /** The part with this block; null if the shard is unallocated or its disk is missing. */
   public LogReplica partOf(long block) {
-    PoolDisk disk = layout.diskOf(block);
+    PoolDisk disk = router.diskOf(block);
     return disk == null ? null : parts.on(disk);
   }
 
@@ -216,21 +216,21 @@ public final class PoolReplica implements ReplicaStore {
    * @param done OK if one moved or none was left, NO_SPACE if it fits nowhere, GONE to retry later
    */
   void moveOne(PoolDisk from, Callback done) {
-    moveOne(from, staying(), done);
+    moveOne(from, eligibleDisks(), done);
   }
 
   /** Tries each candidate, since the shard may not fit on the allocator's first choice. */
   private void moveOne(PoolDisk from, List<PoolDisk> candidates, Callback done) {
-    OptionalInt shard = layout.spread().firstOn(from.id());
+    OptionalInt shard = router.spread().firstOn(from.id());
     if (shard.isEmpty()) {
       Result result = needs(from) ? Result.GONE : Result.OK; // a move is in progress
       pool.later(() -> done.done(result));
       return;
     }
-    boolean mayMove = layout.move().isEmpty() && settled && meta().incomplete().isEmpty();
+    boolean mayMove = router.move().isEmpty() && settled && meta().incomplete().isEmpty();
     List<PoolDisk> others =
-        staying().stream().filter(disk -> disk != from && candidates.contains(disk)).toList();
-    Optional<PoolDisk> to = mayMove ? pool.catalog().emptiest(others).next() : Optional.empty();
+        eligibleDisks().stream().filter(disk -> disk != from && candidates.contains(disk)).toList();
+    Optional<PoolDisk> to = mayMove ? pool.catalog().allocator(others).next() : Optional.empty();
     if (to.isEmpty()) {
       pool.later(() -> done.done(mayMove ? Result.NO_SPACE : Result.GONE));
       return;
@@ -238,14 +238,14 @@ public final class PoolReplica implements ReplicaStore {
     List<PoolDisk> next = others.stream().filter(disk -> disk != to.get()).toList();
     Callback moved =
         result -> {
-          if (result == Result.NO_SPACE && from.isDraining() && !from.isGone()) {
+          if (result == Result.NO_SPACE && from.isDraining() && !from.isOffline()) {
             moveOne(from, next, done);
           } else {
             done.done(result);
           }
         };
     ShardMove move = new ShardMove(pool, this, shard.getAsInt(), from, to.get(), moved);
-    layout.move(Optional.of(move));
+    router.move(Optional.of(move));
     move.start();
   }
 
@@ -255,18 +255,18 @@ public final class PoolReplica implements ReplicaStore {
    * @param deleteParts runs once no part is being created
    */
   void deleted(Runnable deleteParts) {
-    layout.move().ifPresent(ShardMove::cancel);
-    comings.afterThese(deleteParts);
+    router.move().ifPresent(ShardMove::cancel);
+    partCreations.afterThese(deleteParts);
   }
 
   void moveEnded() {
-    layout.move(Optional.empty());
-    placing.pump();
+    router.move(Optional.empty());
+    placement.pump();
   }
 
   /** Runs the task once all earlier reads have completed. */
   void afterReads(Runnable task) {
-    reads.afterThese(task);
+    reads.afterPending(task);
   }
 
   /** Runs the task once all earlier writes have completed. */
@@ -277,51 +277,52 @@ public final class PoolReplica implements ReplicaStore {
   // ---- dispatch
 
   private interface PieceWrite {
-    void at(LogReplica part, Stretch stretch, Callback told);
+    void at(LogReplica part, DiskRange range, Callback partDone);
   }
 
   /**
    * Dispatches a write to the parts that own the range.
    *
-   * @param handedOn runs once it is submitted to all of them
+   * @param dispatched runs once it is submitted to all of them
    */
-  private void write(long first, long end, Callback done, PieceWrite operation, Runnable handedOn) {
-    placing.whenPlaced(
+  private void write(
+      long first, long end, Callback done, PieceWrite operation, Runnable dispatched) {
+    placement.whenPlaced(
         first,
         end,
         done,
-        told -> {
-          List<Stretch> stretches = layout.stretches(first, end);
+        partDone -> {
+          List<DiskRange> ranges = router.split(first, end);
           Runnable over = writes.begin();
-          Gather all =
-              new Gather(
-                  stretches.size() + 1,
+          FanIn all =
+              new FanIn(
+                  ranges.size() + 1,
                   result -> {
-                    told.done(result);
+                    partDone.done(result);
                     over.run();
                   });
-          for (Stretch stretch : stretches) {
-            writeOn(stretch, operation, all);
+          for (DiskRange range : ranges) {
+            writeOn(range, operation, all);
           }
-          handedOn.run();
+          dispatched.run();
           all.done(Result.OK);
         });
   }
 
   /** During a move a write must succeed on both disks, since either may end up as the owner. */
-  private void writeOn(Stretch stretch, PieceWrite operation, Gather all) {
-    if (stretch.mirror() != null) {
-      all.oneMore();
-      writeOn(stretch, stretch.mirror(), operation, all);
+  private void writeOn(DiskRange range, PieceWrite operation, FanIn all) {
+    if (range.mirror() != null) {
+      all.expectOneMore();
+      writeOn(range, range.mirror(), operation, all);
     }
-    writeOn(stretch, stretch.disk(), operation, all);
+    writeOn(range, range.disk(), operation, all);
   }
 
-  private void writeOn(Stretch stretch, PoolDisk disk, PieceWrite operation, Gather all) {
+  private void writeOn(DiskRange range, PoolDisk disk, PieceWrite operation, FanIn all) {
     if (disk == null || !parts.has(disk)) {
-      pool.later(() -> all.done(parts.gone()));
+      pool.later(() -> all.done(parts.missingDiskResult()));
     } else {
-      operation.at(parts.on(disk), stretch, parts.seenOn(disk, all));
+      operation.at(parts.on(disk), range, parts.tracked(disk, all));
     }
   }
 
@@ -339,12 +340,12 @@ public final class PoolReplica implements ReplicaStore {
 
   @Override
   public boolean isComplete() {
-    return layout.isComplete();
+    return router.isComplete();
   }
 
   @Override
   public List<long[]> fresh() {
-    return layout.spread().fresh();
+    return router.spread().fresh();
   }
 
   @Override
@@ -359,12 +360,12 @@ public final class PoolReplica implements ReplicaStore {
 
   @Override
   public boolean reserve(int blocks) {
-    return promises.reserve(blocks);
+    return reservation.reserve(blocks);
   }
 
   @Override
   public void unreserve(int blocks) {
-    promises.unreserve(blocks);
+    reservation.unreserve(blocks);
   }
 
   // ---- writes
@@ -375,26 +376,26 @@ public final class PoolReplica implements ReplicaStore {
         run.firstBlock(),
         run.endBlock(),
         done,
-        (part, stretch, told) ->
-            part.applyIfNewer(Runs.part(run, stretch.first(), stretch.end()), reserved, told),
+        (part, range, partDone) ->
+            part.applyIfNewer(Runs.part(run, range.first(), range.end()), reserved, partDone),
         () -> {
           if (reserved) {
-            useUp(run);
+            consumeReservation(run);
           }
           run.release();
         });
   }
 
   /** The disks that receive the write consume their own reservations. */
-  private void useUp(BlockRun run) {
-    for (Stretch stretch : layout.stretches(run.firstBlock(), run.endBlock())) {
-      promises.use(stretch, dataBlocks(run, stretch));
+  private void consumeReservation(BlockRun run) {
+    for (DiskRange range : router.split(run.firstBlock(), run.endBlock())) {
+      reservation.use(range, dataBlocks(run, range));
     }
   }
 
-  private static int dataBlocks(BlockRun run, Stretch stretch) {
+  private static int dataBlocks(BlockRun run, DiskRange range) {
     int count = 0;
-    for (long block = stretch.first(); block < stretch.end(); block++) {
+    for (long block = range.first(); block < range.end(); block++) {
       count += run.kinds()[(int) (block - run.firstBlock())] == BlockKind.DATA ? 1 : 0;
     }
     return count;
@@ -406,20 +407,20 @@ public final class PoolReplica implements ReplicaStore {
         firstBlock,
         firstBlock + blocks,
         done,
-        (part, stretch, told) ->
-            part.applyRangeIfNewer(stretch.first(), stretch.end() - stretch.first(), version, told),
+        (part, range, partDone) ->
+            part.applyRangeIfNewer(range.first(), range.end() - range.first(), version, partDone),
         () -> {});
   }
 
   @Override
   public void replace(BlockRun run, long keepFrom, Callback done) {
-    layout.move().ifPresent(move -> move.giveUp(Result.GONE));
+    router.move().ifPresent(move -> move.abort(Result.GONE));
     write(
         run.firstBlock(),
         run.endBlock(),
         done,
-        (part, stretch, told) ->
-            part.replace(Runs.part(run, stretch.first(), stretch.end()), keepFrom, told),
+        (part, range, partDone) ->
+            part.replace(Runs.part(run, range.first(), range.end()), keepFrom, partDone),
         run::release);
   }
 
@@ -429,7 +430,8 @@ public final class PoolReplica implements ReplicaStore {
         run.firstBlock(),
         run.endBlock(),
         done,
-        (part, stretch, told) -> part.repair(Runs.part(run, stretch.first(), stretch.end()), told),
+        (part, range, partDone) ->
+            part.repair(Runs.part(run, range.first(), range.end()), partDone),
         run::release);
   }
 
@@ -443,23 +445,23 @@ public final class PoolReplica implements ReplicaStore {
         extents[0] << EXTENT_SHIFT,
         (extents[extents.length - 1] + 1) << EXTENT_SHIFT,
         done,
-        (part, stretch, told) -> raise(part, stretch, extents, versions, told),
+        (part, range, partDone) -> raise(part, range, extents, versions, partDone),
         () -> {});
   }
 
   private static void raise(
-      LogReplica part, Stretch stretch, long[] extents, long[] versions, Callback told) {
+      LogReplica part, DiskRange range, long[] extents, long[] versions, Callback partDone) {
     List<Integer> mine = new ArrayList<>();
     for (int i = 0; i < extents.length; i++) {
       long block = extents[i] << EXTENT_SHIFT;
-      if (block >= stretch.first() && block < stretch.end()) {
+      if (block >= range.first() && block < range.end()) {
         mine.add(i);
       }
     }
     part.raiseExtents(
         mine.stream().mapToLong(i -> extents[i]).toArray(),
         mine.stream().mapToLong(i -> versions[i]).toArray(),
-        told);
+        partDone);
   }
 
   /**
@@ -467,7 +469,7 @@ public final class PoolReplica implements ReplicaStore {
    */
   @Override
   public void dropTombstones(long upToVersion) {
-    if (layout.move().isEmpty()) {
+    if (router.move().isEmpty()) {
       parts.all().forEach(part -> part.dropTombstones(upToVersion));
     }
   }
@@ -497,27 +499,27 @@ public final class PoolReplica implements ReplicaStore {
     List<Snapshot> gone = new ArrayList<>(snapshots);
     gone.removeAll(wanted);
     snapshots = List.copyOf(wanted);
-    parts.onAll((part, told) -> part.keepSnapshots(wanted, told), done);
-    layout.move().ifPresent(move -> move.snapshotsGivenUp(gone));
+    parts.onAll((part, partDone) -> part.keepSnapshots(wanted, partDone), done);
+    router.move().ifPresent(move -> move.snapshotsDeleted(gone));
   }
 
   @Override
   public void remakeSnapshots(List<Snapshot> wanted, Callback done) {
-    layout.move().ifPresent(move -> move.giveUp(Result.GONE));
+    router.move().ifPresent(move -> move.abort(Result.GONE));
     snapshots = List.copyOf(wanted);
-    parts.onAll((part, told) -> part.remakeSnapshots(wanted, told), done);
+    parts.onAll((part, partDone) -> part.remakeSnapshots(wanted, partDone), done);
   }
 
   // ---- reads
 
   @Override
   public void read(long firstBlock, int count, ReadCallback done) {
-    reads.look(firstBlock, count, LogReplica::read, done);
+    reads.read(firstBlock, count, LogReplica::read, done);
   }
 
   @Override
   public void peek(long firstBlock, int count, ReadCallback done) {
-    reads.look(firstBlock, count, LogReplica::peek, done);
+    reads.read(firstBlock, count, LogReplica::peek, done);
   }
 
   @Override

@@ -49,26 +49,26 @@ final class ReplicaCatalog {
   }
 
   /** Whether the replica still exists. */
-  boolean has(PoolReplica replica) {
+  boolean contains(PoolReplica replica) {
     return replicas.get(replica.meta().volume()) == replica;
   }
 
   /** Replicas with a shard on the disk or moving to it. */
-  List<PoolReplica> thatNeed(PoolDisk disk) {
+  List<PoolReplica> replicasNeeding(PoolDisk disk) {
     return replicas.values().stream().filter(replica -> replica.needs(disk)).toList();
   }
 
   boolean isNeeded(PoolDisk disk) {
-    return !thatNeed(disk).isEmpty();
+    return !replicasNeeding(disk).isEmpty();
   }
 
   /** An allocator over these disks that counts the shards of all replicas. */
-  Emptiest emptiest(List<PoolDisk> candidates) {
-    Emptiest emptiest = new Emptiest(candidates);
+  ShardAllocator allocator(List<PoolDisk> candidates) {
+    ShardAllocator allocator = new ShardAllocator(candidates);
     for (PoolReplica replica : replicas.values()) {
-      candidates.forEach(disk -> emptiest.counts(disk, replica.shardsOn(disk)));
+      candidates.forEach(disk -> allocator.addExisting(disk, replica.shardsOn(disk)));
     }
-    return emptiest;
+    return allocator;
   }
 
   void create(ReplicaMeta meta, ReplicaStore.Callback done) {
@@ -89,11 +89,11 @@ final class ReplicaCatalog {
           creating.remove(volume);
           done.done(result);
         };
-    Gather made =
-        new Gather(
+    FanIn made =
+        new FanIn(
             all.size() + 1,
             worst -> {
-              parts.keySet().removeIf(PoolDisk::isGone);
+              parts.keySet().removeIf(PoolDisk::isOffline);
               if (!parts.isEmpty()) {
                 created(
                     new PoolReplica(pool, parts, new Known(pool.roster().epoch(), pool.diskIds())),
@@ -107,7 +107,7 @@ final class ReplicaCatalog {
           disk,
           full,
           result -> {
-            if (result == Result.OK && !disk.isGone()) {
+            if (result == Result.OK && !disk.isOffline()) {
               parts.put(disk, disk.store().replica(volume).orElseThrow());
             }
             made.done(result);
@@ -122,12 +122,12 @@ final class ReplicaCatalog {
     if (replica.isSettled()) {
       done.done(Result.OK);
     } else {
-      replica.settle(done);
+      replica.recover(done);
     }
   }
 
   void createPart(PoolDisk disk, ReplicaMeta meta, ReplicaStore.Callback done) {
-    disk.store().create(meta, disk.asked(result -> done.done(pool.seen(disk, result))));
+    disk.store().create(meta, disk.track(result -> done.done(pool.observe(disk, result))));
   }
 
   void delete(VolumeId volume, ReplicaStore.Callback done) {
@@ -142,8 +142,8 @@ final class ReplicaCatalog {
 
   private void deleteParts(VolumeId volume, ReplicaStore.Callback done) {
     List<PoolDisk> all = pool.disks();
-    Gather deleted =
-        new Gather(all.size() + 1, worst -> done.done(pool.failed() ? Result.FAILED : Result.OK));
+    FanIn deleted =
+        new FanIn(all.size() + 1, worst -> done.done(pool.failed() ? Result.FAILED : Result.OK));
     for (PoolDisk disk : all) {
       deletePart(disk, volume, deleted);
     }
@@ -151,6 +151,6 @@ final class ReplicaCatalog {
   }
 
   void deletePart(PoolDisk disk, VolumeId volume, ReplicaStore.Callback done) {
-    disk.store().delete(volume, disk.asked(result -> done.done(pool.seen(disk, result))));
+    disk.store().delete(volume, disk.track(result -> done.done(pool.observe(disk, result))));
   }
 }

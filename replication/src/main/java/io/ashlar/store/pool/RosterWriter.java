@@ -20,13 +20,13 @@ final class RosterWriter {
   private final DiskPool pool;
   private final Roster roster;
 
-  private Known kept;
+  private Known current;
 
   /** Until recovery ends, replicas may not have recorded that failed disks lost unsynced writes. */
-  private boolean settled;
+  private boolean recovered;
 
-  private boolean keeping;
-  private final ArrayDeque<Runnable> whenKept = new ArrayDeque<>();
+  private boolean writing;
+  private final ArrayDeque<Runnable> waiters = new ArrayDeque<>();
 
   RosterWriter(DiskPool pool, Roster roster) {
     this.pool = pool;
@@ -38,67 +38,69 @@ final class RosterWriter {
       throws IOException {
     Optional<Known> known = roster.known();
     if (known.isEmpty()) {
-      OpeningChecks.refuseHalfPools(found, present);
+      OpeningChecks.requireAllDisks(found, present);
     }
     List<Long> stayed = new ArrayList<>(known.map(Known::disks).orElse(present));
     stayed.retainAll(present);
     if (stayed.isEmpty() && found.isEmpty() && known.isPresent()) {
-      OpeningChecks.refuseToBeginAnew(known.get());
+      OpeningChecks.refuseBlankReplacement(known.get());
     }
     int epoch = Math.max(known.map(Known::epoch).orElse(0), OpeningChecks.highestEpoch(found));
     Known before = known.orElse(new Known(0, List.of()));
-    kept = new Known(epoch, before.disks(), before.failed());
-    if (!stayed.equals(kept.disks())) {
-      kept = kept.with(stayed, kept.failed());
-      roster.keepNow(kept);
+    current = new Known(epoch, before.disks(), before.failed());
+    if (!stayed.equals(current.disks())) {
+      current = current.with(stayed, current.failed());
+      roster.keepNow(current);
     }
-    return kept;
+    return current;
   }
 
   void recoveryFinished() {
-    settled = true;
+    recovered = true;
   }
 
   int epoch() {
-    return kept.epoch();
+    return current.epoch();
   }
 
-  void comeIntoUse(List<PoolDisk> ready) {
-    ready.forEach(PoolDisk::comesIntoUse);
-    keepRoster();
+  void admit(List<PoolDisk> ready) {
+    ready.forEach(PoolDisk::markInUse);
+    update();
   }
 
   /**
    * Persists changes. If all disks have failed, the last ones stay listed: they have the newest
    * data.
    */
-  void keepRoster() {
+  void update() {
     List<Long> inUse = pool.disks().stream().filter(PoolDisk::isInUse).map(PoolDisk::id).toList();
-    List<Long> now = pool.failed() ? kept.disks() : inUse;
-    boolean haveFailed = pool.failed() || (kept.failed() && !settled);
-    if (keeping || pool.isClosed() || (now.equals(kept.disks()) && haveFailed == kept.failed())) {
+    List<Long> now = pool.failed() ? current.disks() : inUse;
+    boolean haveFailed = pool.failed() || (current.failed() && !recovered);
+    if (writing
+        || pool.isClosed()
+        || (now.equals(current.disks()) && haveFailed == current.failed())) {
       return;
     }
-    kept = kept.with(now, haveFailed);
-    keeping = true;
-    roster.keep(kept, this::rosterKept);
+    current = current.with(now, haveFailed);
+    writing = true;
+    roster.keep(current, this::written);
   }
 
-  private void rosterKept() {
-    keeping = false;
+  private void written() {
+    writing = false;
     if (pool.isClosed()) {
       return;
     }
-    keepRoster();
-    while (!keeping && !whenKept.isEmpty()) {
-      whenKept.poll().run();
+    update();
+    while (!writing && !waiters.isEmpty()) {
+      waiters.poll().run();
     }
   }
 
   /** Runs the task once the durable roster excludes all failed disks, possibly inside the call. */
-  void whenRosterIsKept(Runnable task) {
-    if (keeping) {
-      whenKept.add(task);
+  void whenDurable(Runnable task) {
+    if (writing) {
+      waiters.add(task);
     } else {
       task.run();
     }
@@ -106,6 +108,6 @@ final class RosterWriter {
 
   /** The lowest metadata sequence of the current roster epoch. */
   long firstSequence() {
-    return (long) kept.epoch() << Integer.SIZE;
+    return (long) current.epoch() << Integer.SIZE;
   }
 }

@@ -106,20 +106,20 @@ final class ShardMove {
 
   /** Whether writes may still reach this disk. The source remains a fallback throughout. */
   boolean mayWriteTo(PoolDisk disk) {
-    return disk == from || (disk == to && isUnderWay());
+    return disk == from || (disk == to && isMirroring());
   }
 
   /** Whether a write to this shard and disk must also go to the target. */
   boolean mirrors(int its, PoolDisk disk) {
-    return its == shard && disk == from && isUnderWay();
+    return its == shard && disk == from && isMirroring();
   }
 
-  private boolean isUnderWay() {
+  private boolean isMirroring() {
     return state == State.MIRRORING || state == State.COPYING || state == State.SWITCHING;
   }
 
   /** Aborts the move, unless the switch has begun. */
-  void giveUp(Result reason) {
+  void abort(Result reason) {
     if (state == State.MIRRORING || state == State.COPYING) {
       outcome = reason;
       state = State.DROPPING;
@@ -130,7 +130,7 @@ final class ShardMove {
   }
 
   /** Restarts the copy as needed after the parts were told to delete these snapshots. */
-  void snapshotsGivenUp(List<Snapshot> gone) {
+  void snapshotsDeleted(List<Snapshot> gone) {
     for (Snapshot each : gone) {
       int older = 0;
       for (Snapshot kept : source.snapshots()) {
@@ -156,7 +156,7 @@ final class ShardMove {
     if (state == State.COPYING && copyAbove >= 0) {
       nextSnapshot();
     } else if (state == State.COPYING) {
-      source.keptExtents(snapshot, extent, this::found);
+      source.keptExtents(snapshot, extent, this::extentFound);
     }
   }
 
@@ -182,15 +182,15 @@ final class ShardMove {
   }
 
   /** Whether the result of a pending read is still wanted. */
-  private boolean goesOn() {
+  private boolean isCopyCurrent() {
     return state == State.COPYING && copyAbove < 0;
   }
 
-  private void found(Result result, ExtentVersions next) {
-    if (!goesOn()) {
+  private void extentFound(Result result, ExtentVersions next) {
+    if (!isCopyCurrent()) {
       nextSnapshot();
-    } else if (pool.seen(from, result) != Result.OK) {
-      giveUp(Result.GONE);
+    } else if (pool.observe(from, result) != Result.OK) {
+      abort(Result.GONE);
     } else if (next.extents().length == 0 || next.extents()[0] << EXTENT_SHIFT >= endBlock) {
       // A pending write may still add the block it replaces to the source's snapshots.
       replica.afterWrites(this::nextSnapshot);
@@ -204,54 +204,54 @@ final class ShardMove {
   }
 
   private void copy(long extent, long version, Result result, BlockRun run) {
-    boolean good = pool.seen(from, result) == Result.OK;
+    boolean good = pool.observe(from, result) == Result.OK;
     boolean damaged = good && run.has(BlockKind.CORRUPT);
     boolean again = damaged && ++reads < ReadAgain.READS_MAX;
-    if (!goesOn() || !good || again) {
+    if (!isCopyCurrent() || !good || again) {
       if (run != null) {
         run.release();
       }
-      if (!goesOn()) {
+      if (!isCopyCurrent()) {
         nextSnapshot();
       } else if (again) {
         // A write in between reveals whether the whole disk has failed.
-        pool.after(ReadAgain.PAUSE_NANOS, () -> source.vouch(wrote -> readAgain(extent, wrote)));
+        pool.after(ReadAgain.PAUSE_NANOS, () -> source.vouch(wrote -> retryRead(extent, wrote)));
       } else {
-        giveUp(Result.GONE);
+        abort(Result.GONE);
       }
       return;
     }
     reads = 0;
     applying = true;
-    target.applyIfNewer(run, false, to.asked(applied -> applied(extent, version, applied)));
+    target.applyIfNewer(run, false, to.track(applied -> applied(extent, version, applied)));
   }
 
   private void applied(long extent, long version, Result result) {
     applying = false;
     if (state != State.COPYING) {
-      pool.seen(to, result);
-      dropWhatCame();
-    } else if (pool.seen(to, result) == Result.OK && snapshot != 0) {
+      pool.observe(to, result);
+      cleanUpIfAborted();
+    } else if (pool.observe(to, result) == Result.OK && snapshot != 0) {
       copied(extent, result);
     } else if (result == Result.OK) {
       applying = true;
       target.raiseExtents(
-          new long[] {extent}, new long[] {version}, to.asked(raised -> copied(extent, raised)));
+          new long[] {extent}, new long[] {version}, to.track(raised -> copied(extent, raised)));
     } else {
-      giveUp(result == Result.NO_SPACE ? Result.NO_SPACE : Result.GONE);
+      abort(result == Result.NO_SPACE ? Result.NO_SPACE : Result.GONE);
     }
   }
 
-  private void readAgain(long extent, Result wrote) {
-    if (pool.seen(from, wrote) == Result.OK) {
+  private void retryRead(long extent, Result wrote) {
+    if (pool.observe(from, wrote) == Result.OK) {
       copyFrom(extent);
     } else {
-      giveUp(Result.GONE);
+      abort(Result.GONE);
     }
   }
 
   /** Cleans up after an abort that happened during a copy write. */
-  private void dropWhatCame() {
+  private void cleanUpIfAborted() {
     if (state == State.DROPPING) {
       drop(target, to);
     }
@@ -260,14 +260,14 @@ final class ShardMove {
   private void copied(long extent, Result result) {
     applying = false;
     if (state != State.COPYING) {
-      pool.seen(to, result);
-      dropWhatCame();
+      pool.observe(to, result);
+      cleanUpIfAborted();
       return;
     }
-    if (pool.seen(to, result) == Result.OK) {
+    if (pool.observe(to, result) == Result.OK) {
       copyFrom(extent + 1);
     } else {
-      giveUp(Result.GONE);
+      abort(Result.GONE);
     }
   }
 
@@ -277,24 +277,24 @@ final class ShardMove {
           if (state != State.COPYING) {
             return;
           }
-          if (pool.seen(to, synced) != Result.OK) {
-            giveUp(Result.GONE);
+          if (pool.observe(to, synced) != Result.OK) {
+            abort(Result.GONE);
             return;
           }
           state = State.SWITCHING;
           replica.handOver(
-              to, old -> mayPlace(old) ? old.placed(shard, to.id()) : old, this::switched);
+              to, old -> maySwitch(old) ? old.placed(shard, to.id()) : old, this::switched);
         });
   }
 
   /** Evaluated when the queued change runs. */
-  private boolean mayPlace(Spread old) {
-    return old.isOn(shard, from.id()) && !to.isGone() && old.disks().contains(to.id());
+  private boolean maySwitch(Spread old) {
+    return old.isOn(shard, from.id()) && !to.isOffline() && old.disks().contains(to.id());
   }
 
   /** The source may have failed too. */
-  private boolean mayGoBack(Spread old) {
-    return old.isOn(shard, to.id()) && !from.isGone() && old.disks().contains(from.id());
+  private boolean mayRevert(Spread old) {
+    return old.isOn(shard, to.id()) && !from.isOffline() && old.disks().contains(from.id());
   }
 
   private void switched(Result result) {
@@ -302,11 +302,11 @@ final class ShardMove {
       return;
     }
     boolean there = result == Result.OK && replica.spread().isOn(shard, to.id());
-    outcome = there && !to.isGone() ? Result.OK : Result.GONE;
-    if (there && to.isGone()) {
+    outcome = there && !to.isOffline() ? Result.OK : Result.GONE;
+    if (there && to.isOffline()) {
       // The source is still complete: no write was acknowledged by the target alone.
       replica.handOver(
-          from, old -> mayGoBack(old) ? old.placed(shard, from.id()) : old, ignored -> ended());
+          from, old -> mayRevert(old) ? old.placed(shard, from.id()) : old, ignored -> ended());
     } else if (there) {
       drop(source, from);
     } else {
@@ -324,15 +324,15 @@ final class ShardMove {
   }
 
   private void dropNow(LogReplica loser, PoolDisk its) {
-    if (state != State.DROPPING || its.isGone()) {
+    if (state != State.DROPPING || its.isOffline()) {
       pool.later(this::ended);
     } else {
       loser.drop(
           firstBlock,
           endBlock,
-          its.asked(
+          its.track(
               result -> {
-                pool.seen(its, result);
+                pool.observe(its, result);
                 ended();
               }));
     }

@@ -1,0 +1,285 @@
+package io.ashlar.store.checkpoint;
+
+import static io.ashlar.store.format.Format.PAGE_BYTES;
+
+import io.ashlar.block.Payload;
+import io.ashlar.block.PayloadPool;
+import io.ashlar.env.Disk;
+import io.ashlar.store.checkpoint.CheckpointRecord.SegmentTable;
+import io.ashlar.store.format.CheckpointPiece;
+import io.ashlar.store.format.Format;
+import io.ashlar.store.format.Superblock;
+import io.ashlar.store.log.GroupCommit;
+import io.ashlar.store.log.IndexLog;
+import io.ashlar.store.log.IoFailureHandler;
+import io.ashlar.store.log.LogSequence;
+import io.ashlar.store.map.FrozenMaps;
+import io.ashlar.store.map.NodeWord;
+import io.ashlar.store.segment.Segments;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Writes consistent checkpoints, which bound log replay and free empty segments.
+ *
+ * <pre>
+ * IDLE     -> QUIETING  on request
+ * QUIETING -> NODES     no batch is in flight; the state is frozen
+ * NODES    -> RECORD    the dirty index pages are in the log
+ * RECORD   -> SEALING   the record is in the log
+ * SEALING  -> IDLE      sync, older superblock, sync, other superblock, sync
+ * </pre>
+ *
+ * <p>Invariant: a segment is freed only when neither superblock depends on it. Writes continue once
+ * the state is frozen. Loop thread only.
+ */
+public final class Checkpointer {
+  /** Callbacks into the engine. */
+  public interface Host extends IoFailureHandler {
+    /** Starts no batch in any stream until {@link #resume}. */
+    void pause();
+
+    boolean quiet();
+
+    void resume();
+
+    /** Whether dead subtrees still await reclamation. */
+    boolean reclaiming();
+
+    /** Builds the record from the current state. */
+    CheckpointRecord buildRecord(SegmentTable segments, FrozenMaps maps);
+
+    FrozenMaps freeze(FrozenMaps.LiveTable live);
+
+    void thawed();
+
+    /** The checkpoint is durable. */
+    void segmentsFreed();
+  }
+
+  private enum State {
+    IDLE,
+    QUIESCING,
+    INDEX,
+    RECORD,
+    COMMITTING
+  }
+
+  private final Disk disk;
+  private final PayloadPool pool;
+  private final Segments segments;
+  private final LogSequence sequence;
+  private final IndexLog indexLog;
+  private final GroupCommit groupCommit;
+  private final Host host;
+  private Superblock superblock;
+  private boolean aIsOlder;
+  private State state = State.IDLE;
+  private boolean again;
+  private boolean stopped;
+  private FrozenMaps frozen;
+  private int[] live;
+  private SegmentTable table;
+  private List<Integer> empty = List.of();
+  private CheckpointRecord record;
+  private long lastLsn;
+
+  /** The segment count for the next checkpoint; above the current one while the disk grows. */
+  private int segmentCount;
+
+  private Runnable onGrown = () -> {};
+
+  /**
+   * @param superblock the current one on disk
+   * @param aIsOlder whether A is the older copy. That one is overwritten first: if the newer one
+   *     were torn, the next process would reuse this process's generation
+   */
+  public Checkpointer(
+      Disk disk,
+      PayloadPool pool,
+      Segments segments,
+      LogSequence sequence,
+      IndexLog indexLog,
+      GroupCommit groupCommit,
+      Superblock superblock,
+      boolean aIsOlder,
+      Host host) {
+    this.disk = disk;
+    this.pool = pool;
+    this.segments = segments;
+    this.sequence = sequence;
+    this.indexLog = indexLog;
+    this.groupCommit = groupCommit;
+    this.superblock = superblock;
+    this.aIsOlder = aIsOlder;
+    this.lastLsn = superblock.checkpoint().lsn();
+    this.host = host;
+    this.segmentCount = segments.count();
+  }
+
+  public void stop() {
+    stopped = true;
+  }
+
+  public boolean idle() {
+    return state == State.IDLE;
+  }
+
+  /** Batches since the last checkpoint. */
+  long batchesSinceCheckpoint() {
+    return sequence.lsn() - lastLsn;
+  }
+
+  /** Starts a checkpoint, or queues one after the running one. */
+  public void start() {
+    if (stopped) {
+      return;
+    }
+    if (state != State.IDLE) {
+      again = true;
+      return;
+    }
+    state = State.QUIESCING;
+    host.pause();
+    quiet();
+  }
+
+  /** Commits a larger segment count with the next checkpoint. One call at a time. */
+  void growTo(int count, Runnable done) {
+    segmentCount = count;
+    onGrown = done;
+    start();
+  }
+
+  /** Called when a stream becomes idle. */
+  public void quiet() {
+    if (state == State.QUIESCING && !stopped && host.quiet()) {
+      freeze();
+    }
+  }
+
+  private void freeze() {
+    state = State.INDEX;
+    if (!host.reclaiming()) {
+      segments.releaseLeakedSpace(lastLsn);
+    }
+    live = Arrays.copyOf(segments.liveTable(), segmentCount);
+    superblock.checkpoint().pieces().forEach(piece -> count(live, piece, -1));
+    empty = segments.empty();
+    table = captureSegments();
+    frozen =
+        host.freeze(
+            (word, sign) ->
+                live[segments.segmentOf(NodeWord.place(word))] +=
+                    sign * NodeWord.lengthBytes(word) / NodeWord.UNIT_BYTES);
+    record = host.buildRecord(table, frozen);
+    host.resume();
+    indexLog.write(frozen);
+  }
+
+  /** Shares the live-unit array, which is updated as index pages are written. */
+  private SegmentTable captureSegments() {
+
+    byte[] states = new byte[segmentCount];
+    long[] sequences = new long[segmentCount];
+    long[] closedAt = new long[segmentCount];
+    for (int i = 0; i < segments.count(); i++) {
+      states[i] =
+          switch (segments.state(i)) {
+            case FREE -> CheckpointRecord.FREE;
+            case CLOSED -> CheckpointRecord.CLOSED;
+            case OPEN, CLOSING -> CheckpointRecord.OPEN;
+          };
+      sequences[i] = segments.sequence(i);
+      closedAt[i] = segments.closedAt(i);
+    }
+    empty.forEach(segment -> states[segment] = CheckpointRecord.FREE);
+    List<Integer> free = new ArrayList<>(segments.free());
+    free.addAll(empty);
+    IntStream.range(segments.count(), segmentCount).forEach(free::add);
+    return new SegmentTable(states, sequences, live, closedAt, free);
+  }
+
+  private void count(int[] table, CheckpointPiece piece, int sign) {
+    table[segments.segmentOf(piece.place())] += sign * unitsOf(piece);
+  }
+
+  private static int unitsOf(CheckpointPiece piece) {
+    return piece.pages() * Segments.UNITS_PER_PAGE;
+  }
+
+  /** All index pages of the checkpoint are written. */
+  public void indexWritten() {
+    state = State.RECORD;
+    indexLog.write(record.encode(), this::recordWritten);
+  }
+
+  private void recordWritten(List<CheckpointPiece> pieces) {
+    state = State.COMMITTING;
+    pieces.forEach(piece -> segments.addCheckpointPiece(piece.place(), unitsOf(piece)));
+    Superblock next =
+        superblock
+            .withSegmentCount(table.states().length)
+            .withCheckpoint(new Superblock.Checkpoint(record.lsn(), List.copyOf(pieces)));
+    sync(() -> write(next, aIsOlder, () -> write(next, !aIsOlder, () -> durable(next))));
+  }
+
+  private void sync(Runnable then) {
+    groupCommit.request(
+        failed -> {
+          if (!failed && !stopped) {
+            then.run();
+          }
+        });
+  }
+
+  private void write(Superblock next, boolean toA, Runnable then) {
+    Payload page = pool.lease(PAGE_BYTES);
+    page.view().put(0, new byte[PAGE_BYTES]);
+    next.encode(page.view());
+    disk.write(
+        toA ? Format.SUPERBLOCK_A_OFFSET : Format.SUPERBLOCK_B_OFFSET,
+        page.view(),
+        errno -> {
+          page.release();
+          if (errno != 0) {
+            host.ioFailed("write", errno);
+          } else if (!stopped) {
+            sync(then);
+          }
+        });
+  }
+
+  private void durable(Superblock next) {
+    superblock
+        .checkpoint()
+        .pieces()
+        .forEach(piece -> segments.addCheckpointPiece(piece.place(), -unitsOf(piece)));
+    superblock = next;
+    segments.checkpointPages(next.checkpoint().pages());
+    aIsOlder = !aIsOlder;
+    lastLsn = record.lsn();
+    segments.release(empty);
+    boolean grown = next.segmentCount() > segments.count();
+    if (grown) {
+      segments.growTo(next.segmentCount());
+    }
+    empty = List.of();
+    frozen = null;
+    record = null;
+    table = null;
+    live = null;
+    state = State.IDLE;
+    host.thawed();
+    host.segmentsFreed();
+    if (again) {
+      again = false;
+      start();
+    }
+    if (grown) {
+      onGrown.run();
+    }
+  }
+}

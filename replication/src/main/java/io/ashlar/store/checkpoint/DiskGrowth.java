@@ -1,0 +1,87 @@
+package io.ashlar.store.checkpoint;
+
+import io.ashlar.block.Payload;
+import io.ashlar.block.PayloadPool;
+import io.ashlar.env.Disk;
+import io.ashlar.store.format.Format;
+import io.ashlar.store.segment.Segments;
+import java.util.function.Consumer;
+
+/**
+ * Extends the log over space that was appended to its disk. Zeroes the first and last page of each
+ * new segment, as formatting does, then commits the segment count with a checkpoint. Invariant: no
+ * new segment is used before that checkpoint is durable, so a crash leaves either the old or the
+ * new size. Loop thread only.
+ */
+public final class DiskGrowth {
+  private final Disk disk;
+  private final PayloadPool pool;
+  private final Segments segments;
+  private final Checkpointer checkpointer;
+  private final Consumer<String> onFailure;
+  private boolean stopped;
+
+  public DiskGrowth(
+      Disk disk,
+      PayloadPool pool,
+      Segments segments,
+      Checkpointer checkpointer,
+      Consumer<String> onFailure) {
+    this.disk = disk;
+    this.pool = pool;
+    this.segments = segments;
+    this.checkpointer = checkpointer;
+    this.onFailure = onFailure;
+  }
+
+  public void stop() {
+    stopped = true;
+  }
+
+  public long formattedBytes() {
+    return Format.DATA_OFFSET + segments.count() * segmentBytes();
+  }
+
+  private long segmentBytes() {
+    return (long) segments.segmentPages() * Format.PAGE_BYTES;
+  }
+
+  /** Grows to the disk's current size. One call at a time; never completes once stopped. */
+  public void start(Runnable done) {
+    long fitting = (disk.sizeBytes() - Format.DATA_OFFSET) / segmentBytes();
+    int count = (int) Math.min(fitting, Format.segmentCountMax(segments.segmentPages()));
+    if (stopped) {
+      return;
+    }
+    if (count > segments.count()) {
+      wipeFrom(segments.count(), count, done);
+    } else {
+      done.run();
+    }
+  }
+
+  private void wipeFrom(int segment, int count, Runnable done) {
+    if (segment == count) {
+      checkpointer.growTo(count, done);
+      return;
+    }
+    int lastPage = segments.segmentPages() - 1;
+    zero(segment, 0, () -> zero(segment, lastPage, () -> wipeFrom(segment + 1, count, done)));
+  }
+
+  private void zero(int segment, int page, Runnable then) {
+    Payload zeros = pool.lease(Format.PAGE_BYTES);
+    zeros.view().put(0, new byte[Format.PAGE_BYTES]);
+    disk.write(
+        segments.offsetBytes(segment, page),
+        zeros.view(),
+        errno -> {
+          zeros.release();
+          if (errno != 0) {
+            onFailure.accept("write to the added space failed with errno " + errno);
+          } else if (!stopped) {
+            then.run();
+          }
+        });
+  }
+}

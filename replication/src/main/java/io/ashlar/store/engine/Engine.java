@@ -1,0 +1,410 @@
+package io.ashlar.store.engine;
+
+import io.ashlar.block.PayloadPool;
+import io.ashlar.env.Disk;
+import io.ashlar.env.Timers;
+import io.ashlar.model.Address;
+import io.ashlar.store.StoreCounters;
+import io.ashlar.store.StoreOptions;
+import io.ashlar.store.checkpoint.CheckpointRecord;
+import io.ashlar.store.checkpoint.CheckpointRecord.ReplicaRecord;
+import io.ashlar.store.checkpoint.CheckpointRecord.SegmentTable;
+import io.ashlar.store.checkpoint.Checkpointer;
+import io.ashlar.store.checkpoint.DiskGrowth;
+import io.ashlar.store.format.LogEntry;
+import io.ashlar.store.format.Superblock;
+import io.ashlar.store.gc.GcScheduler;
+import io.ashlar.store.gc.SegmentCleaner;
+import io.ashlar.store.gc.SubtreeReclaimer;
+import io.ashlar.store.log.Append;
+import io.ashlar.store.log.GroupCommit;
+import io.ashlar.store.log.IndexLog;
+import io.ashlar.store.log.IoFailureHandler;
+import io.ashlar.store.log.LogSequence;
+import io.ashlar.store.log.LogStream;
+import io.ashlar.store.log.SegmentWriter;
+import io.ashlar.store.map.DeadNode;
+import io.ashlar.store.map.FrozenMaps;
+import io.ashlar.store.map.LostNode;
+import io.ashlar.store.map.MapCache;
+import io.ashlar.store.map.VolumeMap;
+import io.ashlar.store.read.IndexPageIo;
+import io.ashlar.store.read.SummaryReader;
+import io.ashlar.store.recovery.Recovery;
+import io.ashlar.store.replica.OpenReplica;
+import io.ashlar.store.replica.ReplicaContent;
+import io.ashlar.store.replica.SnapshotMerger;
+import io.ashlar.store.scrub.Scrubber;
+import io.ashlar.store.segment.SegmentReserve;
+import io.ashlar.store.segment.Segments;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Wires one disk's log streams, group commit, checkpointer, garbage collector and scrubber. They
+ * call back through narrow host interfaces, which keeps their packages acyclic. Loop thread only.
+ */
+public final class Engine {
+
+  public final Segments segments;
+  public final MapCache cache;
+  public final StoreCounters counters = new StoreCounters();
+  final GroupCommit groupCommit;
+  final LogStream foreground;
+  public final Checkpointer checkpointer;
+  public final DiskGrowth growth;
+  public final SubtreeReclaimer reclaimer;
+  private final SnapshotMerger merger;
+  private final LogSequence sequence;
+  private final LogStream gcStream;
+  private final IndexLog indexLog;
+  private final SegmentCleaner cleaner;
+  private final GcScheduler gc;
+  private final Scrubber scrubber;
+  private final ReplicaTable replicas;
+  private final Consumer<String> onFailure;
+
+  public Engine(
+      Disk disk,
+      PayloadPool pool,
+      Timers timers,
+      Recovery found,
+      StoreOptions options,
+      ReplicaTable replicas,
+      Consumer<String> onFailure) {
+    this.replicas = replicas;
+    this.onFailure = onFailure;
+    this.segments = found.segments();
+    this.sequence = found.sequence();
+    this.cache = found.cache();
+    Superblock superblock = found.superblock();
+    long diskId = superblock.identity().diskId();
+    this.groupCommit = new GroupCommit(disk, new GroupCommitHost());
+    SegmentWriter.Shared shared =
+        new SegmentWriter.Shared(
+            disk, pool, segments, groupCommit, sequence, diskId, superblock.generation());
+    SummaryReader summaries = new SummaryReader(disk, pool, segments, diskId);
+    WriterHost writerHost = new WriterHost();
+    this.foreground =
+        new LogStream(
+            timers,
+            sequence,
+            new SegmentWriter(shared, writerHost),
+            SegmentReserve.FOREGROUND,
+            options.largeEntries(),
+            new StreamHost(true));
+    this.gcStream =
+        new LogStream(
+            timers,
+            sequence,
+            new SegmentWriter(shared, writerHost),
+            SegmentReserve.GC,
+            Integer.MAX_VALUE,
+            new StreamHost(false));
+    this.indexLog =
+        new IndexLog(
+            pool,
+            timers,
+            segments,
+            sequence,
+            new SegmentWriter(shared, writerHost),
+            cache,
+            new IndexLogHost());
+    this.reclaimer = new SubtreeReclaimer(found.nodeIo(), segments, new ReclaimerHost());
+    this.cleaner =
+        new SegmentCleaner(
+            disk, pool, timers, segments, summaries, sequence, cache, gcStream, new CleanerHost());
+    this.checkpointer =
+        new Checkpointer(
+            disk,
+            pool,
+            segments,
+            sequence,
+            indexLog,
+            groupCommit,
+            superblock,
+            found.aIsOlder(),
+            new CheckpointHost());
+    this.growth = new DiskGrowth(disk, pool, segments, checkpointer, onFailure);
+    this.merger = replicas.merger();
+    this.gc =
+        new GcScheduler(
+            timers, segments, sequence, cache, cleaner, checkpointer, found.segmentAtCheckpoint());
+    this.scrubber =
+        new Scrubber(
+            disk,
+            pool,
+            timers,
+            segments,
+            summaries,
+            cache,
+            counters,
+            options.scrub(),
+            new ScrubHost());
+    found.nodeIo().setHost(new NodeHost());
+  }
+
+  /** Starts the background work, once the recovered replicas are registered. */
+  public void begin(Recovery found) {
+    found.nodesLost().forEach(this::nodeLost);
+    scrubber.start(found.scrubPosition());
+    reclaimer.start();
+    replicas.all().forEach(merger::enqueueDeleted);
+    indexLog.pump(); // replay may have exceeded the cache budget
+    gc.schedule();
+  }
+
+  public void stop() {
+    gc.stop();
+    growth.stop();
+    cleaner.stop();
+    scrubber.stop();
+    checkpointer.stop();
+    reclaimer.stop();
+    merger.stop();
+    foreground.stop();
+    gcStream.stop();
+    indexLog.stop();
+    groupCommit.fail();
+  }
+
+  private void nodeLost(LostNode node) {
+    counters.nodeLost(node.describe());
+    segments.markIndexPageLost();
+    OpenReplica replica = replicas.replica(node.replica());
+    if (replica != null) {
+      replica.repairQueue().add(node.firstExtent(), node.extents());
+    }
+  }
+
+  // ---- host adapters
+
+  private abstract class IoHost implements IoFailureHandler {
+    @Override
+    public final void ioFailed(String operation, int errno) {
+      onFailure.accept(operation + " failed with errno " + errno);
+    }
+  }
+
+  private final class GroupCommitHost extends IoHost implements GroupCommit.Host {
+    @Override
+    public long[] appliedMarks() {
+      return new long[] {
+        foreground.writer().mark(), gcStream.writer().mark(), indexLog.writer().mark()
+      };
+    }
+
+    @Override
+    public void durable(long[] marks) {
+      foreground.writer().durable(marks[0]);
+      gcStream.writer().durable(marks[1]);
+      indexLog.writer().durable(marks[2]);
+    }
+  }
+
+  private final class WriterHost extends IoHost implements SegmentWriter.Host {
+    @Override
+    public void spaceChanged() {
+      gc.schedule();
+    }
+
+    @Override
+    public void summaryWritten() {
+      foreground.pump();
+    }
+  }
+
+  private final class StreamHost extends IoHost implements LogStream.Host {
+    private final boolean isForeground;
+
+    StreamHost(boolean isForeground) {
+      this.isForeground = isForeground;
+    }
+
+    @Override
+    public boolean stillNeeded(Append append, int index) {
+      if (append.oldPlaces == null) {
+        // A META that its DELETE has overtaken would resurrect the replica.
+        return !append.isWitness() || !append.replica.isDropped();
+      }
+      return !append.replica.isDropped()
+          && append.replica.content().owningMap(append.entries[index], append.oldPlaces[index])
+              != null;
+    }
+
+    @Override
+    public void applied(Append append, int index, long place) {
+      replicas.applied(append, index, place);
+    }
+
+    @Override
+    public List<LogEntry> takeProgress(int entriesMax) {
+      // Progress must follow the writes it covers in the same stream.
+      return isForeground ? replicas.takeProgress(entriesMax) : List.of();
+    }
+
+    @Override
+    public void progressApplied(LogEntry entry) {
+      OpenReplica replica = replicas.replica(entry.replica());
+      if (replica != null) {
+        replica.content().apply(entry, 0);
+      }
+    }
+
+    @Override
+    public void spaceIsLow() {
+      gc.spaceNeeded();
+    }
+
+    @Override
+    public void idle() {
+      checkpointer.quiet();
+    }
+  }
+
+  private final class IndexLogHost extends IoHost implements IndexLog.Host {
+    @Override
+    public void idle() {
+      checkpointer.quiet();
+      if (cache.wantsCheckpoint()) {
+        gc.schedule();
+      }
+    }
+
+    @Override
+    public void indexWritten() {
+      checkpointer.indexWritten();
+    }
+
+    @Override
+    public void spaceIsLow() {
+      gc.spaceNeeded();
+    }
+  }
+
+  private final class NodeHost implements IndexPageIo.Host {
+    @Override
+    public void reclaim(DeadNode node) {
+      reclaimer.add(node);
+    }
+
+    @Override
+    public void cleaningNeeded() {
+      indexLog.pumpSoon();
+    }
+
+    @Override
+    public void nodeLost(LostNode node) {
+      Engine.this.nodeLost(node);
+    }
+  }
+
+  private final class CleanerHost implements SegmentCleaner.Host {
+    @Override
+    public OpenReplica replica(int number) {
+      return replicas.replica(number);
+    }
+
+    @Override
+    public void collected(int blocks) {
+      counters.collected(blocks);
+      gc.schedule();
+    }
+  }
+
+  private final class ReclaimerHost implements SubtreeReclaimer.Host {
+    @Override
+    public void reclaimed(DeadNode node, int units) {
+      OpenReplica its = replicas.replica(node.replica());
+      VolumeMap map = its == null ? null : its.content().map(Address.snapshot(node.name()));
+      if (map != null) {
+        map.reclaimed(units);
+      }
+    }
+
+    @Override
+    public void spaceReleased() {
+      gc.spaceReleased();
+    }
+  }
+
+  private final class ScrubHost implements Scrubber.Host {
+    @Override
+    public OpenReplica replica(int number) {
+      return replicas.replica(number);
+    }
+
+    @Override
+    public void checkpointCorrupt() {
+      checkpointer.start();
+    }
+  }
+
+  private final class CheckpointHost extends IoHost implements Checkpointer.Host {
+    @Override
+    public void pause() {
+      foreground.pause();
+      gcStream.pause();
+      indexLog.pause();
+    }
+
+    @Override
+    public boolean quiet() {
+      return !foreground.busy() && !gcStream.busy() && !indexLog.busy();
+    }
+
+    @Override
+    public void resume() {
+      foreground.resume();
+      gcStream.resume();
+      indexLog.resume();
+    }
+
+    @Override
+    public FrozenMaps freeze(FrozenMaps.LiveTable live) {
+      List<VolumeMap> maps = new ArrayList<>();
+      replicas.all().forEach(replica -> maps.addAll(replica.content().maps()));
+      return cache.freeze(maps, live);
+    }
+
+    @Override
+    public boolean reclaiming() {
+      return reclaimer.pending() > 0;
+    }
+
+    @Override
+    public CheckpointRecord buildRecord(SegmentTable table, FrozenMaps maps) {
+      List<ReplicaRecord> known = new ArrayList<>();
+      for (OpenReplica replica : replicas.all()) {
+        ReplicaContent content = replica.content();
+        if (content.writtenMeta() != null) {
+          known.add(ReplicaRecord.of(content, maps));
+        }
+      }
+      return new CheckpointRecord(
+          sequence.lsn(),
+          sequence.lastSegment(),
+          replicas.nextNumber(),
+          scrubber.position(),
+          segments.indexPagesLost(),
+          table,
+          known,
+          reclaimer.all());
+    }
+
+    @Override
+    public void thawed() {
+      cache.thawed();
+    }
+
+    @Override
+    public void segmentsFreed() {
+      counters.checkpointed();
+      foreground.pump();
+      gcStream.pump();
+      indexLog.pump();
+      gc.checkpointDone();
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package io.ashlar.store.format;
+
+import static io.ashlar.model.Blocks.BLOCK_BYTES;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.zip.CRC32C;
+
+/**
+ * Constants of the format on disk. Source of truth: docs/internals/on-disk-format.md. Everything is
+ * little-endian; reserved bytes are zero and checked.
+ */
+public final class Format {
+  public static final int VERSION = 5;
+  public static final int PAGE_BYTES = BLOCK_BYTES;
+  public static final int PAGE_SHIFT = 12;
+
+  public static final long SUPERBLOCK_A_OFFSET = 0;
+  public static final long SUPERBLOCK_B_OFFSET = 64 << 10;
+
+  /** Offset of the first segment. The space before it holds the superblocks or is reserved. */
+  public static final long DATA_OFFSET = 1 << 20;
+
+  public static final int DATA_PAGE = (int) (DATA_OFFSET >> PAGE_SHIFT);
+  static final int ENTRY_BYTES = 48;
+  static final int HEADER_BYTES = 64;
+  public static final int HEADER_CRC_OFFSET = 60;
+
+  public static final int SEGMENT_PAGES_MAX = 1 << 20;
+
+  public static final int SEGMENT_PAGES_MIN = 16;
+
+  /** The eight segments that the space budget holds back, and four for data. */
+  public static final int SEGMENTS_MIN = 12;
+
+  /** Page numbers have 32 bits, which covers 16 TiB. */
+  private static final long PAGES_MAX = 1L << 32;
+
+  private Format() {}
+
+  /** The largest addressable number of segments of this size. */
+  public static int segmentCountMax(int segmentPages) {
+    return Math.toIntExact((PAGES_MAX - DATA_PAGE) / segmentPages);
+  }
+
+  /** Pages needed for this many bytes. */
+  public static int pages(int bytes) {
+    return (bytes + PAGE_BYTES - 1) >>> PAGE_SHIFT;
+  }
+
+  /** Pages that a header of {@link #HEADER_BYTES} and this many entries fill. */
+  public static int pagesFor(int entries) {
+    return pages(HEADER_BYTES + entries * ENTRY_BYTES);
+  }
+
+  /** A view of the whole buffer in the byte order of the format. */
+  public static ByteBuffer littleEndian(ByteBuffer buffer) {
+    return buffer.duplicate().clear().order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  /** CRC32C of a part of a buffer. */
+  public static int crc(ByteBuffer buffer, int from, int length) {
+    CRC32C crc = new CRC32C();
+    crc.update(buffer.duplicate().clear().position(from).limit(from + length));
+    return (int) crc.getValue();
+  }
+
+  /** CRC32C of a part of a buffer without the four bytes at {@code hole}. */
+  static int crcWithHole(ByteBuffer buffer, int from, int length, int hole) {
+    CRC32C crc = new CRC32C();
+    ByteBuffer view = buffer.duplicate().clear();
+    crc.update(view.slice(from, hole - from));
+    crc.update(view.slice(hole + Integer.BYTES, from + length - hole - Integer.BYTES));
+    return (int) crc.getValue();
+  }
+
+  public static boolean isZero(ByteBuffer buffer, int from, int length) {
+    ByteBuffer view = buffer.duplicate().clear();
+    for (int i = from; i < from + length; i++) {
+      if (view.get(i) != 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

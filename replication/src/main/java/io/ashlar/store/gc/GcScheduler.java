@@ -1,0 +1,143 @@
+package io.ashlar.store.gc;
+
+import io.ashlar.env.Timers;
+import io.ashlar.store.checkpoint.Checkpointer;
+import io.ashlar.store.log.LogSequence;
+import io.ashlar.store.map.MapCache;
+import io.ashlar.store.segment.SegmentReserve;
+import io.ashlar.store.segment.Segments;
+
+/**
+ * Schedules garbage collection and checkpoints to keep segments free and bound log replay.
+ * Invariant: an idle disk eventually stops both. Loop thread only.
+ */
+public final class GcScheduler {
+
+  private static final int WANTED_MAX = 64;
+
+  /**
+   * Checkpoints to try when no segment is empty. The first rewrites moved index pages; the others
+   * release space held by lost blocks.
+   */
+  private static final int CHECKPOINT_ATTEMPTS = 3;
+
+  /** Bounds replay to 512 MiB of log, or less on a small disk. */
+  private static final int REPLAY_SEGMENTS_MAX = 8;
+
+  /** Bounds replay memory, at about 512 bytes per entry. */
+  private static final int ENTRIES_MAX = 300_000;
+
+  private final Timers timers;
+  private final Segments segments;
+  private final LogSequence sequence;
+  private final MapCache cache;
+  private final SegmentCleaner cleaner;
+  private final Checkpointer checkpointer;
+
+  private long segmentAtCheckpoint;
+  private long entriesAtCheckpoint;
+  private boolean needed;
+  private int checkpointAttempts = CHECKPOINT_ATTEMPTS;
+  private boolean due;
+  private boolean stopped;
+
+  /**
+   * @param segmentAtCheckpoint the last sequence in the recovered checkpoint; later segments count
+   *     towards the replay bound
+   */
+  public GcScheduler(
+      Timers timers,
+      Segments segments,
+      LogSequence sequence,
+      MapCache cache,
+      SegmentCleaner cleaner,
+      Checkpointer checkpointer,
+      long segmentAtCheckpoint) {
+    this.timers = timers;
+    this.segments = segments;
+    this.sequence = sequence;
+    this.cache = cache;
+    this.cleaner = cleaner;
+    this.checkpointer = checkpointer;
+
+    this.segmentAtCheckpoint = segmentAtCheckpoint;
+  }
+
+  /** A writer is waiting for a free segment. */
+  public void spaceNeeded() {
+    needed = true;
+    schedule();
+  }
+
+  /** A checkpoint is durable. */
+  public void checkpointDone() {
+    needed = false;
+    schedule();
+  }
+
+  /** Dead data was released. */
+  public void spaceReleased() {
+    checkpointAttempts = CHECKPOINT_ATTEMPTS;
+    schedule();
+  }
+
+  public void stop() {
+    stopped = true;
+  }
+
+  /** Schedules a decision. Deferred, because the caller may be in the middle of a batch. */
+  public void schedule() {
+    if (!due) {
+      due = true;
+      timers.after(
+          0,
+          () -> {
+            due = false;
+            if (!stopped) {
+              decide();
+            }
+          });
+    }
+  }
+
+  private void decide() {
+    int free = segments.freeCount();
+    int reserve = SegmentReserve.FOREGROUND.segments(segments);
+    int wanted = reserve + 2 + Math.min(WANTED_MAX, segments.count() / 16);
+    // Each checkpoint fills segments with its record and empties those of the previous record.
+    // Counting either would make one checkpoint trigger the next.
+    int record = segments.checkpointSegments();
+    int behindMax = Math.clamp(segments.count() / 8, 2, REPLAY_SEGMENTS_MAX) + 2 * record;
+    boolean behind =
+        sequence.lastSegment() - segmentAtCheckpoint >= behindMax
+            || sequence.entries() - entriesAtCheckpoint >= ENTRIES_MAX;
+    if (behind || cache.wantsCheckpoint()) {
+      checkpoint();
+    }
+    if (free >= wanted) {
+      return;
+    }
+    int empty = segments.empty().size();
+    int gain = Math.max(0, empty - record);
+    boolean urgent = needed || free <= reserve + 1;
+    if ((needed && empty > 0) || (gain > 0 && (urgent || free + gain >= wanted))) {
+      checkpoint();
+    }
+    if (free + gain < wanted) {
+      if (cleaner.start(urgent)) {
+        checkpointAttempts = CHECKPOINT_ATTEMPTS;
+      } else if (urgent && checkpointAttempts > 0 && checkpointer.idle()) {
+        checkpointAttempts--;
+        checkpoint();
+      }
+    }
+  }
+
+  private void checkpoint() {
+    if (checkpointer.idle()) {
+      segmentAtCheckpoint = sequence.lastSegment();
+      entriesAtCheckpoint = sequence.entries();
+      checkpointer.start();
+    }
+  }
+}

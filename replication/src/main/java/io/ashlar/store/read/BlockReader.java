@@ -1,0 +1,146 @@
+package io.ashlar.store.read;
+
+import static io.ashlar.store.format.Format.PAGE_BYTES;
+
+import io.ashlar.block.Payload;
+import io.ashlar.block.PayloadPool;
+import io.ashlar.env.Disk;
+import io.ashlar.store.format.Format;
+import io.ashlar.store.map.Place;
+import io.ashlar.store.segment.Segments;
+import java.nio.ByteBuffer;
+
+/**
+ * Reads blocks into one buffer, coalescing those that are adjacent on disk. Their segments are
+ * pinned against reuse during the read. Single use; loop thread only.
+ */
+public final class BlockReader {
+  private final Disk disk;
+  private final Segments segments;
+  private final long[] places;
+  private final int[] storedBytes;
+
+  /** Page of the buffer in which each block begins. */
+  private final int[] bufferPages;
+
+  private final boolean[] unreadable;
+  private final Payload bytes;
+  private final Runnable done;
+  private int outstanding;
+
+  /**
+   * @param places not empty
+   * @param done called once; the caller then owns {@link #bytes}
+   */
+  public BlockReader(
+      Disk disk,
+      PayloadPool pool,
+      Segments segments,
+      long[] places,
+      int[] storedBytes,
+      Runnable done) {
+    this.disk = disk;
+    this.segments = segments;
+    this.places = places;
+    this.storedBytes = storedBytes;
+    this.done = done;
+    this.unreadable = new boolean[places.length];
+    this.bufferPages = new int[places.length];
+    for (int i = 1; i < places.length; i++) {
+      bufferPages[i] =
+          isAdjacent(i)
+              ? bufferPages[i - 1] + page(i) - page(i - 1)
+              : bufferPages[i - 1] + pages(i - 1);
+    }
+    int last = places.length - 1;
+    this.bytes = pool.lease((bufferPages[last] + pages(last)) * PAGE_BYTES);
+  }
+
+  private int page(int index) {
+    return Place.page(places[index]);
+  }
+
+  /** Pages that the block spans; one for a corrupt block without a payload. */
+  private int pages(int index) {
+    return Math.max(1, Format.pages(Place.offsetBytes(places[index]) + storedBytes[index]));
+  }
+
+  /** Whether the block begins where the one before ends, or in the same page. */
+  private boolean isAdjacent(int index) {
+    int end = page(index - 1) + pages(index - 1);
+    boolean close = page(index) == end || page(index) == end - 1;
+    return close && segments.segmentOf(page(index)) == segments.segmentOf(page(index - 1));
+  }
+
+  public void start() {
+    outstanding = 1;
+    int from = 0;
+    for (int i = 1; i <= places.length; i++) {
+      if (i == places.length || !isAdjacent(i)) {
+        read(from, i);
+        from = i;
+      }
+    }
+    completed();
+  }
+
+  /** Reads a run of blocks that are adjacent on disk. */
+  private void read(int from, int end) {
+    outstanding++;
+    int page = page(from);
+    int count = bufferPages[end - 1] + pages(end - 1) - bufferPages[from];
+    ByteBuffer into = bytes.view(bufferPages[from] * PAGE_BYTES, count * PAGE_BYTES);
+    segments.pin(page);
+    disk.read(
+        Integer.toUnsignedLong(page) << Format.PAGE_SHIFT,
+        into,
+        errno -> {
+          segments.unpin(page);
+          if (errno != 0) {
+            readFailed(from, end);
+          }
+          completed();
+        });
+  }
+
+  /** Retries block by block, so that a bad sector costs only its own blocks. */
+  private void readFailed(int from, int end) {
+    if (end - from == 1) {
+      unreadable[from] = true;
+      return;
+    }
+    for (int i = from; i < end; i++) {
+      read(i, i + 1);
+    }
+  }
+
+  private void completed() {
+    if (--outstanding == 0) {
+      done.run();
+    }
+  }
+
+  public Payload bytes() {
+    return bytes;
+  }
+
+  /** Where in {@link #bytes} the block's bytes begin. */
+  public int at(int index) {
+    return bufferPages[index] * PAGE_BYTES + Place.offsetBytes(places[index]);
+  }
+
+  /** Whether every read completed without an I/O error. */
+  public boolean allReadable() {
+    for (boolean each : unreadable) {
+      if (each) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Whether the block was read and matches its checksum. */
+  public boolean intact(int index, int crc) {
+    return !unreadable[index] && Format.crc(bytes.view(), at(index), storedBytes[index]) == crc;
+  }
+}

@@ -1,0 +1,507 @@
+package io.ashlar.store.recovery;
+
+import static io.ashlar.store.format.Format.PAGE_BYTES;
+
+import io.ashlar.block.Payload;
+import io.ashlar.block.PayloadPool;
+import io.ashlar.env.Disk;
+import io.ashlar.model.Blocks;
+import io.ashlar.model.ReplicaMeta;
+import io.ashlar.store.StoreOpenException;
+import io.ashlar.store.checkpoint.CheckpointRecord;
+import io.ashlar.store.checkpoint.CheckpointRecord.ReplicaRecord;
+import io.ashlar.store.format.CheckpointPiece;
+import io.ashlar.store.format.EntryKind;
+import io.ashlar.store.format.Format;
+import io.ashlar.store.format.LogEntry;
+import io.ashlar.store.format.MetaCodec;
+import io.ashlar.store.format.SegmentSummary;
+import io.ashlar.store.format.Superblock;
+import io.ashlar.store.format.SuperblockPair;
+import io.ashlar.store.log.LogSequence;
+import io.ashlar.store.map.DeadNode;
+import io.ashlar.store.map.LostNode;
+import io.ashlar.store.map.MapCache;
+import io.ashlar.store.map.Place;
+import io.ashlar.store.map.VolumeMap;
+import io.ashlar.store.read.IndexPageIo;
+import io.ashlar.store.replica.ReplicaContent;
+import io.ashlar.store.segment.PlacedEntry;
+import io.ashlar.store.segment.Segments;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Crash recovery: loads the last checkpoint, closes segments that were left open, and replays the
+ * log after the checkpoint in LSN order. Invariant: the superblock generation is raised durably
+ * before any new batch, so batches of different processes cannot be confused. Blocks the opening
+ * thread, which has exclusive use of the disk.
+ */
+public final class Recovery {
+  /**
+   * The search ends after this many unused segments in a row. Segments are opened in free-list
+   * order, and a crash can leave one per stream without a complete batch.
+   */
+  private static final int UNUSED_SEGMENTS_MAX = 8;
+
+  /** A segment that was written to after the checkpoint. */
+  private record LogSegment(
+      int segment,
+      long sequence,
+      long generation,
+      List<LogEntry> entries,
+      SegmentScanner.Scan scan) {}
+
+  /** An entry to replay; {@code meta} holds a META payload if it was already read. */
+  private record Replayed(PlacedEntry placed, int segment, ByteBuffer meta) {}
+
+  private final Disk disk;
+  private final PayloadPool pool;
+  private final Superblock superblock;
+  private final Segments segments;
+  private final IndexPageIo nodeIo;
+  private final MapCache cache;
+  private final TreeMap<Integer, ReplicaContent> contents = new TreeMap<>();
+  private final TreeMap<Integer, Replayed> lastMetas = new TreeMap<>();
+  private final List<DeadNode> deadNodes = new ArrayList<>();
+  private final List<LostNode> nodesLost = new ArrayList<>();
+
+  /** Released after replay, because it can be large. */
+  private CheckpointRecord record;
+
+  private long segmentAtCheckpoint;
+  private int scrubbed;
+  private boolean aIsOlder;
+  private LogSequence sequence;
+  private int nextNumber;
+  private Stats stats;
+
+  /**
+   * The amount of log replayed.
+   *
+   * @param segments written since the checkpoint
+   * @param entries applied from them
+   */
+  public record Stats(int segments, int entries) {}
+
+  private Recovery(Disk disk, PayloadPool pool, Superblock superblock, long mapCacheBytes) {
+    this.disk = disk;
+    this.pool = pool;
+    this.superblock = superblock;
+    this.segments = new Segments(superblock.segmentCount(), superblock.segmentPages());
+    this.nodeIo = new IndexPageIo(disk, pool, segments, new RecoveryHost());
+    this.cache = new MapCache(nodeIo, mapCacheBytes);
+  }
+
+  private final class RecoveryHost implements IndexPageIo.Host {
+    @Override
+    public void reclaim(DeadNode node) {
+      deadNodes.add(node);
+    }
+
+    @Override
+    public void cleaningNeeded() {}
+
+    @Override
+    public void nodeLost(LostNode node) {
+      nodesLost.add(node);
+    }
+  }
+
+  public static Recovery run(Disk disk, PayloadPool pool, long mapCacheBytes) throws IOException {
+    SuperblockPair pair = SuperblockPair.read(disk, pool);
+    Recovery recovery =
+        new Recovery(disk, pool, pair.current().withNextGeneration(), mapCacheBytes);
+    recovery.replay();
+    pair.write(recovery.superblock);
+    disk.syncNow();
+    recovery.aIsOlder = pair.currentIsA();
+    return recovery;
+  }
+
+  public Superblock superblock() {
+    return superblock;
+  }
+
+  /** Whether copy A on disk is older than {@link #superblock}. */
+  public boolean aIsOlder() {
+    return aIsOlder;
+  }
+
+  public Segments segments() {
+    return segments;
+  }
+
+  public IndexPageIo nodeIo() {
+    return nodeIo;
+  }
+
+  public MapCache cache() {
+    return cache;
+  }
+
+  public LogSequence sequence() {
+    return sequence;
+  }
+
+  /** Sequence of the last segment opened before the checkpoint. */
+  public long segmentAtCheckpoint() {
+    return segmentAtCheckpoint;
+  }
+
+  /** The segment at which scrubbing resumes. */
+  public int scrubPosition() {
+    return scrubbed;
+  }
+
+  public Stats stats() {
+    return stats;
+  }
+
+  public int nextNumber() {
+    return nextNumber;
+  }
+
+  public List<DeadNode> deadNodes() {
+    return deadNodes;
+  }
+
+  /** Corrupt index pages found during replay. */
+  public List<LostNode> nodesLost() {
+    return nodesLost;
+  }
+
+  /** The replicas, oldest first. */
+  public Collection<ReplicaContent> contents() {
+    return contents.values();
+  }
+
+  private void replay() throws IOException {
+    record = readRecord();
+    restore();
+    try (SegmentWindow window = new SegmentWindow(disk, pool, segments)) {
+      List<LogSegment> found = findLogSegments(window);
+      closeOpen(found);
+      Set<Integer> used = found.stream().map(LogSegment::segment).collect(Collectors.toSet());
+      segments.restoreFree(
+          record.segments().free().stream().filter(free -> !used.contains(free)).toList());
+      List<Replayed> replayed = entriesToReplay(found);
+      apply(replayed);
+      stats = new Stats(found.size(), replayed.size());
+      long lsn = replayed.isEmpty() ? record.lsn() : replayed.getLast().placed.lsn();
+      sequence = new LogSequence(lsn, lastSegment(found), replayed.size());
+      applyMetas(window);
+    }
+    if (record.nodesLost()) {
+      segments.markIndexPageLost();
+    }
+    segmentAtCheckpoint = record.lastSegment();
+    scrubbed = Math.floorMod(record.scrubbed(), segments.count());
+    record = null;
+  }
+
+  // ---- the checkpoint
+
+  private CheckpointRecord readRecord() throws IOException {
+    if (superblock.checkpoint().pieces().isEmpty()) {
+      return CheckpointRecord.blank(segments.count());
+    }
+    int length = 0;
+    for (CheckpointPiece piece : superblock.checkpoint().pieces()) {
+      length += piece.lengthBytes();
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(length);
+    for (CheckpointPiece piece : superblock.checkpoint().pieces()) {
+      Payload pages = pool.lease(piece.pages() * PAGE_BYTES);
+      disk.readNow(Integer.toUnsignedLong(piece.place()) << Format.PAGE_SHIFT, pages.view());
+      boolean intact = Format.crc(pages.view(), 0, piece.lengthBytes()) == piece.crc();
+      bytes.put(pages.view(0, piece.lengthBytes()));
+      pages.release();
+      if (!intact) {
+        throw corruptRecord(piece);
+      }
+    }
+    CheckpointRecord read = CheckpointRecord.decode(bytes.flip(), segments.count());
+    if (read == null || read.lsn() != superblock.checkpoint().lsn()) {
+      throw corruptRecord(superblock.checkpoint().pieces().getFirst());
+    }
+    return read;
+  }
+
+  private static StoreOpenException corruptRecord(CheckpointPiece piece) {
+    return new StoreOpenException(
+        "the checkpoint at page %s is corrupt; the disk's replicas must be rebuilt"
+            + " from other nodes",
+        Integer.toUnsignedLong(piece.place()));
+  }
+
+  private void restore() {
+    CheckpointRecord.SegmentTable table = record.segments();
+    for (int i = 0; i < segments.count(); i++) {
+      switch (table.states()[i]) {
+        case CheckpointRecord.CLOSED, CheckpointRecord.OPEN ->
+            segments.restoreUsed(
+                i, table.sequences()[i], table.liveUnits()[i], table.closedAt()[i]);
+        case CheckpointRecord.OPENED -> segments.restoreIndexUnits(i, table.liveUnits()[i]);
+        default -> {}
+      }
+    }
+    for (CheckpointPiece piece : superblock.checkpoint().pieces()) {
+      segments.addCheckpointPiece(piece.place(), piece.pages() * Segments.UNITS_PER_PAGE);
+    }
+    segments.checkpointPages(superblock.checkpoint().pages());
+    nextNumber = record.nextNumber();
+    deadNodes.addAll(record.deadNodes());
+    for (ReplicaRecord replica : record.replicas()) {
+      int number = replica.map().replica();
+      ReplicaContent content = new ReplicaContent(number, cache);
+      content.map().restore(replica.map());
+      replica.snapshots().forEach(each -> each.restore(content.snapshots()));
+      content.applyMeta(replica.meta());
+      contents.put(number, content);
+    }
+  }
+
+  // ---- log replay
+
+  private List<LogSegment> findLogSegments(SegmentWindow window) throws IOException {
+    List<LogSegment> all = scanCandidates(window);
+    List<LogSegment> found = all.stream().filter(one -> !isOrphan(one, all)).toList();
+    checkSequences(found);
+    for (LogSegment one : found) {
+      if (segments.state(one.segment) == Segments.State.FREE) {
+        segments.restoreUsed(one.segment, one.sequence, 0, record.lsn());
+      }
+    }
+    for (int segment = 0; segment < segments.count(); segment++) {
+      if (segments.state(segment) == Segments.State.FREE && segments.liveUnits(segment) != 0) {
+        throw new StoreOpenException(
+            "segment %s, which holds part of the last checkpoint, is corrupt; the disk's"
+                + " replicas must be rebuilt from other nodes",
+            segment);
+      }
+    }
+    return found;
+  }
+
+  private List<LogSegment> scanCandidates(SegmentWindow window) throws IOException {
+    List<LogSegment> found = new ArrayList<>();
+    for (int segment = 0; segment < segments.count(); segment++) {
+      if (record.segments().states()[segment] == CheckpointRecord.OPEN) {
+        long mine = record.segments().sequences()[segment];
+        add(found, readSegment(window, segment, mine, mine));
+      }
+    }
+    int untouched = 0;
+    for (int segment : record.segments().free()) {
+      if (untouched == UNUSED_SEGMENTS_MAX) {
+        break;
+      }
+      boolean added =
+          add(found, readSegment(window, segment, record.lastSegment() + 1, Long.MAX_VALUE));
+      untouched = added ? 0 : untouched + 1;
+    }
+    return found;
+  }
+
+  private static boolean add(List<LogSegment> all, LogSegment found) {
+    return found != null && all.add(found);
+  }
+
+  /**
+   * Detects an orphan. A power loss can keep a segment but lose so many before it that the next
+   * recovery stops short of it and reuses its sequence. It is then not part of the log.
+   */
+  private static boolean isOrphan(LogSegment one, List<LogSegment> all) {
+    return all.stream()
+        .anyMatch(other -> other.generation > one.generation && other.sequence <= one.sequence);
+  }
+
+  /** The segment's entries if its sequence is within the bounds, otherwise null. */
+  private LogSegment readSegment(SegmentWindow window, int segment, long lowest, long highest)
+      throws IOException {
+    LogSegment closed = readSummary(window, segment);
+    if (closed != null && closed.sequence >= lowest && closed.sequence <= highest) {
+      return closed;
+    }
+    SegmentScanner scanner =
+        new SegmentScanner(window, superblock, segment, lowest, highest, record.lsn());
+    SegmentScanner.Scan scan = scanner.scan();
+    return scan.entries().isEmpty()
+        ? null
+        : new LogSegment(segment, scan.sequence(), scan.generation(), scan.entries(), scan);
+  }
+
+  /** Reads the segment's summary; null if it is missing or corrupt. */
+  private LogSegment readSummary(SegmentWindow window, int segment) throws IOException {
+    int pages = segments.segmentPages();
+    long diskId = superblock.identity().diskId();
+    ByteBuffer last = window.readExactly(segment, pages - 1, 1);
+    SegmentSummary.Header header = SegmentSummary.header(last, diskId, pages);
+    if (header == null) {
+      return null;
+    }
+    ByteBuffer summary = window.readExactly(segment, pages - header.pages(), header.pages());
+    List<LogEntry> entries = SegmentSummary.decode(summary, header);
+    return entries == null
+        ? null
+        : new LogSegment(segment, header.sequence(), header.generation(), entries, null);
+  }
+
+  private static void checkSequences(List<LogSegment> found) throws StoreOpenException {
+    List<LogSegment> sorted = new ArrayList<>(found);
+    sorted.sort(Comparator.comparingLong(LogSegment::sequence));
+    for (int i = 1; i < sorted.size(); i++) {
+      if (sorted.get(i).sequence == sorted.get(i - 1).sequence) {
+        throw new StoreOpenException(
+            "segments %s and %s both have sequence %s, so another program has written to"
+                + " the disk; check that no other machine shares it",
+            sorted.get(i - 1).segment, sorted.get(i).segment, sorted.get(i).sequence);
+      }
+    }
+  }
+
+  private long lastSegment(List<LogSegment> found) {
+    long last = record.lastSegment();
+    for (LogSegment one : found) {
+      last = Math.max(last, one.sequence);
+    }
+    return last;
+  }
+
+  /**
+   * Batches must be durable before a summary lists them. The previous process's writes have all
+   * completed, so one sync suffices.
+   */
+  private void closeOpen(List<LogSegment> found) throws IOException {
+    disk.syncNow();
+    for (LogSegment one : found) {
+      if (one.scan != null) {
+        close(one.segment, one.scan);
+      }
+    }
+  }
+
+  private void close(int segment, SegmentScanner.Scan scan) throws IOException {
+    int pages = SegmentSummary.pagesFor(scan.entries().size());
+    Payload buffer = pool.lease(pages * PAGE_BYTES);
+    buffer.view().put(0, new byte[pages * PAGE_BYTES]);
+    SegmentSummary.encode(
+        buffer.view(),
+        superblock.identity().diskId(),
+        new SegmentSummary.Use(scan.sequence(), scan.generation()),
+        scan.endPage(),
+        scan.entries());
+    long offset = segments.offsetBytes(segment, segments.segmentPages() - pages);
+    disk.writeNow(offset, buffer.view());
+    buffer.release();
+  }
+
+  /** All entries after the checkpoint, in LSN order. */
+  private List<Replayed> entriesToReplay(List<LogSegment> found) {
+    List<Replayed> all = new ArrayList<>();
+    for (LogSegment one : found) {
+      int metaIndex = 0;
+      for (PlacedEntry placed : PlacedEntry.place(one.entries)) {
+        ByteBuffer meta = null;
+        if (placed.entry().kind() == EntryKind.META && one.scan != null) {
+          meta = one.scan.metas().get(metaIndex++);
+        }
+        if (placed.lsn() > record.lsn()) {
+          all.add(new Replayed(placed, one.segment, meta));
+        }
+      }
+    }
+    all.sort(Comparator.comparingLong(entry -> entry.placed.lsn())); // stable within a batch
+    return all;
+  }
+
+  /** Applies entries in order, prefetching their index pages in bulk. */
+  private void apply(List<Replayed> replayed) {
+    int at = 0;
+    while (at < replayed.size()) {
+      int end = at;
+      MapCache.Wanted wanted = cache.wanted();
+      while (end < replayed.size() && !wanted.isFull()) {
+        LogEntry entry = replayed.get(end++).placed.entry();
+        ReplicaContent content = contents.get(entry.replica());
+        if (content != null && entry.isBlock()) {
+          addPrefetch(wanted, content, entry);
+        }
+      }
+      cache.loadNow(wanted);
+      replayed.subList(at, end).forEach(this::apply);
+      at = end;
+    }
+  }
+
+  /** Prefetches the entry's map, and the snapshot map that receives the replaced block. */
+  private static void addPrefetch(MapCache.Wanted wanted, ReplicaContent content, LogEntry entry) {
+    long extent = entry.block() >>> Blocks.EXTENT_SHIFT;
+    VolumeMap map = content.map(entry.snapshot());
+    if (map != null) {
+      wanted.add(map, extent);
+    }
+    content.snapshots().newest().ifPresent(kept -> wanted.add(kept.map, extent));
+  }
+
+  private void apply(Replayed replayed) {
+    LogEntry entry = replayed.placed.entry();
+    if (entry.kind() == EntryKind.NODE || entry.kind() == EntryKind.CHECKPOINT) {
+      return;
+    }
+    int number = entry.replica();
+    nextNumber = Math.max(nextNumber, number + 1);
+    if (entry.kind() == EntryKind.META) { // a replica's first entry, and never after its DELETE
+      contents.computeIfAbsent(number, absent -> new ReplicaContent(absent, cache));
+      lastMetas.put(number, replayed);
+      return;
+    }
+    ReplicaContent content = contents.get(number);
+    if (content == null) {
+      return;
+    }
+    if (entry.kind() == EntryKind.DELETE) {
+      content.drop();
+      contents.remove(number);
+      return;
+    }
+    long place =
+        entry.kind().hasPayload() ? replayed.placed.place(segments, replayed.segment) : Place.NONE;
+    content.replay(entry, place);
+  }
+
+  /** Reads and verifies only each replica's latest metadata. */
+  private void applyMetas(SegmentWindow window) throws IOException {
+    for (ReplicaContent content : contents.values()) {
+      Replayed found = lastMetas.get(content.number());
+      if (found != null) {
+        content.applyMeta(decode(window, found));
+      }
+    }
+  }
+
+  private static ReplicaMeta decode(SegmentWindow window, Replayed found) throws IOException {
+    LogEntry entry = found.placed.entry();
+    ByteBuffer bytes = found.meta;
+    if (bytes == null) {
+      bytes = window.readExactly(found.segment, found.placed.page(), 1).limit(entry.storedBytes());
+    }
+    boolean intact = Format.crc(bytes, 0, entry.storedBytes()) == entry.crc();
+    ReplicaMeta meta = intact ? MetaCodec.decode(bytes) : null;
+    if (meta == null) {
+      throw new StoreOpenException(
+          "segment %s: the metadata of replica number %s is corrupt; the disk's"
+              + " replicas must be rebuilt from other nodes",
+          found.segment, entry.replica());
+    }
+    return meta;
+  }
+}

@@ -1,0 +1,2 @@
+/** Crash recovery: checkpoint loading, torn-write detection and log replay. */
+package io.ashlar.store.recovery;

@@ -1,0 +1,33 @@
+package io.ashlar.store.replica;
+
+import io.ashlar.store.ReplicaStore.Callback;
+import io.ashlar.store.ReplicaStore.ReadCallback;
+import io.ashlar.store.StoreCounters;
+import io.ashlar.store.format.LogEntry;
+import io.ashlar.store.map.Hold;
+import io.ashlar.store.map.MapCache;
+import java.util.List;
+
+/** A replica's port to its disk's log. Loop thread only; callbacks never run inside the call. */
+public interface ReplicaIo {
+  MapCache cache();
+
+  StoreCounters counters();
+
+  /**
+   * Appends entries without payloads. Takes ownership of the hold, which is null if the disk has
+   * failed.
+   */
+  void appendEntries(OpenReplica replica, List<LogEntry> entries, Hold hold, Callback done);
+
+  /** Appends blocks. Takes ownership of the hold and the run's payload. */
+  void appendRun(
+      OpenReplica replica, RunEntries entries, boolean reserved, Hold hold, Callback done);
+
+  void sync(Callback done);
+
+  void read(BlockLookup located, ReadCallback done);
+
+  /** Completes in a later loop iteration, with FAILED if the disk has failed by then. */
+  void completeLater(Callback done);
+}

@@ -1,0 +1,175 @@
+package io.ashlar.store.replica;
+
+import io.ashlar.model.Snapshot;
+import io.ashlar.store.format.LogEntry;
+import io.ashlar.store.map.Keeper;
+import io.ashlar.store.map.MapCache;
+import io.ashlar.store.map.VolumeMap;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The redirect-on-write snapshots of one replica on one disk. A replaced block moves to the map of
+ * the newest snapshot that contains it. A lookup tries the snapshot's map, then newer ones, then
+ * the volume's; a first hit newer than the snapshot is a hole.
+ *
+ * <p>Invariant: each stored block is in exactly one map, determined by versions alone, so there are
+ * no reference counts and moves need no log entries. Owned by the opening thread, then by the loop.
+ */
+public final class SnapshotChain implements Keeper {
+  /** A snapshot and its map. */
+  public static final class Layer {
+    public final Snapshot snapshot;
+    public final VolumeMap map;
+    private boolean merging;
+
+    private Layer(Snapshot snapshot, VolumeMap map) {
+      this.snapshot = snapshot;
+      this.map = map;
+    }
+
+    /** Whether it was deleted and is being merged. */
+    public boolean merging() {
+      return merging;
+    }
+  }
+
+  private final MapCache cache;
+  private final int replica;
+  private final TreeMap<Integer, Layer> all = new TreeMap<>();
+
+  SnapshotChain(MapCache cache, int replica) {
+    this.cache = cache;
+    this.replica = replica;
+  }
+
+  /** Oldest first, including those being merged. */
+  public Collection<Layer> all() {
+    return all.values();
+  }
+
+  /** Null if there is no such snapshot. */
+  Layer get(int number) {
+    return all.get(number);
+  }
+
+  /** The snapshots that are not deleted, oldest first. */
+  List<Snapshot> active() {
+    List<Snapshot> wanted = new ArrayList<>();
+    for (Layer layer : all.values()) {
+      if (!layer.merging) {
+        wanted.add(layer.snapshot);
+      }
+    }
+    return wanted;
+  }
+
+  /** Creates a snapshot and returns its empty map. */
+  public VolumeMap add(Snapshot snapshot) {
+    int number = snapshot.number();
+    Keeper older =
+        new Keeper() {
+          @Override
+          public boolean isEmpty() {
+            return newestBelow(number) == null;
+          }
+
+          @Override
+          public VolumeMap keeperOf(long version, long by) {
+            return keeper(newestBelow(number), version, by);
+          }
+        };
+    Layer layer = new Layer(snapshot, new VolumeMap(cache, replica, number, older));
+    all.put(number, layer);
+    return layer.map;
+  }
+
+  /** Marks a snapshot as deleted; it receives no more blocks. */
+  public void markDeleted(int number) {
+    all.get(number).merging = true;
+  }
+
+  /** Removes a snapshot and frees its remaining blocks. */
+  void remove(int number) {
+    all.remove(number).map.drop();
+  }
+
+  void drop() {
+    all.values().forEach(layer -> layer.map.drop());
+    all.clear();
+  }
+
+  /** The newest undeleted snapshot below this number, or null. */
+  private Layer newestBelow(int number) {
+    var entry = all.lowerEntry(number);
+    while (entry != null && entry.getValue().merging) {
+      entry = all.lowerEntry(entry.getKey());
+    }
+    return entry == null ? null : entry.getValue();
+  }
+
+  public Optional<Layer> newest() {
+    return Optional.ofNullable(newestBelow(Integer.MAX_VALUE));
+  }
+
+  /** Whether an older one may need what is in the map of this one. */
+  boolean hasOlder(int number) {
+    return newestBelow(number) != null;
+  }
+
+  @Override
+  public boolean isEmpty() {
+    return newestBelow(Integer.MAX_VALUE) == null;
+  }
+
+  @Override
+  public VolumeMap keeperOf(long version, long by) {
+    return all.isEmpty() ? null : keeper(newestBelow(Integer.MAX_VALUE), version, by);
+  }
+
+  /**
+   * A late or resync write may be older than the newest snapshots. Those contain the new block, so
+   * they are skipped.
+   */
+  private VolumeMap keeper(Layer newest, long version, long by) {
+    Layer layer = newest;
+    while (layer != null && by != 0 && layer.snapshot.version() >= by) {
+      layer = newestBelow(layer.snapshot.number());
+    }
+    return layer != null && version <= layer.snapshot.version() ? layer.map : null;
+  }
+
+  /**
+   * Other maps that the entry's block may have moved to, newest first. Blocks move only from the
+   * volume to snapshots, and from snapshots to older ones.
+   */
+  public List<VolumeMap> candidateMaps(LogEntry entry) {
+    List<VolumeMap> maps = new ArrayList<>();
+    var older = entry.snapshot() == 0 ? all : all.headMap(entry.snapshot(), false);
+    for (Layer layer : older.descendingMap().values()) {
+      if (layer.snapshot.version() >= entry.version()) {
+        maps.add(layer.map);
+      }
+    }
+    return maps;
+  }
+
+  /** The snapshot maps to search, in lookup order. */
+  List<VolumeMap> from(int number) {
+    List<VolumeMap> maps = new ArrayList<>();
+    all.tailMap(number, true).values().forEach(layer -> maps.add(layer.map));
+    return maps;
+  }
+
+  /** Data blocks that only snapshots reference. */
+  public long mappedBlocks() {
+    long blocks = 0;
+    for (Layer layer : all.values()) {
+      blocks += layer.map.mappedBlocks();
+    }
+    return blocks;
+  }
+}

@@ -1,0 +1,2 @@
+/** The background scrub for latent corruption. */
+package io.ashlar.store.scrub;
