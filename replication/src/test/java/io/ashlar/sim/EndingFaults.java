@@ -29,8 +29,8 @@ final class EndingFaults {
    * A member's process dies, and the newest bytes of its log rot before it is back. It may come
    * back without writes that it has acknowledged, and believe that it is clean; the others notice
    * it if all of the copy is on one disk. Of several disks each has to know by itself, which it
-   * does once it has been at rest for a while (docs/decisions/end-of-the-log.md). In half of the
-   * cases the coordinator dies as well, so that nobody remembers.
+   * does once it has been at rest for a while (docs/internals/store.md#torn-or-corrupt). In half of
+   * the cases the coordinator dies as well, so that nobody remembers.
    */
   void rottenEnd(SimRng end) {
     Membership membership = cluster.records().view().membership();
