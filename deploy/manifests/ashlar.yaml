@@ -19,6 +19,110 @@ metadata:
     # Node daemons mount volumes for other pods.
     pod-security.kubernetes.io/enforce: privileged
 ---
+# Source: ashlar/crds/ashlarbackups.yaml
+# The backups in all targets. Written by the controllers only.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: ashlarbackups.ashlar.io
+  annotations:
+    # Raise with every change: the controllers apply a definition only if it is newer.
+    ashlar.io/definition-revision: "1"
+spec:
+  group: ashlar.io
+  scope: Cluster
+  names:
+    kind: AshlarBackup
+    listKind: AshlarBackupList
+    plural: ashlarbackups
+    singular: ashlarbackup
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      additionalPrinterColumns:
+        - {name: Backup, type: string, jsonPath: .status.record.manifest.name}
+        - {name: Namespace, type: string, jsonPath: .status.record.manifest.volume.namespace}
+        - {name: Claim, type: string, jsonPath: .status.record.manifest.volume.claim}
+        - {name: Phase, type: string, jsonPath: .status.record.phase}
+        - {name: Handle, type: string, jsonPath: .status.record.manifest.id}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
+      schema:
+        openAPIV3Schema:
+          type: object
+          properties:
+            status:
+              type: object
+              x-kubernetes-preserve-unknown-fields: true
+              properties:
+                follows: {type: integer, format: int64, description: revision that the last write replaced}
+                record:
+                  type: object
+                  description: for the controllers only
+                  x-kubernetes-preserve-unknown-fields: true
+
+---
+# Source: ashlar/crds/ashlarbackuptargets.yaml
+# A bucket or directory for backups. Administrators write the spec.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: ashlarbackuptargets.ashlar.io
+  annotations:
+    # Raise with every change: the controllers apply a definition only if it is newer.
+    ashlar.io/definition-revision: "1"
+spec:
+  group: ashlar.io
+  scope: Cluster
+  names:
+    kind: AshlarBackupTarget
+    listKind: AshlarBackupTargetList
+    plural: ashlarbackuptargets
+    singular: ashlarbackuptarget
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      additionalPrinterColumns:
+        - {name: URL, type: string, jsonPath: .spec.url}
+        - {name: Available, type: boolean, jsonPath: .status.record.available}
+        - {name: Message, type: string, jsonPath: .status.record.message}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
+      schema:
+        openAPIV3Schema:
+          type: object
+          required: [spec]
+          properties:
+            metadata:
+              type: object
+              properties:
+                name: {type: string, maxLength: 63, pattern: "^[-a-z0-9]+$"}
+            spec:
+              type: object
+              required: [url]
+              properties:
+                url: {type: string, pattern: "^(s3|file)://", description: "s3://BUCKET/PREFIX, or file:///PATH on every node."}
+                endpoint: {type: string, description: "URL of an S3 server other than AWS."}
+                region: {type: string, description: "Required without an endpoint."}
+                ca: {type: string, description: "Certificates to trust, in PEM."}
+                secret: {type: string, description: "Holds AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY."}
+                rate: {type: string, description: "Bytes a second for each transfer, 200Mi by default. 0 is no limit."}
+                workloadIdentity: {type: boolean, default: false, description: "Use the identity of the node daemons instead of a secret."}
+                virtualHosted: {type: boolean, default: false, description: "Put the bucket in the host name of the endpoint."}
+                readOnly: {type: boolean, default: false, description: "Only restore from it."}
+                allowCrossNamespaceRestore: {type: boolean, default: false, description: "Let claims restore backups of other namespaces."}
+                pollSeconds: {type: integer, minimum: 1, maximum: 86400, default: 60, description: "How often it is listed."}
+            status:
+              type: object
+              x-kubernetes-preserve-unknown-fields: true
+              properties:
+                follows: {type: integer, format: int64, description: revision that the last write replaced}
+                record:
+                  type: object
+                  description: for the controllers only
+                  x-kubernetes-preserve-unknown-fields: true
+
+---
 # Source: ashlar/crds/ashlarclusters.yaml
 # What there is once in a cluster, its id.
 apiVersion: apiextensions.k8s.io/v1
@@ -158,6 +262,66 @@ spec:
         openAPIV3Schema:
           type: object
           properties:
+            status:
+              type: object
+              x-kubernetes-preserve-unknown-fields: true
+              properties:
+                follows: {type: integer, format: int64, description: revision that the last write replaced}
+                record:
+                  type: object
+                  description: for the controllers only
+                  x-kubernetes-preserve-unknown-fields: true
+
+---
+# Source: ashlar/crds/ashlarschedules.yaml
+# Recurring snapshots or backups. Administrators write the spec.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: ashlarschedules.ashlar.io
+  annotations:
+    # Raise with every change: the controllers apply a definition only if it is newer.
+    ashlar.io/definition-revision: "1"
+spec:
+  group: ashlar.io
+  scope: Cluster
+  names:
+    kind: AshlarSchedule
+    listKind: AshlarScheduleList
+    plural: ashlarschedules
+    singular: ashlarschedule
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      additionalPrinterColumns:
+        - {name: Cron, type: string, jsonPath: .spec.cron}
+        - {name: Target, type: string, jsonPath: .spec.target}
+        - {name: Last, type: date, jsonPath: .status.record.lastRun}
+        - {name: Message, type: string, jsonPath: .status.record.message}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
+      schema:
+        openAPIV3Schema:
+          type: object
+          required: [spec]
+          properties:
+            metadata:
+              type: object
+              properties:
+                name: {type: string, maxLength: 63, pattern: "^[-a-z0-9]+$"}
+            spec:
+              type: object
+              required: [cron]
+              properties:
+                cron: {type: string, description: "Five fields, a macro such as @daily, or @every 10m."}
+                timeZone: {type: string, description: "UTC by default."}
+                target: {type: string, description: "Without one, the schedule takes snapshots."}
+                namespace: {type: string, description: "Selects its claims."}
+                selector: {type: string, description: "Selects claims by label, as kubectl -l does."}
+                volumes: {type: array, items: {type: string}, description: "Names or ids, instead of claims. A trailing * matches any suffix."}
+                group: {type: boolean, default: false, description: "Take all selected volumes at one instant."}
+                keep: {type: integer, minimum: 1, maximum: 900, default: 7, description: "How many to keep of each volume."}
+                suspend: {type: boolean, default: false, description: "Neither create nor delete anything."}
             status:
               type: object
               x-kubernetes-preserve-unknown-fields: true
@@ -454,6 +618,9 @@ rules:
   - apiGroups: [ashlar.io]
     resources: [ashlarvolumes, ashlarnodes, ashlargraves, ashlarclusters, ashlarcontrollers]
     verbs: [get, list, watch, create, update, delete]
+  - apiGroups: [ashlar.io]
+    resources: [ashlarbackups, ashlarbackuptargets, ashlarschedules]
+    verbs: [get, list, watch, create, update, delete]
   # Helm does not upgrade definitions, so the controllers do.
   - apiGroups: [apiextensions.k8s.io]
     resources: [customresourcedefinitions]
@@ -463,6 +630,9 @@ rules:
       - ashlargraves.ashlar.io
       - ashlarclusters.ashlar.io
       - ashlarcontrollers.ashlar.io
+      - ashlarbackups.ashlar.io
+      - ashlarbackuptargets.ashlar.io
+      - ashlarschedules.ashlar.io
     verbs: [get, create, patch]
   # The roles of API users, and the sessions of kubectl ashlar.
   - apiGroups: [authorization.k8s.io]
@@ -615,6 +785,11 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [ashlar-encryption]
+    verbs: [get]
+  # Credentials of backup targets.
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: ["ashlar-backup"]
     verbs: [get]
   # Capacity objects, owned by the Deployment.
   - apiGroups: [storage.k8s.io]
@@ -1291,6 +1466,12 @@ spec:
         apiVersions: ["*"]
         operations: [CREATE, UPDATE, DELETE]
         resources: ["*"]
+    # Administrators write these.
+    excludeResourceRules:
+      - apiGroups: [ashlar.io]
+        apiVersions: ["*"]
+        operations: ["*"]
+        resources: [ashlarbackuptargets, ashlarschedules]
   validations:
     - expression: request.userInfo.username == "system:serviceaccount:ashlar:ashlar-controller"
       message: >-

@@ -131,6 +131,15 @@ podPlacement:
   # On the controllers' pods. It is the kubelet's port number, which the firewalls of managed control planes leave open.
   port: 10250
 
+# See docs/guides/backup.md.
+backup:
+  # Secrets in this namespace that targets and restores may name.
+  secretNames: [ashlar-backup]
+  # A directory of every node, with a shared file system at or below it. Targets see it as file:///backup.
+  hostPath: ""
+  # For the node daemons' workload identity, such as eks.amazonaws.com/role-arn.
+  serviceAccountAnnotations: {}
+
 # Kubernetes login to Vault or OpenBao, for Secrets with a vault-role. See docs/guides/encryption.md.
 vault:
   # The only address at which the daemons log in, such as https://vault.example:8200.

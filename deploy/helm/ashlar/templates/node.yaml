@@ -5,6 +5,9 @@ metadata:
   name: ashlar-node
   namespace: {{ .Release.Namespace }}
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+  {{- with (.Values.backup).serviceAccountAnnotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 automountServiceAccountToken: false
 ---
 apiVersion: apps/v1
@@ -120,6 +123,9 @@ spec:
             {{- end }}
             - {name: identity, mountPath: /var/run/secrets/ashlar.io, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            {{- if (.Values.backup).hostPath }}
+            - {name: backup, mountPath: /backup, mountPropagation: HostToContainer}
+            {{- end }}
             {{- if (.Values.vault).address }}
             - {name: vault, mountPath: /vault, readOnly: true}
             {{- end }}
@@ -168,6 +174,9 @@ spec:
           hostPath: {path: {{ $modules }}}
         {{- end }}
         - {name: tmp, emptyDir: {}}
+        {{- with (.Values.backup).hostPath }}
+        - {name: backup, hostPath: {path: {{ quote . }}}}
+        {{- end }}
         {{- if (.Values.vault).address }}
         {{- include "ashlar.vaultVolume" . | nindent 8 }}
         {{- end }}

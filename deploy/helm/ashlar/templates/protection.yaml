@@ -13,6 +13,12 @@ spec:
         apiVersions: ["*"]
         operations: [CREATE, UPDATE, DELETE]
         resources: ["*"]
+    # Administrators write these.
+    excludeResourceRules:
+      - apiGroups: [ashlar.io]
+        apiVersions: ["*"]
+        operations: ["*"]
+        resources: [ashlarbackuptargets, ashlarschedules]
   validations:
     - expression: request.userInfo.username == "system:serviceaccount:{{ .Release.Namespace }}:ashlar-controller"
       message: >-

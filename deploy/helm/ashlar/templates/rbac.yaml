@@ -9,6 +9,9 @@ rules:
   - apiGroups: [ashlar.io]
     resources: [ashlarvolumes, ashlarnodes, ashlargraves, ashlarclusters, ashlarcontrollers]
     verbs: [get, list, watch, create, update, delete]
+  - apiGroups: [ashlar.io]
+    resources: [ashlarbackups, ashlarbackuptargets, ashlarschedules]
+    verbs: [get, list, watch, create, update, delete]
   # Helm does not upgrade definitions, so the controllers do.
   - apiGroups: [apiextensions.k8s.io]
     resources: [customresourcedefinitions]
@@ -18,6 +21,9 @@ rules:
       - ashlargraves.ashlar.io
       - ashlarclusters.ashlar.io
       - ashlarcontrollers.ashlar.io
+      - ashlarbackups.ashlar.io
+      - ashlarbackuptargets.ashlar.io
+      - ashlarschedules.ashlar.io
     verbs: [get, create, patch]
   # The roles of API users, and the sessions of kubectl ashlar.
   - apiGroups: [authorization.k8s.io]
@@ -148,6 +154,13 @@ rules:
     resources: [secrets]
     resourceNames: [ashlar-encryption]
     verbs: [get]
+  {{- with dig "secretNames" (list "ashlar-backup") (.Values.backup | default dict) }}
+  # Credentials of backup targets.
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: {{ toJson . }}
+    verbs: [get]
+  {{- end }}
   # Capacity objects, owned by the Deployment.
   - apiGroups: [storage.k8s.io]
     resources: [csistoragecapacities]

@@ -2,6 +2,8 @@ package io.ashlar.controller;
 
 import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.admission.ReplicaLocations;
+import io.ashlar.controller.backup.BackupEnvironment;
+import io.ashlar.controller.backup.StandaloneEnvironment;
 import io.ashlar.controller.csi.ClaimLabels;
 import io.ashlar.controller.keys.ClusterKeyStore;
 import io.ashlar.controller.kubernetes.PodPlacement;
@@ -64,6 +66,10 @@ interface Backend extends AutoCloseable {
 
   default ClaimUsers claimUsers() {
     return ClaimUsers.UNKNOWN;
+  }
+
+  default BackupEnvironment backupEnvironment() {
+    return new StandaloneEnvironment();
   }
 
   @Override

@@ -4,6 +4,10 @@ import io.ashlar.controller.ControllerConfig.BackendConfig;
 import io.ashlar.controller.api.ApiContext;
 import io.ashlar.controller.api.ApiServer;
 import io.ashlar.controller.api.ClusterStatus;
+import io.ashlar.controller.backup.BackupContext;
+import io.ashlar.controller.backup.BackupLoops;
+import io.ashlar.controller.backup.Catalog;
+import io.ashlar.controller.backup.CsiBackups;
 import io.ashlar.controller.csi.ControllerService;
 import io.ashlar.controller.csi.GroupControllerService;
 import io.ashlar.controller.csi.SnapshotMetadataService;
@@ -22,6 +26,7 @@ import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.NodesService;
 import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.nodes.VolumesService;
+import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.reconcile.Cluster;
@@ -175,6 +180,14 @@ public final class Controller implements AutoCloseable {
                 leadership::problems,
                 () -> peers(config, controllers.get()),
                 tls));
+    BackupContext backups =
+        new BackupContext(
+            work,
+            part(new Catalog(store, features::reached)),
+            agents::channelTo,
+            backend.backupEnvironment(),
+            new Events(Optional.of(supervision.eventLog())));
+    BackupLoops backupLoops = startBackups(backups, leadership);
     StatusMapper status = new StatusMapper();
     control =
         part(
@@ -183,12 +196,17 @@ public final class Controller implements AutoCloseable {
                 tls,
                 services(nodesService, reports, trust, cluster, keys),
                 new CallInterceptor(status, CallObserver.NONE)));
-    http = part(new HttpEndpoint(config.httpListen().address(), metrics::scrape, ready::get));
+    http =
+        part(
+            new HttpEndpoint(
+                config.httpListen().address(),
+                () -> metrics.scrape() + backupLoops.scrape(),
+                ready::get));
     part(new CsiServer(
             config.csiEndpoint(),
             List.of(
                 new IdentityService(version(), ready::get),
-                new ControllerService(work),
+                new ControllerService(work, Optional.of(new CsiBackups(backups))),
                 new GroupControllerService(work),
                 new SnapshotMetadataService(work)),
             new CallInterceptor(status, metrics)))
@@ -203,7 +221,8 @@ public final class Controller implements AutoCloseable {
             new NodeStats(agents::channelTo),
             reports,
             backend.orchestrator().map(Orchestrator::claims),
-            backend.claimUsers());
+            backend.claimUsers(),
+            backups.waiting(API_WAIT));
     api =
         part(
             new ApiServer(
@@ -215,6 +234,18 @@ public final class Controller implements AutoCloseable {
         control.port(),
         http.port(),
         config.api().socket());
+  }
+
+  private BackupLoops startBackups(BackupContext backups, Leadership leadership) {
+    BackupLoops loops = part(new BackupLoops(backups, leadership::leads));
+    Periodic periodic = part(new Periodic());
+    periodic.every(
+        TICK,
+        "backup-caches",
+        () -> backups.catalog().refresh(clock, backups.work().cluster().clock().age().era()));
+    periodic.every(TICK, "backups", loops::scan);
+    periodic.every(TICK.multipliedBy(30), "backup-metrics", loops::refreshMetrics);
+    return loops;
   }
 
   private static ClusterStatus status(

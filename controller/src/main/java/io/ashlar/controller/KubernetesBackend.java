@@ -3,6 +3,7 @@ package io.ashlar.controller;
 import io.ashlar.controller.ControllerConfig.BackendConfig;
 import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.admission.ReplicaLocations;
+import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.csi.ClaimLabels;
 import io.ashlar.controller.keys.ClusterKeyStore;
 import io.ashlar.controller.kubernetes.AuthoritySecret;
@@ -110,6 +111,11 @@ final class KubernetesBackend implements Backend {
   @Override
   public ClaimUsers claimUsers() {
     return pods;
+  }
+
+  @Override
+  public BackupEnvironment backupEnvironment() {
+    return orchestrator.backupEnvironment();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.ashlar.controller.api;
 
 import io.ashlar.control.v1.NodeStatsReply;
+import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.csi.VolumeWork;
 import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.nodes.NodeStatus;
@@ -22,6 +23,7 @@ import java.util.function.Supplier;
  *
  * @param trust of the daemons; empty if they use plain text
  * @param claims empty without an orchestrator
+ * @param backups null if backups are not served
  */
 public record ApiContext(
     VolumeWork work,
@@ -31,7 +33,8 @@ public record ApiContext(
     NodeStats stats,
     ControllerReports reports,
     Optional<Claims> claims,
-    ClaimUsers pods) {
+    ClaimUsers pods,
+    BackupContext backups) {
   /** With only the metadata store as a source. */
   static ApiContext withoutTelemetry(
       VolumeWork work, Optional<Trust> trust, Supplier<ClusterStatus> status) {
@@ -44,7 +47,8 @@ public record ApiContext(
         new NodeStats(none),
         new ControllerReports(new EventLog(Optional.empty()), Map::of, List::of, Optional.empty()),
         Optional.empty(),
-        ClaimUsers.UNKNOWN);
+        ClaimUsers.UNKNOWN,
+        null);
   }
 
   Cluster cluster() {

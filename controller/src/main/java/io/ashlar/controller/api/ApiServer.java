@@ -1,6 +1,12 @@
 package io.ashlar.controller.api;
 
 import io.ashlar.controller.access.Authenticator;
+import io.ashlar.controller.backup.BackupContext;
+import io.ashlar.controller.backup.Backups;
+import io.ashlar.controller.backup.Images;
+import io.ashlar.controller.backup.Restores;
+import io.ashlar.controller.backup.Schedules;
+import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.csi.VolumeWork;
 import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.telemetry.EventLog;
@@ -104,7 +110,19 @@ public final class ApiServer implements AutoCloseable {
     all.add(new IoResource(context));
     all.add(new EventsResource(context));
     all.add(new SessionResource());
+    if (context.backups() != null) {
+      all.addAll(backupResources(context, context.backups()));
+    }
     return all;
+  }
+
+  static List<Resource> backupResources(ApiContext context, BackupContext backups) {
+    return List.of(
+        new BackupsResource(context, new Backups(backups)),
+        new TargetsResource(new Targets(backups)),
+        new SchedulesResource(new Schedules(backups)),
+        new RestoresResource(context, new Restores(backups)),
+        new ImagesResource(context, new Images(backups)));
   }
 
   private static List<Resource> coreResources(ApiContext context) {

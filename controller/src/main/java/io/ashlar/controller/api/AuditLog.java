@@ -19,6 +19,7 @@ record AuditLog(EventLog events) {
   private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
   private static final String BODY = "audit.body";
   private static final String VOLUME = "audit.volume";
+  private static final String ROUTINE = "audit.routine";
 
   /** An allowlist, so that a new field with a secret is not logged by default. */
   private static final Set<String> FIELDS =
@@ -37,10 +38,22 @@ record AuditLog(EventLog events) {
           "path",
           "erase",
           "draining",
-          "readOnly");
+          "readOnly",
+          "backup",
+          "target",
+          "standby",
+          "now",
+          "force",
+          "cron",
+          "keep");
 
   static void noteBody(Context exchange, ObjectNode body) {
     exchange.attribute(BODY, " " + body.retain(FIELDS));
+  }
+
+  /** One of thousands of requests of a transfer: it is logged, but is no event. */
+  static void noteRoutine(Context exchange) {
+    exchange.attribute(ROUTINE, "routine");
   }
 
   /** Lists the change among this volume's events. */
@@ -62,7 +75,9 @@ record AuditLog(EventLog events) {
         outcome,
         request);
     // Neither polling nor users without the role may push other events out.
-    if (!outcome.equals("in-progress") && caller.role() == Role.ADMIN) {
+    if (!outcome.equals("in-progress")
+        && caller.role() == Role.ADMIN
+        && noted(exchange, ROUTINE).isEmpty()) {
       events.add(
           ClusterEvent.newBuilder()
               .setUser(caller.user())

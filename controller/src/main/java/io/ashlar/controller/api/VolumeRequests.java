@@ -116,6 +116,19 @@ final class VolumeRequests {
     }
   }
 
+  /** For a volume that a backup or an image will fill. */
+  static CreateVolumeRequest blank(
+      String name, Long sizeBytes, String fileSystem, Map<String, String> parameters) {
+    requireName(name);
+    requireSize(sizeBytes);
+    return CreateVolumeRequest.newBuilder()
+        .setName(name)
+        .setCapacityRange(exactly(sizeBytes))
+        .putAllParameters(texts(parameters))
+        .addVolumeCapabilities(capability(fileSystem))
+        .build();
+  }
+
   private static void requireSize(Long sizeBytes) {
     if (sizeBytes == null || sizeBytes <= 0) {
       throw invalid("sizeBytes is %s: want a number above 0", sizeBytes);

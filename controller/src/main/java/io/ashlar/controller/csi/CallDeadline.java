@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * Until when a handler waits: a little less than its caller does, so that the caller still gets a
  * text. The work does not end with the wait.
  */
-final class CallDeadline {
+public final class CallDeadline {
   private static final Duration MARGIN = Duration.ofMillis(200);
 
   private final long endNanos;
@@ -29,7 +29,7 @@ final class CallDeadline {
     return new CallDeadline(System.nanoTime() + waitNanos);
   }
 
-  long leftNanos() {
+  public long leftNanos() {
     return endNanos - System.nanoTime();
   }
 

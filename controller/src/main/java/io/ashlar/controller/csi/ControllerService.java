@@ -1,6 +1,7 @@
 package io.ashlar.controller.csi;
 
 import com.google.protobuf.Int64Value;
+import io.ashlar.backup.Manifest;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.HealthReport;
@@ -42,13 +43,16 @@ import io.ashlar.csi.v1.ListSnapshotsRequest;
 import io.ashlar.csi.v1.ListSnapshotsResponse;
 import io.ashlar.csi.v1.ListVolumesRequest;
 import io.ashlar.csi.v1.ListVolumesResponse;
+import io.ashlar.csi.v1.Snapshot;
 import io.ashlar.csi.v1.ValidateVolumeCapabilitiesRequest;
 import io.ashlar.csi.v1.ValidateVolumeCapabilitiesResponse;
 import io.ashlar.csi.v1.Volume;
 import io.ashlar.csi.v1.VolumeCapability;
 import io.ashlar.csi.v1.VolumeContentSource;
 import io.grpc.stub.StreamObserver;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -85,8 +89,15 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
   private final VolumeChanges changes;
   private final Publishing publishing;
   private final Snapshots snapshots;
+  private final Optional<BackupHandler> backups;
 
+  /** Without backups. */
   public ControllerService(VolumeWork work) {
+    this(work, Optional.empty());
+  }
+
+  public ControllerService(VolumeWork work, Optional<BackupHandler> backups) {
+    this.backups = backups;
     this.work = work;
     this.space = work.cluster().placement().space();
     this.creation = new VolumeCreation(work);
@@ -121,7 +132,10 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
   @Override
   public void createVolume(
       CreateVolumeRequest request, StreamObserver<CreateVolumeResponse> observer) {
-    VolumeRecord created = creation.create(request);
+    VolumeRecord created =
+        backupsFor(request.getVolumeContentSource().getSnapshot().getSnapshotId())
+            .map(it -> it.restore(request))
+            .orElseGet(() -> creation.create(request));
     answer(observer, CreateVolumeResponse.newBuilder().setVolume(volume(created)).build());
   }
 
@@ -269,6 +283,12 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
             .setVolumeId(record.id().value())
             .setCapacityBytes(record.spec().sizeBytes());
     record.source().ifPresent(source -> volume.setContentSource(content(source)));
+    record
+        .spec()
+        .restore()
+        .map(it -> it.source().id())
+        .filter(Manifest::isId)
+        .ifPresent(id -> volume.getContentSourceBuilder().getSnapshotBuilder().setSnapshotId(id));
     return volume.build();
   }
 
@@ -320,17 +340,30 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
   @Override
   public void createSnapshot(
       CreateSnapshotRequest request, StreamObserver<CreateSnapshotResponse> observer) {
-    SnapshotMessages.requireNoParameters(request.getParametersMap());
-    Snapshots.Taken taken = snapshots.create(request.getSourceVolumeId(), request.getName());
-    answer(
-        observer,
-        CreateSnapshotResponse.newBuilder().setSnapshot(SnapshotMessages.of(taken)).build());
+    Map<String, String> parameters = new HashMap<>(request.getParametersMap());
+    Optional<String> target = backups.map(_ -> parameters.remove(BackupHandler.TARGET));
+    SnapshotMessages.requireNoParameters(parameters);
+    Requests.requireName(request.getName());
+    Requests.requireVolumeId(request.getSourceVolumeId());
+    Snapshot snapshot =
+        target
+            .map(
+                it ->
+                    backups
+                        .orElseThrow()
+                        .create(request.getName(), request.getSourceVolumeId(), it))
+            .orElseGet(
+                () ->
+                    SnapshotMessages.of(
+                        snapshots.create(request.getSourceVolumeId(), request.getName())));
+    answer(observer, CreateSnapshotResponse.newBuilder().setSnapshot(snapshot).build());
   }
 
   @Override
   public void deleteSnapshot(
       DeleteSnapshotRequest request, StreamObserver<DeleteSnapshotResponse> observer) {
-    snapshots.delete(request.getSnapshotId());
+    String id = request.getSnapshotId();
+    backupsFor(id).ifPresentOrElse(it -> it.delete(id), () -> snapshots.delete(id));
     answer(observer, DeleteSnapshotResponse.getDefaultInstance());
   }
 
@@ -352,6 +385,7 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
         ListSnapshotsResponse.newBuilder().setNextToken(page.nextToken());
     page.entries()
         .forEach(taken -> response.addEntriesBuilder().setSnapshot(SnapshotMessages.of(taken)));
+    backup(request.getSnapshotId()).ifPresent(it -> response.addEntriesBuilder().setSnapshot(it));
     answer(observer, response.build());
   }
 
@@ -359,8 +393,17 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
   public void getSnapshot(
       GetSnapshotRequest request, StreamObserver<GetSnapshotResponse> observer) {
     Requests.requireSnapshotId(request.getSnapshotId());
-    Snapshots.Taken taken = snapshots.require(request.getSnapshotId());
-    answer(
-        observer, GetSnapshotResponse.newBuilder().setSnapshot(SnapshotMessages.of(taken)).build());
+    Snapshot snapshot =
+        backup(request.getSnapshotId())
+            .orElseGet(() -> SnapshotMessages.of(snapshots.require(request.getSnapshotId())));
+    answer(observer, GetSnapshotResponse.newBuilder().setSnapshot(snapshot).build());
+  }
+
+  private Optional<BackupHandler> backupsFor(String snapshotId) {
+    return backups.filter(_ -> Manifest.isId(snapshotId));
+  }
+
+  private Optional<Snapshot> backup(String snapshotId) {
+    return backupsFor(snapshotId).flatMap(it -> it.find(snapshotId));
   }
 }

@@ -14,9 +14,12 @@ record DataKeys(VolumeWork work) {
    * asks has to have the wrapping key, too.
    */
   Optional<WrappedKey> forNew(
-      Map<String, String> secrets, Optional<VolumeSource> source, boolean encrypted) {
-    Optional<WrappedKey> its = source.flatMap(it -> it.volume().key());
-    if (source.isPresent() && its.isPresent() != encrypted) {
+      Map<String, String> secrets,
+      Optional<VolumeSource> source,
+      Optional<WrappedKey> ofBackup,
+      boolean encrypted) {
+    Optional<WrappedKey> its = source.flatMap(it -> it.volume().key()).or(() -> ofBackup);
+    if ((source.isPresent() || its.isPresent()) && its.isPresent() != encrypted) {
       throw Requests.invalid(
           "the source is %s: the new one has to be, too (ashlar.io/encryption)",
           its.isPresent() ? "encrypted" : "not encrypted");

@@ -35,12 +35,14 @@ final class NewVolumeSettings {
    *
    * @param parameters of the request, normalised
    * @param template the volume whose settings are inherited
+   * @param defaults inherited if there is no template
    */
   NewVolumeSettings(
       VolumeWork work,
       CreateVolumeRequest request,
       SortedMap<String, String> parameters,
-      Optional<VolumeRecord> template) {
+      Optional<VolumeRecord> template,
+      Map<String, String> defaults) {
     this.work = work;
     this.request = request;
     this.parameters = parameters;
@@ -54,7 +56,13 @@ final class NewVolumeSettings {
     labels = Parameters.ofClaim(claim.map(ClaimState::labels).orElse(Map.of()));
     effective =
         Parameters.of(
-            template.map(it -> Parameters.inherited(it, parameters)).orElse(parameters), labels);
+            template
+                .map(it -> Parameters.inherited(it, parameters))
+                .orElseGet(
+                    () ->
+                        Parameters.inherited(
+                            ParameterParser.normalise("parameter", defaults), parameters)),
+            labels);
   }
 
   boolean encryption() {

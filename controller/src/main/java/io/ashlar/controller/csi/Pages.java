@@ -44,7 +44,7 @@ public record Pages<T>(List<T> entries, String nextToken) {
    * @param place text that tells an entry from all others
    * @param isPlace whether a text may be one
    */
-  static <T> Pages<T> page(
+  public static <T> Pages<T> page(
       Stream<T> all,
       Function<T, String> place,
       Predicate<String> isPlace,

@@ -66,11 +66,16 @@ record Parameters(
 
   /** The values of a clone's source, except where the clone has its own. */
   static SortedMap<String, String> inherited(VolumeRecord source, Map<String, String> own) {
-    SortedMap<String, String> values = ofVolume(source);
+    return inherited(ofVolume(source), own);
+  }
+
+  static SortedMap<String, String> inherited(Map<String, String> source, Map<String, String> own) {
+    SortedMap<String, String> values = new TreeMap<>(source);
     values.remove(HINT_PRIMARY.key());
     values.putAll(own);
     if (!own.containsKey(FAILURE_MODE.key())
-        && source.spec().failureMode().tolerance() > Integer.parseInt(REPLICAS.in(values))) {
+        && failureMode(FAILURE_MODE.in(source)).tolerance()
+            > Integer.parseInt(REPLICAS.in(values))) {
       values.put(FAILURE_MODE.key(), REPLICAS.in(values));
     }
     return values;

@@ -8,6 +8,7 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeUse;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.csi.v1.ControllerPublishVolumeRequest;
 import io.ashlar.csi.v1.ControllerUnpublishVolumeRequest;
@@ -91,6 +92,7 @@ public final class Publishing {
   private Optional<VolumeRecord> tryAttach(String volumeId, NodeStatus node, Wanted wanted) {
     Versioned<VolumeRecord> volume = work.require(volumeId);
     VolumeRecord record = volume.value();
+    RestoreChanges.requireFinished(record);
     if (record.operations().fencing().isPresent()) {
       return Optional.empty();
     }

@@ -44,7 +44,9 @@ final class SnapshotMessages {
             .sorted()
             .toList();
     if (!unknown.isEmpty()) {
-      throw Requests.invalid("a snapshot class has no parameters, but here are %s", unknown);
+      throw Requests.invalid(
+          "unknown snapshot parameters %s: the only one is %s, and groups have none",
+          unknown, BackupHandler.TARGET);
     }
   }
 }

@@ -6,6 +6,7 @@ import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
 import java.util.List;
 import java.util.Optional;
@@ -109,6 +110,7 @@ public final class Snapshots {
   }
 
   static void requirePossible(VolumeRecord record) {
+    RestoreChanges.requireConsistent(record);
     if (record.membership().rollback() != 0) {
       throw new RefusedException(
           Kind.WRONG_STATE,
@@ -229,7 +231,7 @@ public final class Snapshots {
     return named.isEmpty() ? require(idOrName) : named.getFirst();
   }
 
-  Taken require(String snapshotId) {
+  public Taken require(String snapshotId) {
     return find(snapshotId)
         .orElseThrow(
             () -> new RefusedException(Kind.NOT_FOUND, "snapshot '%s' does not exist", snapshotId));

@@ -8,6 +8,7 @@ import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.ControllerExpandVolumeRequest;
@@ -125,6 +126,7 @@ public final class VolumeChanges {
   }
 
   private static VolumeRecord rollingBack(VolumeRecord record, VolumeSnapshot to) {
+    RestoreChanges.requireFinished(record);
     if (record.membership().rollback() == to.number()) {
       return record;
     }

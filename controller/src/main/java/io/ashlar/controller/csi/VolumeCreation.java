@@ -46,7 +46,8 @@ public final class VolumeCreation {
       String name,
       List<VolumeUse> uses,
       SortedMap<String, String> parameters,
-      CreateVolumeRequest request) {}
+      CreateVolumeRequest request,
+      Optional<VolumeSeed> seed) {}
 
   /** Answers when the volume is there. */
   public VolumeRecord create(CreateVolumeRequest request) {
@@ -55,7 +56,15 @@ public final class VolumeCreation {
 
   /** Likewise, with the settings of {@code template} in place of the defaults. */
   public VolumeRecord create(CreateVolumeRequest request, Optional<VolumeRecord> template) {
-    Wanted wanted = wanted(request);
+    return create(wanted(request, Optional.empty()), template);
+  }
+
+  /** Returns an empty volume that cannot be published until it is filled. */
+  public VolumeRecord create(CreateVolumeRequest request, VolumeSeed seed) {
+    return create(wanted(request, Optional.of(seed)), Optional.empty());
+  }
+
+  private VolumeRecord create(Wanted wanted, Optional<VolumeRecord> template) {
     String key = VolumeKeys.ofName(wanted.name);
     CallDeadline deadline = work.deadline();
     while (true) {
@@ -71,7 +80,7 @@ public final class VolumeCreation {
     }
   }
 
-  private Wanted wanted(CreateVolumeRequest request) {
+  private Wanted wanted(CreateVolumeRequest request, Optional<VolumeSeed> seed) {
     Requests.requireName(request.getName());
     List<VolumeUse> uses = Uses.require(request.getVolumeCapabilitiesList());
     Requests.requireSmall("secrets", request.getSecretsMap());
@@ -81,7 +90,7 @@ public final class VolumeCreation {
     }
     SortedMap<String, String> parameters = Parameters.ofClass(request.getParametersMap());
     parameters.putAll(Parameters.mutable(request.getMutableParamsMap()));
-    return new Wanted(request.getName(), uses, parameters, request);
+    return new Wanted(request.getName(), uses, parameters, request, seed);
   }
 
   /** Of another volume a snapshot is taken first, which goes when nobody needs it any more. */
@@ -129,7 +138,12 @@ public final class VolumeCreation {
   /** Places the copies and writes the record; empty if another call was faster. */
   private Optional<VolumeRecord> begin(String key, Wanted wanted, Optional<VolumeRecord> template) {
     NewVolumeSettings settings =
-        new NewVolumeSettings(work, wanted.request, wanted.parameters, template);
+        new NewVolumeSettings(
+            work,
+            wanted.request,
+            wanted.parameters,
+            template,
+            wanted.seed.map(VolumeSeed::defaults).orElse(Map.of()));
     Optional<VolumeSource> source = source(wanted);
     VolumeSpec spec =
         settings.spec(sizeBytes(wanted.request, wanted.uses, source), wanted.uses, source);
@@ -153,11 +167,15 @@ public final class VolumeCreation {
     VolumeRecord blank =
         VolumeRecord.wanted(
             VolumeKeys.newId(spec.name(), (int) work.cluster().rng().nextLong()),
-            spec,
+            wanted.seed.map(it -> spec.withRestore(it.restore())).orElse(spec),
             work.cluster().rng().nextLong(),
             members,
             new DataKeys(work)
-                .forNew(wanted.request.getSecretsMap(), source, settings.encryption()));
+                .forNew(
+                    wanted.request.getSecretsMap(),
+                    source,
+                    wanted.seed.flatMap(VolumeSeed::key),
+                    settings.encryption()));
     VolumeRecord record =
         source
             .map(it -> blank.from(it.content(), it.info()))
@@ -207,7 +225,10 @@ public final class VolumeCreation {
     if (old.sizeBytes() < range.getRequiredBytes() || tooLarge) {
       throw differs(wanted.name, "its size, " + old.sizeBytes() + " bytes");
     }
-    if (!isFrom(existing.source(), wanted.request.getVolumeContentSource())) {
+    if (!isFrom(existing.source(), wanted.request.getVolumeContentSource())
+        || !old.restore()
+            .map(it -> it.source().id())
+            .equals(wanted.seed.map(it -> it.restore().source().id()))) {
       throw differs(wanted.name, "what it was made from");
     }
     if (!old.parameters().equals(wanted.parameters)) {

@@ -5,6 +5,7 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -36,7 +37,7 @@ public final class VolumeDeletion {
     String key = found.get().key();
     // Who repeats a call has the revision from before the first one.
     OptionalLong expected = found.get().value().deleted() ? OptionalLong.empty() : atRevision;
-    var _ = work.update(volumeId, expected, VolumeDeletion::deleting);
+    var _ = work.update(volumeId, expected, record -> deleting(RestoreChanges.released(record)));
     var _ =
         work.await(
             key,

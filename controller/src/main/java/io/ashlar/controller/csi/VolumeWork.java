@@ -56,7 +56,7 @@ public record VolumeWork(
         : this;
   }
 
-  CallDeadline deadline() {
+  public CallDeadline deadline() {
     return CallDeadline.ofCall(longestWait);
   }
 

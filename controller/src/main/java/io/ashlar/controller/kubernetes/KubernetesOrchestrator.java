@@ -1,5 +1,6 @@
 package io.ashlar.controller.kubernetes;
 
+import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.orchestrator.DrainGuards;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -13,6 +14,7 @@ public final class KubernetesOrchestrator implements AutoCloseable {
   private final Optional<KubernetesDrainGuards> guards;
   private final KubernetesEvents events;
   private final Orchestrator ports;
+  private final BackupEnvironment backupEnvironment;
 
   /**
    * Blocks until the informers are filled.
@@ -23,6 +25,7 @@ public final class KubernetesOrchestrator implements AutoCloseable {
       KubernetesClient client, String namespace, Optional<String> guardTemplate) {
     machines = new KubernetesMachines(client, guardTemplate.isPresent());
     bindings = new Bindings(client);
+    backupEnvironment = new KubernetesBackupEnvironment(client, namespace, bindings);
     claims = new KubernetesClaims(client, bindings);
     guards = guardTemplate.map(name -> new KubernetesDrainGuards(client, namespace, name));
     events = new KubernetesEvents(client, bindings);
@@ -37,6 +40,10 @@ public final class KubernetesOrchestrator implements AutoCloseable {
 
   public Orchestrator ports() {
     return ports;
+  }
+
+  public BackupEnvironment backupEnvironment() {
+    return backupEnvironment;
   }
 
   @Override

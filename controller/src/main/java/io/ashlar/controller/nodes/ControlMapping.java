@@ -13,6 +13,7 @@ import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.Publication;
 import io.ashlar.controller.state.StoreAge;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.MembershipRecovery.Copy;
 import io.ashlar.model.NodeId;
@@ -91,6 +92,7 @@ final class ControlMapping {
         .setMembership(membership(record, address))
         .setFormat(FormatState.valueOf(record.format().name()))
         .setFsType(record.fsType())
+        .setRestoring(RestoreChanges.active(record).isPresent())
         .setSectorBytes(Integer.parseInt(VolumeParameter.SECTOR_SIZE.in(record.spec().settings())))
         .setReadOnly(record.publication().map(Publication::readOnly).orElse(false))
         .setCompression(record.spec().compression().text())

@@ -1,5 +1,6 @@
 package io.ashlar.controller.state;
 
+import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.StoredAs;
@@ -27,6 +28,7 @@ import java.util.TreeMap;
  * @param allowedTopologies of the class; a node has to match one of them under fixed-topology
  * @param claim as last processed: only labels that differ from these are applied
  * @param requestedBytes the request that {@code sizeBytes} was rounded up from, if it was
+ * @param restore present if a backup or an image fills the volume, or has filled it
  */
 public record VolumeSpec(
     @StoredAs("name") String name,
@@ -40,7 +42,8 @@ public record VolumeSpec(
     @StoredAs(value = "settings", since = 2) Map<String, String> settings,
     @StoredAs(value = "allowedTopologies", since = 2) List<Map<String, String>> allowedTopologies,
     @StoredAs(value = "claim", since = 2) Optional<ClaimState> claim,
-    @StoredAs(value = "requestedBytes", since = 2) Optional<Long> requestedBytes) {
+    @StoredAs(value = "requestedBytes", since = 2) Optional<Long> requestedBytes,
+    @StoredAs(value = "restore", since = 2) Optional<Restore> restore) {
   /** The feature level that settings, allowed topologies and the claim need. */
   public static final int SETTINGS_LEVEL = 2;
 
@@ -53,6 +56,7 @@ public record VolumeSpec(
     allowedTopologies = List.copyOf(Objects.requireNonNullElse(allowedTopologies, List.of()));
     claim = Objects.requireNonNullElse(claim, Optional.empty());
     requestedBytes = Objects.requireNonNullElse(requestedBytes, Optional.empty());
+    restore = Objects.requireNonNullElse(restore, Optional.empty());
   }
 
   /** With default placement and no claim. */
@@ -76,7 +80,6 @@ public record VolumeSpec(
         uses,
         Map.of(),
         List.of(),
-        Optional.empty(),
         Optional.empty());
   }
 
@@ -105,6 +108,7 @@ public record VolumeSpec(
         settings,
         allowedTopologies,
         claim,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -135,7 +139,8 @@ public record VolumeSpec(
         settings,
         allowedTopologies,
         claim,
-        Optional.of(requested).filter(it -> it > 0 && it < next));
+        Optional.of(requested).filter(it -> it > 0 && it < next),
+        restore);
   }
 
   public VolumeSpec withCopies(int nextReplicas, FailureMode nextMode) {
@@ -151,7 +156,8 @@ public record VolumeSpec(
         settings,
         allowedTopologies,
         claim,
-        requestedBytes);
+        requestedBytes,
+        restore);
   }
 
   public VolumeSpec withCompression(Compression next) {
@@ -167,7 +173,8 @@ public record VolumeSpec(
         settings,
         allowedTopologies,
         claim,
-        requestedBytes);
+        requestedBytes,
+        restore);
   }
 
   public VolumeSpec withSettings(Map<String, String> next) {
@@ -183,7 +190,25 @@ public record VolumeSpec(
         next,
         allowedTopologies,
         claim,
-        requestedBytes);
+        requestedBytes,
+        restore);
+  }
+
+  public VolumeSpec withRestore(Restore next) {
+    return new VolumeSpec(
+        name,
+        sizeBytes,
+        replicas,
+        failureMode,
+        compression,
+        parameters,
+        labels,
+        uses,
+        settings,
+        allowedTopologies,
+        claim,
+        requestedBytes,
+        Optional.of(next));
   }
 
   /** Records that the labels of a claim were processed, and which of them were applied. */
@@ -202,7 +227,8 @@ public record VolumeSpec(
         settings,
         allowedTopologies,
         Optional.of(next),
-        requestedBytes);
+        requestedBytes,
+        restore);
   }
 
   /** One message for each setting that has no effect. */

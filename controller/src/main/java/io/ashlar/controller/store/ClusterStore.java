@@ -17,7 +17,10 @@ public interface ClusterStore extends AutoCloseable {
     NODES,
     GRAVES,
     CLUSTER,
-    CONTROLLERS
+    CONTROLLERS,
+    BACKUPS,
+    TARGETS,
+    SCHEDULES
   }
 
   /**

@@ -115,6 +115,8 @@ final class ApiContractTest {
             .flatMap(resource -> resource.routes().stream())
             .map(ApiContractTest::text)
             .collect(Collectors.toSet());
+    ApiServer.backupResources(null, null)
+        .forEach(resource -> resource.routes().forEach(route -> served.add(text(route))));
     served.add("get /openapi.json");
     assertThat(described).isEqualTo(served);
   }

@@ -2,6 +2,9 @@ package io.ashlar.controller.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.ScheduleRecord;
+import io.ashlar.controller.state.backup.TargetRecord;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.VolumeId;
@@ -37,6 +40,9 @@ final class StoredSchemaTest {
     describe("node", NodeRecord.class, lines);
     describe("grave", Grave.class, lines);
     describe("controller", ControllerRecord.class, lines);
+    describe("backup", BackupRecord.class, lines);
+    describe("target", TargetRecord.class, lines);
+    describe("schedule", ScheduleRecord.class, lines);
     describe("age", StoreAge.class, lines);
     describe("features", FeatureRecord.class, lines);
     describe("trust", Class.forName("io.ashlar.controller.StoredTrust"), lines);

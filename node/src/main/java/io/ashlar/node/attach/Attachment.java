@@ -48,7 +48,8 @@ final class Attachment {
     /** The volume's record; FAILED_PRECONDITION unless it attaches the volume to this node. */
     VolumeView attachedView(VolumeId volume) {
       VolumeView view = controller.volume(volume.value());
-      if (!view.getMembership().getAttachment().getNodeId().equals(node.value())) {
+      if (view.getRestoring()
+          || !view.getMembership().getAttachment().getNodeId().equals(node.value())) {
         throw Status.FAILED_PRECONDITION
             .withDescription(
                 "volume %s is not attached to %s: call ControllerPublishVolume first"

@@ -109,7 +109,25 @@ public final class KubernetesStore implements ClusterStore {
     GenericKubernetesResource wanted = layout.resource(collection, key, value, expectedRevision);
     return changing(
         "changing " + collection + " " + key,
-        () -> OptionalLong.of(Layout.revision(resources(collection).resource(wanted).update())));
+        () ->
+            OptionalLong.of(
+                Layout.revision(
+                    resources(collection)
+                        .resource(keepingUserFields(collection, wanted))
+                        .update())));
+  }
+
+  /**
+   * Users write targets and schedules, and kubectl and Helm track them by labels and annotations.
+   */
+  private GenericKubernetesResource keepingUserFields(
+      Collection collection, GenericKubernetesResource wanted) {
+    if (collection == Collection.TARGETS || collection == Collection.SCHEDULES) {
+      Optional.ofNullable(resources(collection).withName(wanted.getMetadata().getName()).get())
+          .filter(current -> Layout.revision(current) == Layout.revision(wanted))
+          .ifPresent(current -> wanted.setMetadata(current.getMetadata()));
+    }
+    return wanted;
   }
 
   @Override

@@ -13,11 +13,22 @@ final class Resources {
   private static final Map<Collection, ResourceDefinitionContext> CONTEXTS =
       new EnumMap<>(
           Map.of(
-              Collection.VOLUMES, context("AshlarVolume"),
-              Collection.NODES, context("AshlarNode"),
-              Collection.GRAVES, context("AshlarGrave"),
-              Collection.CLUSTER, context("AshlarCluster"),
-              Collection.CONTROLLERS, context("AshlarController")));
+              Collection.VOLUMES,
+              context("AshlarVolume"),
+              Collection.NODES,
+              context("AshlarNode"),
+              Collection.GRAVES,
+              context("AshlarGrave"),
+              Collection.CLUSTER,
+              context("AshlarCluster"),
+              Collection.CONTROLLERS,
+              context("AshlarController"),
+              Collection.BACKUPS,
+              context("AshlarBackup"),
+              Collection.TARGETS,
+              context("AshlarBackupTarget"),
+              Collection.SCHEDULES,
+              context("AshlarSchedule")));
 
   private Resources() {}
 

@@ -1,0 +1,79 @@
+package io.ashlar.controller.backup;
+
+import static io.ashlar.model.Invariants.require;
+
+import io.ashlar.control.v1.TargetAccess;
+import io.ashlar.controller.csi.VolumeWork;
+import io.ashlar.controller.nodes.NodeChannels;
+import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.VolumeKeys;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.TargetSpec;
+import io.ashlar.controller.store.Records.Versioned;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+
+/** What the parts of this package work with. */
+public record BackupContext(
+    VolumeWork work,
+    Catalog catalog,
+    NodeChannels channels,
+    BackupEnvironment environment,
+    Events events) {
+  /** For callers that wait less. */
+  public BackupContext waiting(Duration longest) {
+    return new BackupContext(work.waiting(longest), catalog, channels, environment, events);
+  }
+
+  Cluster cluster() {
+    return work.cluster();
+  }
+
+  Movers movers() {
+    return new Movers(channels, cluster().nodes());
+  }
+
+  Map<String, String> secret(String nameOrEmpty) {
+    return nameOrEmpty.isEmpty() ? Map.of() : environment.secret(nameOrEmpty);
+  }
+
+  String randomId() {
+    return HexFormat.of().toHexDigits(cluster().rng().nextLong());
+  }
+
+  Optional<VolumeRecord> cachedVolume(String id) {
+    return VolumeKeys.ofId(id)
+        .flatMap(cluster().volumes().cached()::get)
+        .map(Versioned::value)
+        .filter(it -> it.id().value().equals(id));
+  }
+
+  /** Credentials are read for every job, so that rotation needs no restart. */
+  TargetAccess access(String target) {
+    TargetSpec spec = catalog.target(target).value().spec();
+    spec.validate();
+    Map<String, String> secret = secret(spec.secret());
+    TargetAccess access =
+        TargetAccess.newBuilder()
+            .setUrl(spec.url())
+            .setEndpoint(spec.endpoint())
+            .setRegion(spec.region().isEmpty() ? "us-east-1" : spec.region())
+            .setCa(spec.ca())
+            .setVirtualHosted(spec.virtualHosted())
+            .setWorkloadIdentity(spec.workloadIdentity())
+            .setBytesPerSecond(spec.bytesPerSecond())
+            .setAccessKeyId(secret.getOrDefault("AWS_ACCESS_KEY_ID", "").strip())
+            .setSecretAccessKey(secret.getOrDefault("AWS_SECRET_ACCESS_KEY", "").strip())
+            .setSessionToken(secret.getOrDefault("AWS_SESSION_TOKEN", "").strip())
+            .build();
+    require(
+        spec.secret().isEmpty()
+            || !(access.getAccessKeyId().isEmpty() || access.getSecretAccessKey().isEmpty()),
+        "secret '%s' needs the entries AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+        spec.secret());
+    return access;
+  }
+}

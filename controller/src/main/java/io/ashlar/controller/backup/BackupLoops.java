@@ -1,0 +1,131 @@
+package io.ashlar.controller.backup;
+
+import io.ashlar.controller.reconcile.ReconcileLoop;
+import io.ashlar.controller.reconcile.Step;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.backup.ScheduleRecord;
+import io.ashlar.controller.state.backup.TargetRecord;
+import io.ashlar.controller.store.CachedRecords;
+import io.ashlar.controller.store.ClusterStore.Subscription;
+import io.ashlar.controller.store.Records.Versioned;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** Runs the reconcilers of this package while this controller leads. */
+public final class BackupLoops implements AutoCloseable {
+  private static final int FEATURE_LEVEL = 2;
+  private static final Duration SNAPSHOT_WAIT = Duration.ofSeconds(10);
+
+  private final BackupContext context;
+  private final BooleanSupplier leads;
+  private final BackupSnapshots snapshots;
+  private final BackupReconciler backups;
+  private final RestoreReconciler restores;
+  private final TargetSync targets;
+  private final BackupMetrics metrics;
+  private final ReconcileLoop backupLoop;
+  private final ReconcileLoop volumeLoop;
+  private final ReconcileLoop targetLoop;
+  private final ReconcileLoop scheduleLoop;
+  private final List<Subscription> watches;
+
+  public BackupLoops(BackupContext shared, BooleanSupplier leads) {
+    this.context = shared.waiting(SNAPSHOT_WAIT);
+    this.leads = leads;
+    snapshots = new BackupSnapshots(context);
+    backups = new BackupReconciler(context, snapshots);
+    restores = new RestoreReconciler(context, snapshots);
+    targets = new TargetSync(context);
+    metrics = new BackupMetrics(context);
+    backupLoop = loop("backup", backups::step);
+    volumeLoop = loop("restore", this::stepVolume);
+    targetLoop = loop("backup-target", targets::step);
+    scheduleLoop = loop("schedule", new ScheduleRunner(context, snapshots)::step);
+    CachedRecords<BackupRecord> records = context.catalog().backups.cached();
+    CachedRecords<VolumeRecord> volumes = context.cluster().volumes().cached();
+    // New requests begin at once; the scan finds everything else.
+    watches =
+        List.of(
+            records.onChange(
+                key -> {
+                  if (context.catalog().isLoaded()) {
+                    records
+                        .get(key)
+                        .filter(it -> it.value().busy() && !it.value().attempt().started())
+                        .ifPresent(_ -> backupLoop.kick(key));
+                  }
+                }),
+            volumes.onChange(
+                key ->
+                    volumes
+                        .get(key)
+                        .flatMap(it -> RestoreChanges.active(it.value()))
+                        .ifPresent(_ -> volumeLoop.kick(key))));
+  }
+
+  private ReconcileLoop loop(String name, Function<String, Step> step) {
+    return new ReconcileLoop(name, key -> isActive() ? step.apply(key) : Step.DONE);
+  }
+
+  private boolean isActive() {
+    return leads.getAsBoolean()
+        && context.catalog().isLoaded()
+        && context.cluster().nodes().haveSpoken();
+  }
+
+  /** To be called every second. Reads only caches. */
+  public void scan() {
+    if (!isActive()) {
+      return;
+    }
+    Catalog catalog = context.catalog();
+    List<Versioned<TargetRecord>> due =
+        catalog.targets.cached().all().stream().filter(targets::wanted).toList();
+    List<Versioned<ScheduleRecord>> schedules = catalog.schedules.cached().all();
+    // Custom resources can be written before the nodes are upgraded.
+    if (!(due.isEmpty() && schedules.isEmpty()) && catalog.targets.allowsLevel(FEATURE_LEVEL)) {
+      due.forEach(it -> targetLoop.kick(it.key()));
+      schedules.forEach(it -> scheduleLoop.kick(it.key()));
+    }
+    catalog.backups.cached().all().stream()
+        .filter(it -> backups.wanted(it.value()))
+        .forEach(it -> backupLoop.kick(it.key()));
+    context.cluster().volumes().cached().all().stream()
+        .filter(it -> restores.wanted(it.value()) || !snapshots.unneeded(it.value()).isEmpty())
+        .forEach(it -> volumeLoop.kick(it.key()));
+  }
+
+  private Step stepVolume(String key) {
+    Optional<Versioned<VolumeRecord>> volume =
+        context
+            .cluster()
+            .volumes()
+            .cached()
+            .get(key)
+            .filter(it -> context.cluster().isSure(it.value()));
+    volume.ifPresent(it -> snapshots.release(it.value()));
+    return volume.filter(it -> restores.wanted(it.value())).map(restores::step).orElse(Step.DONE);
+  }
+
+  public void refreshMetrics() {
+    if (isActive()) {
+      metrics.refreshSelection();
+    }
+  }
+
+  /** In Prometheus' text format. */
+  public String scrape() {
+    return isActive() ? metrics.scrape() : "";
+  }
+
+  @Override
+  public void close() {
+    watches.forEach(Subscription::close);
+    List.of(backupLoop, volumeLoop, targetLoop, scheduleLoop).forEach(ReconcileLoop::close);
+  }
+}

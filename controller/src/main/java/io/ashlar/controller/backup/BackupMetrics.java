@@ -1,0 +1,146 @@
+package io.ashlar.controller.backup;
+
+import io.ashlar.controller.state.ClaimState;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.Cron;
+import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.backup.ScheduleRecord;
+import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.controller.state.backup.TargetRecord;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.VolumeId;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.MultiGauge.Row;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The age of backups and standby volumes. */
+final class BackupMetrics {
+  private final BackupContext context;
+  private final Catalog catalog;
+  private final PrometheusMeterRegistry registry =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final MultiGauge age =
+      gauge("ashlar.backup.age.seconds", "Time since the snapshot of a volume's last good backup");
+  private final MultiGauge overdue =
+      gauge(
+          "ashlar.backup.overdue.seconds",
+          "Time since a volume's second scheduled run without a good backup");
+  private final MultiGauge available =
+      gauge("ashlar.backup.target.available", "1 if the last listing of a backup target succeeded");
+  private final MultiGauge standby =
+      gauge(
+          "ashlar.standby.age.seconds",
+          "Time since the snapshot of the backup that a standby holds");
+
+  /** When each was first seen, which stands in for the last backup of a volume that has none. */
+  private volatile Map<Scheduled, Long> scheduled = Map.of();
+
+  private record Scheduled(String name, ScheduleSpec spec, VolumeId volume) {}
+
+  BackupMetrics(BackupContext context) {
+    this.context = context;
+    this.catalog = context.catalog();
+  }
+
+  private MultiGauge gauge(String name, String description) {
+    return MultiGauge.builder(name).description(description).register(registry);
+  }
+
+  /** May list claims, which a scrape must not wait for. */
+  void refreshSelection() {
+    Map<Scheduled, Long> next = new HashMap<>();
+    for (Versioned<ScheduleRecord> schedule : catalog.schedules.cached().all()) {
+      ScheduleSpec spec = schedule.value().spec();
+      if (!spec.target().isEmpty() && schedule.value().dueMillis().isPresent()) {
+        new Schedules(context)
+            .select(spec).stream()
+                .map(it -> new Scheduled(schedule.key(), spec, it.id()))
+                .forEach(
+                    it -> next.put(it, scheduled.getOrDefault(it, System.currentTimeMillis())));
+      }
+    }
+    scheduled = next;
+  }
+
+  synchronized String scrape() {
+    List<Row<?>> ages = new ArrayList<>();
+    List<Row<?>> standbys = new ArrayList<>();
+    List<Versioned<TargetRecord>> targets = catalog.targets.cached().all();
+    context.cluster().volumes().cached().values().stream()
+        .filter(VolumeRecord::visible)
+        .forEach(
+            volume -> {
+              targets.forEach(
+                  target ->
+                      lastGood(volume, target.key())
+                          .ifPresent(
+                              it -> ages.add(since(tags(volume).and("target", target.key()), it))));
+              RestoreChanges.unfinished(volume)
+                  .flatMap(Restore::applied)
+                  .ifPresent(it -> standbys.add(since(tags(volume), it.createdMillis())));
+            });
+    List<Row<?>> late = new ArrayList<>();
+    scheduled.forEach(
+        (it, seen) ->
+            context
+                .cachedVolume(it.volume().value())
+                .ifPresent(volume -> late.add(overdue(it, volume, seen))));
+    age.register(ages, true);
+    standby.register(standbys, true);
+    overdue.register(late, true);
+    available.register(
+        targets.stream()
+            .<Row<?>>map(it -> Row.of(Tags.of("target", it.key()), it.value().available() ? 1 : 0))
+            .toList(),
+        true);
+    return registry.scrape();
+  }
+
+  private Row<?> overdue(Scheduled schedule, VolumeRecord volume, long seenMillis) {
+    String target = schedule.spec().target();
+    long last =
+        lastGood(volume, target)
+            .orElseGet(
+                () ->
+                    catalog
+                        .ofVolume(volume.id().value(), target)
+                        .map(BackupRecord::createdMillis)
+                        .reduce(seenMillis, Math::min));
+    Cron times = schedule.spec().times();
+    return since(
+        tags(volume).and("target", target, "schedule", schedule.name()),
+        times.nextMillis(times.nextMillis(last)));
+  }
+
+  private Optional<Long> lastGood(VolumeRecord volume, String target) {
+    return catalog
+        .newest(volume.id().value(), target, BackupRecord::good)
+        .map(BackupRecord::createdMillis);
+  }
+
+  private static Row<?> since(Tags tags, long millis) {
+    return Row.of(tags, Math.max(0, System.currentTimeMillis() - millis) / 1000);
+  }
+
+  private static Tags tags(VolumeRecord volume) {
+    Optional<ClaimState> claim = volume.spec().claim();
+    return Tags.of(
+        "volume",
+        volume.id().value(),
+        "name",
+        volume.spec().name(),
+        "namespace",
+        claim.map(ClaimState::namespace).orElse(""),
+        "claim",
+        claim.map(ClaimState::name).orElse(""));
+  }
+}

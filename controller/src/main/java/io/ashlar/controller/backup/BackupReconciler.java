@@ -1,0 +1,266 @@
+package io.ashlar.controller.backup;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.control.v1.BackupJob;
+import io.ashlar.control.v1.JobSpec;
+import io.ashlar.control.v1.JobStatus;
+import io.ashlar.control.v1.ManifestRef;
+import io.ashlar.control.v1.ManifestText;
+import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.reconcile.Step;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.Attempt;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.BackupRecord.Phase;
+import io.ashlar.controller.state.backup.BackupRecord.Verification;
+import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Takes one backup through its snapshot, upload, verification and deletion. Every step is a
+ * compare-and-set, so another leader can go on from any point.
+ */
+final class BackupReconciler {
+  /** Progress is stored in this many steps, which bounds the writes to the metadata store. */
+  private static final int PROGRESS_STEPS = 100;
+
+  private final BackupContext context;
+  private final Catalog catalog;
+  private final Movers movers;
+  private final BackupSnapshots snapshots;
+
+  BackupReconciler(BackupContext context, BackupSnapshots snapshots) {
+    this.context = context;
+    this.catalog = context.catalog();
+    this.movers = context.movers();
+    this.snapshots = snapshots;
+  }
+
+  boolean wanted(BackupRecord backup) {
+    return (backup.busy() && backup.attempt().isDue(System.currentTimeMillis()))
+        || catalog.targets.cached().get(backup.target()).isEmpty();
+  }
+
+  Step step(String key) {
+    return catalog
+        .backups
+        .cached()
+        .get(key)
+        .filter(it -> wanted(it.value()))
+        .map(this::step)
+        .orElse(Step.DONE);
+  }
+
+  private Step step(Versioned<BackupRecord> stored) {
+    BackupRecord backup = stored.value();
+    if (catalog.targets.cached().get(backup.target()).isEmpty()) {
+      if (catalog.targets.get(backup.target()).isEmpty() && movers.cancel(backup.attempt())) {
+        catalog.backups.delete(stored);
+      }
+      return Step.DONE;
+    }
+    if (backup.phase() == Phase.PENDING) {
+      return save(stored, withSnapshot(backup));
+    }
+    if (!backup.attempt().started()) {
+      return save(stored, assigned(backup));
+    }
+    if (!backup.attempt().job().startsWith(jobPrefix(backup))) {
+      // It was deleted during its upload or verification.
+      return movers.cancel(backup.attempt())
+          ? save(stored, backup.with(Attempt.NONE))
+          : Movers.POLL;
+    }
+    JobStatus status = movers.run(backup.attempt(), () -> job(backup));
+    return switch (status.getState()) {
+      case RUNNING, UNKNOWN, UNRECOGNIZED -> progress(stored, status);
+      case DONE -> finish(stored, status);
+      case INTERRUPTED, FAILED, DAMAGED -> save(stored, failed(backup, status));
+    };
+  }
+
+  private Step save(Versioned<BackupRecord> stored, BackupRecord next) {
+    if (next.equals(stored.value()) || catalog.backups.swap(stored, next).isEmpty()) {
+      return Step.DONE;
+    }
+    String problem = next.attempt().message();
+    boolean over = !next.busy() || next.attempt().stuck();
+    if (!problem.isEmpty() && (over || stored.value().attempt().message().isEmpty())) {
+      context
+          .events()
+          .volume(
+              new VolumeId(next.volumeId()),
+              Events.warning(
+                  over ? "BackupFailed" : "BackupDelayed",
+                  "Backup %s: %s",
+                  next.manifest().name(),
+                  problem));
+    }
+    return Step.AGAIN;
+  }
+
+  private BackupRecord withSnapshot(BackupRecord backup) {
+    try {
+      return snapshots
+          .take(backup)
+          .map(point -> backup.in(Phase.RUNNING, backup.manifest().with(point)))
+          .orElse(backup);
+    } catch (RefusedException refused) {
+      return Movers.isTransient(refused)
+          ? delayed(backup, refused.getMessage())
+          : givenUp(backup, refused.getMessage());
+    }
+  }
+
+  private static BackupRecord delayed(BackupRecord backup, String why) {
+    return backup.with(backup.attempt().failed(why, false, System.currentTimeMillis()));
+  }
+
+  private static BackupRecord givenUp(BackupRecord backup, String why) {
+    return delayed(backup.in(Phase.FAILED, backup.manifest()), why);
+  }
+
+  private BackupRecord assigned(BackupRecord backup) {
+    if (backup.phase() != Phase.RUNNING) {
+      // The deletions of a volume queue on one node, so that they do not restart each other.
+      return backup.phase() == Phase.DELETING && isBeingRestored(backup)
+          ? backup
+          : assigned(backup, movers.all(), backup.volumeId().hashCode());
+    }
+    if (catalog
+        .ofVolume(backup.volumeId(), backup.target())
+        .anyMatch(
+            it ->
+                it.phase() == Phase.RUNNING
+                    && it.snapshot() < backup.snapshot()
+                    && !it.attempt().stuck())) {
+      return backup; // to build on that one
+    }
+    Optional<VolumeRecord> volume =
+        context
+            .work()
+            .find(backup.volumeId())
+            .map(Versioned::value)
+            .filter(it -> it.membership().snapshot(backup.snapshot()).isPresent());
+    if (volume.isEmpty()) {
+      return givenUp(backup, "its snapshot was deleted");
+    }
+    if (backup.attempt().failures() > 0) {
+      revalidate(volume.get());
+    }
+    return assigned(backup, movers.replicasOf(volume.get()), 0);
+  }
+
+  private BackupRecord assigned(BackupRecord backup, List<NodeId> nodes, int firstTurn) {
+    return Movers.pick(nodes, firstTurn + backup.attempt().failures())
+        .map(node -> backup.with(backup.attempt().on(node, jobPrefix(backup) + context.randomId())))
+        .orElseGet(() -> delayed(backup, "no suitable node is reachable"));
+  }
+
+  /**
+   * After a power loss, replicas serve no snapshot until a coordinator has checked them. The
+   * reconciler of a detached volume opens one for this flag.
+   */
+  private void revalidate(VolumeRecord volume) {
+    context
+        .cluster()
+        .volume(volume.id())
+        .filter(it -> it.value().membership().attachment().isEmpty())
+        .ifPresent(
+            it ->
+                context
+                    .cluster()
+                    .volumes()
+                    .swap(
+                        it,
+                        it.value().withSnapshots(it.value().snapshots().withDeletionUntold(true))));
+  }
+
+  private static String jobPrefix(BackupRecord backup) {
+    return backup.id() + "/" + backup.phase() + "/";
+  }
+
+  private boolean isBeingRestored(BackupRecord backup) {
+    return context.cluster().volumes().cached().values().stream()
+        .filter(it -> !it.deleted())
+        .flatMap(it -> RestoreChanges.active(it).stream())
+        .anyMatch(
+            it ->
+                !it.attempt().stuck()
+                    && it.applying()
+                        .map(Restore.Applying::backup)
+                        .equals(Optional.of(backup.id())));
+  }
+
+  private JobSpec.Builder job(BackupRecord backup) {
+    JobSpec.Builder job = JobSpec.newBuilder().setTarget(context.access(backup.target()));
+    if (backup.phase() == Phase.READY) {
+      return job.setVerify(ManifestText.newBuilder().setJson(backup.manifest().toJson()));
+    }
+    new Targets(context).requireWritable(backup.target());
+    if (backup.phase() == Phase.DELETING) {
+      return job.setDelete(
+          ManifestRef.newBuilder().setVolumeId(backup.volumeId()).setBackupId(backup.id()));
+    }
+    String parent =
+        catalog
+            .base(backup.volumeId(), backup.target())
+            .filter(_ -> !backup.options().full())
+            .map(it -> it.manifest().toJson())
+            .orElse("");
+    return job.setBackup(
+        BackupJob.newBuilder().setDraft(backup.manifest().toJson()).setParent(parent));
+  }
+
+  private Step progress(Versioned<BackupRecord> stored, JobStatus status) {
+    BackupRecord backup = stored.value();
+    if (status.getDoneBytes() > 0
+        && (backup.doneBytes() == 0
+            || Math.abs(status.getDoneBytes() - backup.doneBytes())
+                > status.getTotalBytes() / PROGRESS_STEPS)) {
+      catalog.backups.swap(
+          stored, backup.withProgress(status.getDoneBytes(), status.getTotalBytes()));
+    }
+    return status.getTotalBytes() > 0
+        ? Movers.POLL
+        : Step.DONE; // queued jobs wait for the next scan
+  }
+
+  private Step finish(Versioned<BackupRecord> stored, JobStatus status) {
+    BackupRecord backup =
+        stored.value().withProgress(status.getDoneBytes(), status.getTotalBytes());
+    if (backup.phase() == Phase.DELETING) {
+      catalog.backups.delete(stored);
+      return Step.DONE;
+    }
+    return save(
+        stored,
+        backup.phase() == Phase.READY
+            ? backup.with(Verification.PASSED)
+            : backup.in(Phase.READY, Manifest.parse(status.getManifest())));
+  }
+
+  private BackupRecord failed(BackupRecord backup, JobStatus status) {
+    Attempt attempt = movers.failed(backup.attempt(), status);
+    if (backup.phase() == Phase.READY && status.getState() == JobStatus.State.DAMAGED) {
+      // Other backups may share the object, so the next one is full.
+      catalog
+          .ofVolume(backup.volumeId(), backup.target())
+          .filter(it -> it.base() && !it.id().equals(backup.id()))
+          .forEach(it -> catalog.update(it.id(), BackupRecord::notBase));
+      return backup.notBase().with(Verification.DAMAGED).with(attempt);
+    }
+    if (attempt.stuck() && backup.phase() == Phase.READY) {
+      return backup.with(Verification.FAILED).with(attempt);
+    }
+    return attempt.stuck() && backup.phase() == Phase.RUNNING && !backup.options().persistent()
+        ? givenUp(backup, attempt.message())
+        : backup.with(attempt);
+  }
+}

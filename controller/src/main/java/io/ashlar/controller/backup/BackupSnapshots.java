@@ -1,0 +1,125 @@
+package io.ashlar.controller.backup;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.controller.csi.GroupSnapshots;
+import io.ashlar.controller.csi.Snapshots;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.SnapshotIds;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSnapshot;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.BackupRecord.Phase;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.store.Records.Versioned;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.regex.Pattern;
+
+/** Takes the snapshots that backups read, and deletes them once no backup or standby needs them. */
+final class BackupSnapshots {
+  private static final Pattern OURS = Pattern.compile("backup-[0-9a-f]{16}(@vol-.*)?");
+  private static final Duration GROUP_TIMEOUT = Duration.ofMinutes(2);
+
+  private final BackupContext context;
+  private final Catalog catalog;
+
+  /** Taking a snapshot lists all volumes, which costs heap. */
+  private final Semaphore taking = new Semaphore(4, true);
+
+  BackupSnapshots(BackupContext context) {
+    this.context = context;
+    this.catalog = context.catalog();
+  }
+
+  /** Empty while it waits for the rest of its group. */
+  Optional<Manifest.Point> take(BackupRecord backup) {
+    Optional<Manifest.Point> taken = find(backup);
+    if (taken.isPresent()) {
+      return taken;
+    }
+    List<BackupRecord> group = catalog.groupOf(backup);
+    if (group.size() != backup.manifest().groupSize()) {
+      if (System.currentTimeMillis() - backup.createdMillis() > GROUP_TIMEOUT.toMillis()) {
+        throw new RefusedException(Kind.WRONG_STATE, "other backups of its group are missing");
+      }
+    } else if (group.stream()
+        .filter(it -> it.phase() == Phase.PENDING)
+        .limit(1)
+        .allMatch(it -> it.id().equals(backup.id()))) {
+      take(backup.manifest().group(), group.stream().map(BackupRecord::volumeId).toList());
+    }
+    return find(backup);
+  }
+
+  /** Idempotent by name. */
+  void take(String name, List<String> volumeIds) {
+    taking.acquireUninterruptibly();
+    try {
+      if (volumeIds.size() == 1) {
+        new Snapshots(context.work()).create(volumeIds.getFirst(), name);
+      } else {
+        new GroupSnapshots(context.work()).create(name, volumeIds);
+      }
+    } finally {
+      taking.release();
+    }
+  }
+
+  private Optional<Manifest.Point> find(BackupRecord backup) {
+    return context
+        .work()
+        .find(backup.volumeId())
+        .map(Versioned::value)
+        .flatMap(
+            volume ->
+                SnapshotChanges.taken(volume, backup.snapshotName(), false)
+                    .map(it -> Manifests.point(volume, it)));
+  }
+
+  List<VolumeSnapshot> unneeded(VolumeRecord volume) {
+    List<VolumeSnapshot> ours =
+        volume.snapshots().all().stream()
+            .filter(it -> !it.hidden() && OURS.matcher(it.name()).matches())
+            .toList();
+    if (ours.isEmpty()) {
+      return ours;
+    }
+    Set<String> needed = new HashSet<>();
+    List<BackupRecord> backups = catalog.ofVolume(volume.id().value());
+    backups.stream()
+        .filter(BackupRecord::unfinished)
+        .forEach(
+            backup -> {
+              needed.add(backup.snapshotName());
+              // Its parent may be deleted while it runs.
+              ours.reversed().stream()
+                  .filter(it -> it.number() < backup.snapshot())
+                  .findFirst()
+                  .ifPresent(it -> needed.add(it.name()));
+            });
+    if (volume.visible()) {
+      RestoreChanges.fallbackName(volume).ifPresent(needed::add);
+      backups.stream()
+          .map(BackupRecord::target)
+          .distinct()
+          .forEach(
+              target ->
+                  catalog
+                      .base(volume.id().value(), target)
+                      .ifPresent(it -> needed.add(it.snapshotName())));
+    }
+    return ours.stream().filter(it -> !needed.contains(it.name())).toList();
+  }
+
+  void release(VolumeRecord volume) {
+    unneeded(volume)
+        .forEach(
+            it -> new Snapshots(context.work()).delete(SnapshotIds.of(volume.id(), it.number())));
+  }
+}

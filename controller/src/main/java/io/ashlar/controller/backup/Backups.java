@@ -1,0 +1,177 @@
+package io.ashlar.controller.backup;
+
+import static io.ashlar.model.Invariants.require;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.controller.csi.VolumeWork;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeKeys;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.Attempt;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.BackupRecord.Phase;
+import io.ashlar.controller.state.backup.BackupRecord.Verification;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.store.Records;
+import io.ashlar.controller.store.Records.Versioned;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+
+/** Requests about backups. They return once recorded; {@link BackupReconciler} does the work. */
+public record Backups(BackupContext context) {
+  /**
+   * @param volumes taken at one instant
+   * @param schedule empty for a manual backup
+   */
+  public record Request(
+      String name,
+      String target,
+      List<VolumeRecord> volumes,
+      String schedule,
+      BackupRecord.Options options) {}
+
+  /** Idempotent by name. In a group, each backup's name ends with part of its volume's id. */
+  public List<BackupRecord> create(Request request) {
+    List<VolumeRecord> volumes =
+        request.volumes().stream().sorted(Comparator.comparing(VolumeRecord::id)).toList();
+    require(
+        !volumes.isEmpty()
+            && volumes.stream().map(VolumeRecord::id).distinct().count() == volumes.size(),
+        "name one or more volumes, each once");
+    require(!Manifest.isId(request.name()), "name '%s' looks like a backup id", request.name());
+    new Targets(context).requireWritable(request.target());
+    for (VolumeRecord volume : volumes) {
+      if (!volume.visible()) {
+        throw VolumeWork.gone(volume.spec().name());
+      }
+      RestoreChanges.requireConsistent(volume);
+    }
+    List<BackupRecord> created = new ArrayList<>();
+    for (VolumeRecord volume : volumes) {
+      // Random, so that a reused name never finds an old snapshot.
+      created.add(
+          create(
+              request,
+              volume,
+              created.isEmpty()
+                  ? "backup-" + context.randomId()
+                  : created.getFirst().manifest().group()));
+    }
+    return created;
+  }
+
+  static String nameFor(String name, VolumeRecord volume) {
+    return name + "-" + volume.id().value().split("-")[2];
+  }
+
+  private BackupRecord create(Request request, VolumeRecord volume, String group) {
+    String name = request.volumes().size() == 1 ? request.name() : nameFor(request.name(), volume);
+    String key = VolumeKeys.ofName(name);
+    Manifest draft =
+        new Manifest(
+            "bak-" + key + "-" + context.randomId().substring(8),
+            name,
+            request.schedule(),
+            group,
+            request.volumes().size(),
+            Manifests.volume(volume),
+            Manifests.untaken(volume, System.currentTimeMillis()),
+            Manifest.Content.NONE);
+    Records<BackupRecord> records = context.catalog().backups;
+    BackupRecord backup =
+        records
+            .create(key, BackupRecord.wanted(request.target(), draft, request.options()))
+            .or(() -> records.get(key))
+            .map(Versioned::value)
+            .filter(it -> it.phase() != Phase.DELETING)
+            .orElseThrow(
+                () ->
+                    new RefusedException(
+                        Kind.IN_PROGRESS, "an earlier backup '%s' is being deleted", name));
+    requireSame(backup, volume.id().value(), request.target());
+    return backup;
+  }
+
+  static void requireSame(BackupRecord backup, String volumeId, String target) {
+    if (!backup.volumeId().equals(volumeId) || !backup.target().equals(target)) {
+      throw new RefusedException(
+          Kind.CONFLICT,
+          "backup '%s' already exists, of volume %s in target '%s'",
+          backup.manifest().name(),
+          backup.volumeId(),
+          backup.target());
+    }
+  }
+
+  /** In the order of their ids. */
+  public List<BackupRecord> list() {
+    return context.catalog().backups.cached().values().stream()
+        .sorted(Comparator.comparing(BackupRecord::id))
+        .toList();
+  }
+
+  public BackupRecord get(String idOrName) {
+    return context
+        .catalog()
+        .byId(Manifest.isId(idOrName) ? idOrName : idOf(idOrName))
+        .map(Versioned::value)
+        .orElseThrow(() -> gone(idOrName));
+  }
+
+  private String idOf(String name) {
+    List<String> ids =
+        list().stream()
+            .filter(it -> it.manifest().name().equals(name))
+            .map(BackupRecord::id)
+            .toList();
+    if (ids.size() > 1) {
+      throw new RefusedException(
+          Kind.CONFLICT, "backup name '%s' is ambiguous; use one of the ids %s", name, ids);
+    }
+    return ids.stream().findFirst().orElseThrow(() -> gone(name));
+  }
+
+  static RefusedException gone(String backup) {
+    return new RefusedException(Kind.NOT_FOUND, "backup '%s' does not exist", backup);
+  }
+
+  /** Also cancels one that is running. */
+  public void delete(BackupRecord backup) {
+    new Targets(context).requireWritable(backup.target());
+    context
+        .catalog()
+        .update(
+            backup.id(),
+            now ->
+                now.phase() == Phase.DELETING
+                    ? now.with(now.attempt().retried())
+                    : now.in(Phase.DELETING, now.manifest())
+                        .with(now.attempt().started() ? now.attempt() : Attempt.NONE));
+  }
+
+  public void verify(BackupRecord backup) {
+    context
+        .catalog()
+        .update(
+            backup.id(),
+            now -> {
+              requireReady(now);
+              return now.verification() == Verification.RUNNING
+                  ? now
+                  : now.with(Verification.RUNNING).withProgress(0, 0);
+            });
+  }
+
+  static void requireReady(BackupRecord backup) {
+    if (backup.phase() != Phase.READY) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "backup '%s' is %s, not ready",
+          backup.manifest().name(),
+          backup.phase().name().toLowerCase(Locale.ROOT));
+    }
+  }
+}

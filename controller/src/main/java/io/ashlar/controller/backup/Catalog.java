@@ -1,0 +1,137 @@
+package io.ashlar.controller.backup;
+
+import static io.ashlar.model.Invariants.require;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.ScheduleRecord;
+import io.ashlar.controller.state.backup.TargetRecord;
+import io.ashlar.controller.store.CachedRecords;
+import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.controller.store.ClusterStore.Collection;
+import io.ashlar.controller.store.Records;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.env.Clock;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * The records of backups, targets and schedules. A backup made here is keyed by the hash of its
+ * name, which makes creation idempotent; one found in a target is keyed by its id.
+ */
+public final class Catalog implements AutoCloseable {
+  final Records<BackupRecord> backups;
+  final Records<TargetRecord> targets;
+  final Records<ScheduleRecord> schedules;
+
+  private volatile int loadedEra = -1;
+
+  public Catalog(ClusterStore store, IntPredicate levelReached) {
+    backups = new Records<>(store, Collection.BACKUPS, BackupRecord.class, levelReached);
+    targets = new Records<>(store, Collection.TARGETS, TargetRecord.class, levelReached);
+    schedules = new Records<>(store, Collection.SCHEDULES, ScheduleRecord.class, levelReached);
+  }
+
+  /** Called periodically, so that missing definitions do not keep a controller from starting. */
+  public void refresh(Clock clock, int era) {
+    if (era != loadedEra) {
+      caches().forEach(cache -> cache.load(clock));
+      loadedEra = era;
+    }
+    caches().forEach(CachedRecords::reloadIfStale);
+  }
+
+  boolean isLoaded() {
+    return loadedEra >= 0;
+  }
+
+  private List<CachedRecords<?>> caches() {
+    return List.of(backups.cached(), targets.cached(), schedules.cached());
+  }
+
+  /** A consistent read. */
+  Optional<Versioned<BackupRecord>> byId(String id) {
+    return Manifest.isId(id)
+        ? backups
+            .get(id.split("-")[1])
+            .filter(it -> it.value().id().equals(id))
+            .or(() -> backups.get(id))
+        : Optional.empty();
+  }
+
+  void update(String id, UnaryOperator<BackupRecord> change) {
+    byId(id)
+        .ifPresent(
+            found ->
+                backups.update(found.key(), now -> now.id().equals(id) ? change.apply(now) : now));
+  }
+
+  List<BackupRecord> ofVolume(String volumeId) {
+    return backups.cached().withTerm(volumeId).stream()
+        .map(Versioned::value)
+        .filter(it -> it.volumeId().equals(volumeId))
+        .toList();
+  }
+
+  Stream<BackupRecord> ofVolume(String volumeId, String target) {
+    return ofVolume(volumeId).stream().filter(it -> it.target().equals(target));
+  }
+
+  List<BackupRecord> groupOf(BackupRecord member) {
+    return backups.cached().withTerm(member.manifest().group()).stream()
+        .map(Versioned::value)
+        .sorted(Comparator.comparing(BackupRecord::id))
+        .toList();
+  }
+
+  /** Good, like every other backup of its instant. */
+  boolean isUsable(BackupRecord backup) {
+    return backup.good()
+        && groupOf(backup).stream().filter(BackupRecord::good).count()
+            >= backup.manifest().groupSize();
+  }
+
+  Optional<BackupRecord> newest(String volumeId, String target, Predicate<BackupRecord> wanted) {
+    return ofVolume(volumeId, target)
+        .filter(wanted)
+        .max(Comparator.comparingInt(BackupRecord::snapshot));
+  }
+
+  /** What the volume's next backup builds on. */
+  Optional<BackupRecord> base(String volumeId, String target) {
+    return newest(volumeId, target, it -> it.good() && it.base());
+  }
+
+  /** A consistent read. */
+  Versioned<TargetRecord> target(String name) {
+    return named(targets, "backup target", name);
+  }
+
+  static <T> Versioned<T> named(Records<T> records, String kind, String name) {
+    requireName(kind, name);
+    return records
+        .get(name)
+        .orElseThrow(
+            () -> new RefusedException(Kind.NOT_FOUND, "%s '%s' does not exist", kind, name));
+  }
+
+  static void requireName(String kind, String name) {
+    require(
+        name != null && name.matches("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?"),
+        "invalid %s name '%s': use up to 63 lowercase letters, digits and '-'",
+        kind,
+        name);
+  }
+
+  @Override
+  public void close() {
+    caches().forEach(CachedRecords::close);
+  }
+}

@@ -1,0 +1,207 @@
+package io.ashlar.controller.backup;
+
+import static io.ashlar.model.Blocks.BLOCK_BYTES;
+import static io.ashlar.model.Invariants.require;
+
+import com.google.protobuf.ByteString;
+import io.ashlar.backup.BackupException;
+import io.ashlar.backup.BlockDecoder;
+import io.ashlar.backup.Manifest;
+import io.ashlar.backup.Pack;
+import io.ashlar.backup.VolumeSink;
+import io.ashlar.control.v1.ImageChunk;
+import io.ashlar.control.v1.ReadImageReply;
+import io.ashlar.control.v1.ReadImageRequest;
+import io.ashlar.controller.csi.Snapshots;
+import io.ashlar.controller.csi.VolumeCreation;
+import io.ashlar.controller.csi.VolumeSeed;
+import io.ashlar.controller.keys.WrappingKeys;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.Attempt;
+import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.Restore.Phase;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.keys.KeyException;
+import io.ashlar.keys.WrappedKey;
+import io.ashlar.model.Blocks;
+import io.ashlar.model.NodeId;
+import io.ashlar.seal.DataKey;
+import io.ashlar.seal.VolumeKey;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Import and export of raw images. The client holds the file, so the data passes through here, a
+ * MiB at a time.
+ */
+public record Images(BackupContext context) {
+  public static final int CHUNK_BYTES_MAX = 1 << 20;
+
+  /** Below the time that the API's server gives a request. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(6);
+
+  /** {@link BlockDecoder} needs a long-lived thread. */
+  private static final ExecutorService DECODING =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().name("export").daemon().factory());
+
+  /** Data at a byte offset. */
+  public record Extent(long offset, byte[] data) {}
+
+  /** Up to {@code next}, everything outside the extents is zeros. */
+  public record Page(List<Extent> extents, long next) {}
+
+  /**
+   * @param token chosen by the client, so that two imports never mix their data
+   */
+  public VolumeRecord begin(CreateVolumeRequest request, String token, String keySecret) {
+    require(
+        token != null && token.matches("[-\\w]{1,64}"),
+        "token must be 1 to 64 letters, digits and '-'");
+    return new VolumeCreation(context.work())
+        .create(
+            request.toBuilder().putAllSecrets(context.secret(keySecret)).build(),
+            new VolumeSeed(
+                Restore.begin(
+                    new Restore.Source("import-" + token, "", "", keySecret, false),
+                    Phase.IMPORTING),
+                Optional.empty(),
+                Map.of()));
+  }
+
+  /** Durable on return. Zeros are skipped, so each range is to be written once. */
+  public void write(VolumeRecord volume, long offset, byte[] data) {
+    Attempt attempt = requireImporting(volume).attempt();
+    require(
+        offset % BLOCK_BYTES == 0
+            && data.length % BLOCK_BYTES == 0
+            && data.length <= CHUNK_BYTES_MAX,
+        "a chunk must be aligned to %s bytes, and at most 1 MiB",
+        BLOCK_BYTES);
+    require(
+        offset >= 0 && offset <= volume.spec().sizeBytes() - data.length,
+        "the image is larger than the volume's %s bytes",
+        volume.spec().sizeBytes());
+    if (!attempt.started()) {
+      throw new RefusedException(
+          attempt.stuck() ? Kind.WRONG_STATE : Kind.IN_PROGRESS,
+          "the volume is not open. %s",
+          attempt.message());
+    }
+    ImageChunk chunk =
+        ImageChunk.newBuilder()
+            .setJob(attempt.job())
+            .setFirstBlock(offset / BLOCK_BYTES)
+            .setData(ByteString.copyFrom(data))
+            .build();
+    try {
+      context.movers().call(attempt.node(), TIMEOUT, stub -> stub.writeImage(chunk));
+    } catch (RefusedException failed) {
+      throw new RefusedException(
+          Kind.IN_PROGRESS, "node %s: %s", attempt.node(), failed.getMessage());
+    }
+  }
+
+  public VolumeRecord finish(VolumeRecord volume) {
+    RestoreChanges.unfinished(volume)
+        .ifPresent(
+            _ -> {
+              if (!context.movers().cancel(requireImporting(volume).attempt())) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
+              } // a clean close spares the fence
+            });
+    return new Restores(context)
+        .update(
+            volume,
+            now -> RestoreChanges.active(now).isPresent() ? RestoreChanges.imported(now) : now);
+  }
+
+  private static Restore requireImporting(VolumeRecord volume) {
+    return RestoreChanges.active(volume)
+        .filter(it -> it.phase() == Phase.IMPORTING && volume.visible())
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    Kind.WRONG_STATE, "volume %s is not being imported", volume.spec().name()));
+  }
+
+  /** Decrypts here, so that a node with only a replica never gets the key. */
+  public Page read(Snapshots.Taken taken, long offset, String keySecret) {
+    require(
+        offset >= 0 && offset % Blocks.EXTENT_BYTES == 0,
+        "offset must be 0, or 'next' of the previous page");
+    Optional<VolumeKey> key =
+        taken
+            .volume()
+            .key()
+            .map(it -> Manifests.volume(taken.volume()).unlock(unwrap(it, keySecret)));
+    Manifest.Point point = Manifests.point(taken.volume(), taken.snapshot());
+    ReadImageRequest request =
+        ReadImageRequest.newBuilder()
+            .setVolumeId(taken.volume().id().value())
+            .setSnapshot(point.number())
+            .setVersion(point.version())
+            .setFromBlock(offset / BLOCK_BYTES)
+            .build();
+    String problem = "no in-sync replica is reachable";
+    for (NodeId node : context.movers().replicasOf(taken.volume())) {
+      try {
+        ReadImageReply reply =
+            context.movers().call(node.value(), TIMEOUT, stub -> stub.readImage(request));
+        return new Page(
+            BackupException.await(DECODING.submit(() -> decode(reply, key))),
+            reply.hasNextBlock()
+                ? Math.min(point.sizeBytes(), reply.getNextBlock() * BLOCK_BYTES)
+                : point.sizeBytes());
+      } catch (RefusedException | BackupException failed) {
+        problem = "node " + node + ": " + failed.getMessage();
+      }
+    }
+    throw new RefusedException(Kind.UNREACHABLE, "%s", problem);
+  }
+
+  private DataKey unwrap(WrappedKey key, String keySecret) {
+    WrappingKeys keys = context.work().keys();
+    try {
+      return keys.cluster()
+          .filter(_ -> key.needsClusterKey())
+          .map(it -> it.unwrap(key).key())
+          .orElseGet(() -> keys.supplied().keyring(context.secret(keySecret)).unwrap(key));
+    } catch (KeyException wrong) {
+      throw new RefusedException(Kind.NO_KEY, "%s", wrong.getMessage());
+    }
+  }
+
+  private static List<Extent> decode(ReadImageReply reply, Optional<VolumeKey> key) {
+    Extents sink = new Extents(new ArrayList<>());
+    BlockDecoder decoder = new BlockDecoder(key);
+    Pack.parse(ByteBuffer.wrap(reply.getPack().toByteArray()), 0, Long.MAX_VALUE)
+        .forEach(run -> decoder.decode(run, _ -> true, sink));
+    return sink.all();
+  }
+
+  private record Extents(List<Extent> all) implements VolumeSink {
+    @Override
+    public void write(long firstBlock, ByteBuffer blocks) {
+      byte[] data = new byte[blocks.remaining()];
+      blocks.get(data);
+      all.add(new Extent(firstBlock * BLOCK_BYTES, data));
+    }
+
+    @Override
+    public void zero(long firstBlock, long blocks) {}
+
+    @Override
+    public void flush() {}
+  }
+}

@@ -1,0 +1,72 @@
+package io.ashlar.controller.backup;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.controller.state.ClaimState;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSnapshot;
+import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.keys.WrappedKey;
+import io.ashlar.model.VolumeParameter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Describes volumes and snapshots in the terms of the repository format. */
+final class Manifests {
+  private Manifests() {}
+
+  static Manifest.Volume volume(VolumeRecord volume) {
+    VolumeSpec spec = volume.spec();
+    List<Manifest.Origin> origins = new ArrayList<>();
+    volume
+        .source()
+        .ifPresent(
+            source ->
+                source
+                    .origins()
+                    .forEach(
+                        it ->
+                            origins.add(new Manifest.Origin(it.volume().value(), it.lastEpoch()))));
+    origins.add(new Manifest.Origin(volume.id().value(), Integer.MAX_VALUE));
+    // Placement is left out: it names nodes and zones that another cluster lacks.
+    Map<String, String> parameters =
+        Map.of(
+            VolumeParameter.REPLICAS.key(), String.valueOf(spec.replicas()),
+            VolumeParameter.FAILURE_MODE.key(), spec.failureMode().text(),
+            VolumeParameter.COMPRESSION.key(), spec.compression().text(),
+            VolumeParameter.ENCRYPTION.key(), String.valueOf(volume.key().isPresent()),
+            VolumeParameter.SECTOR_SIZE.key(), VolumeParameter.SECTOR_SIZE.in(spec.settings()));
+    return new Manifest.Volume(
+        volume.id().value(),
+        spec.name(),
+        spec.claim().map(ClaimState::namespace).orElse(""),
+        spec.claim().map(ClaimState::name).orElse(""),
+        spec.uses().getFirst().fsType(),
+        parameters,
+        volume.key().map(WrappedKey::text).orElse(""),
+        volume.key().map(WrappedKey::check).orElse(""),
+        origins);
+  }
+
+  static Manifest.Point untaken(VolumeRecord volume, long nowMillis) {
+    return new Manifest.Point(
+        0,
+        0,
+        nowMillis,
+        volume.spec().sizeBytes(),
+        volume.spec().sizeBytes(),
+        volume.format().name(),
+        volume.fsType());
+  }
+
+  static Manifest.Point point(VolumeRecord volume, VolumeSnapshot taken) {
+    return new Manifest.Point(
+        taken.number(),
+        volume.membership().snapshot(taken.number()).orElseThrow().version(),
+        taken.createdMillis(),
+        taken.sizeBytes(),
+        taken.restoreBytes(),
+        taken.format().name(),
+        taken.fsType());
+  }
+}

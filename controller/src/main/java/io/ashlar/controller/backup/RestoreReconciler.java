@@ -1,0 +1,204 @@
+package io.ashlar.controller.backup;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.control.v1.JobStatus;
+import io.ashlar.controller.csi.VolumeChanges;
+import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.reconcile.Step;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.Attempt;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.Restore.Phase;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.csi.v1.CapacityRange;
+import io.ashlar.model.Attachment;
+import io.ashlar.model.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Fills volumes from backups. Each attempt is an attachment of its own, so the usual fence stops a
+ * stale job. Every step is a compare-and-set on the record as it was before the job was polled.
+ */
+record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
+  boolean wanted(VolumeRecord volume) {
+    return volume.visible()
+        && volume.operations().fencing().isEmpty()
+        && RestoreChanges.active(volume)
+            .filter(
+                it ->
+                    it.applying().isPresent()
+                        || it.phase() == Phase.PROMOTING
+                        || next(it).isPresent())
+            .isPresent();
+  }
+
+  Step step(Versioned<VolumeRecord> stored) {
+    VolumeRecord volume = stored.value();
+    boolean attached = volume.membership().attachment().isPresent();
+    VolumeRecord next = attached ? polled(volume) : planned(volume);
+    if (next.equals(volume) || context.cluster().volumes().swap(stored, next).isEmpty()) {
+      return attached ? Movers.POLL : Step.DONE;
+    }
+    Restore restore = RestoreChanges.of(next);
+    if (restore.phase() == Phase.DONE) {
+      context
+          .events()
+          .volume(
+              volume.id(),
+              Events.normal(
+                  "Restored", "Restored from backup %s", restore.applied().orElseThrow().backup()));
+    } else if (restore.attempt().stuck()) {
+      context
+          .events()
+          .volume(volume.id(), Events.warning("RestoreFailed", "%s", restore.attempt().message()));
+    }
+    return Step.AGAIN;
+  }
+
+  private VolumeRecord polled(VolumeRecord volume) {
+    Restore restore = RestoreChanges.of(volume);
+    Attachment attachment = volume.membership().attachment().orElseThrow();
+    if (!restore.attempt().started()
+        || !attachmentTo(attachment.node()).equals(Optional.of(attachment))) {
+      return RestoreChanges.released(volume); // the node has rebooted or was removed
+    }
+    JobStatus status =
+        restore.source().keyInRequest()
+            ? context.movers().poll(restore.attempt(), Movers.TIMEOUT)
+            : context
+                .movers()
+                .run(
+                    restore.attempt(),
+                    () ->
+                        new Restores(context)
+                            .job(volume, context.secret(restore.source().keySecret())));
+    Restore.Applying was = restore.applying().orElseThrow();
+    Restore further =
+        restore.with(
+            new Restore.Applying(
+                was.backup(), was.blank(), Math.max(was.nextSection(), status.getNextSection())));
+    return switch (status.getState()) {
+      case RUNNING, UNKNOWN, UNRECOGNIZED -> RestoreChanges.with(volume, further);
+      case DONE -> RestoreChanges.applied(volume, Manifest.parse(status.getManifest()));
+      case INTERRUPTED, FAILED, DAMAGED ->
+          RestoreChanges.with(
+              RestoreChanges.released(volume),
+              further.with(context.movers().failed(restore.attempt(), status)));
+    };
+  }
+
+  private VolumeRecord planned(VolumeRecord volume) {
+    Restore restore = RestoreChanges.of(volume);
+    if (isSuperseded(restore)) {
+      return RestoreChanges.reverted(volume);
+    }
+    if (!restore.attempt().isDue(System.currentTimeMillis())) {
+      return volume;
+    }
+    try {
+      return restore.applying().isPresent() ? attached(volume) : followed(volume);
+    } catch (RefusedException refused) {
+      return RestoreChanges.with(
+          volume,
+          restore.with(
+              restore
+                  .attempt()
+                  .failed(
+                      refused.getMessage(),
+                      !Movers.isTransient(refused),
+                      System.currentTimeMillis())));
+    }
+  }
+
+  /** A standby gives up a backup that cannot be applied once it is no longer the one to apply. */
+  private boolean isSuperseded(Restore restore) {
+    return restore.follows()
+        && restore.attempt().stuck()
+        && restore.applying().isPresent()
+        && !next(restore)
+            .map(BackupRecord::id)
+            .equals(restore.applying().map(Restore.Applying::backup));
+  }
+
+  private Optional<BackupRecord> next(Restore standby) {
+    int applied = standby.applied().map(Restore.Applied::snapshot).orElse(0);
+    return context
+        .catalog()
+        .newest(
+            standby.source().volume(),
+            standby.source().target(),
+            it -> it.snapshot() > applied && context.catalog().isUsable(it));
+  }
+
+  private VolumeRecord attached(VolumeRecord volume) {
+    return Movers.pick(
+            context.movers().replicasOf(volume), RestoreChanges.of(volume).attempt().failures())
+        .flatMap(this::attachmentTo)
+        .map(it -> RestoreChanges.attached(volume, it, volume.id() + "/" + context.randomId()))
+        .orElseThrow(
+            () -> new RefusedException(Kind.UNREACHABLE, "no in-sync replica is reachable"));
+  }
+
+  private Optional<Attachment> attachmentTo(NodeId node) {
+    return context
+        .cluster()
+        .nodes()
+        .find(node)
+        .map(it -> new Attachment(node, it.record().bootId()));
+  }
+
+  private VolumeRecord followed(VolumeRecord volume) {
+    Restore restore = RestoreChanges.of(volume);
+    if (restore.phase() == Phase.PROMOTING) {
+      // Before the catalog is read: the listing that the promotion asked for must have ended.
+      if (context.catalog().target(restore.source().target()).value().pending()) {
+        return volume;
+      }
+      new Targets(context).requireAvailable(restore.source().target());
+    }
+    Optional<BackupRecord> next = next(restore);
+    if (next.isPresent()) {
+      return begun(volume, next.get());
+    }
+    if (!restore.consistent()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE, "the target has no usable backup of the source volume");
+    }
+    return restore.phase() == Phase.PROMOTING ? RestoreChanges.finished(volume) : volume;
+  }
+
+  /** Unchanged if it had to prepare the volume first. */
+  private VolumeRecord begun(VolumeRecord volume, BackupRecord backup) {
+    long sizeBytes = backup.manifest().snapshot().sizeBytes();
+    Optional<String> fallback =
+        RestoreChanges.fallbackName(volume)
+            .filter(name -> SnapshotChanges.taken(volume, name, false).isEmpty());
+    if (sizeBytes > volume.spec().sizeBytes()) {
+      new VolumeChanges(context.work())
+          .change(
+              volume.id().value(),
+              VolumeChanges.Change.of(
+                  Optional.of(CapacityRange.newBuilder().setRequiredBytes(sizeBytes).build()),
+                  Map.of()),
+              OptionalLong.empty());
+    } else if (fallback.isPresent() && volume.membership().rollback() == 0) {
+      snapshots.take(fallback.get(), List.of(volume.id().value()));
+    } else if (SnapshotChanges.next(volume)
+        .isEmpty()) { // a pending one would catch it half-applied
+      return RestoreChanges.with(
+          volume,
+          RestoreChanges.of(volume)
+              .with(new Restore.Applying(backup.id(), false, 0))
+              .with(Attempt.NONE));
+    }
+    return volume;
+  }
+}

@@ -1,0 +1,172 @@
+package io.ashlar.controller.backup;
+
+import static io.ashlar.model.Invariants.require;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.control.v1.JobSpec;
+import io.ashlar.control.v1.JobStatus;
+import io.ashlar.control.v1.RestoreJob;
+import io.ashlar.control.v1.VolumeAccess;
+import io.ashlar.controller.csi.VolumeCreation;
+import io.ashlar.controller.csi.VolumeSeed;
+import io.ashlar.controller.csi.VolumeWork;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.Attempt;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.Restore.Phase;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.csi.v1.CapacityRange;
+import io.ashlar.csi.v1.CreateVolumeRequest;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/** Requests about restores and standby volumes. {@link RestoreReconciler} does the work. */
+public record Restores(BackupContext context) {
+  private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(1);
+
+  /** How a standby becomes an ordinary volume. */
+  public enum Promotion {
+    /** After it has applied the target's newest backup. */
+    LATEST,
+    /** With the last backup that it applied completely. */
+    NOW,
+    /** As it is, after its metadata was recovered. */
+    FORCE
+  }
+
+  /** With the backup's parameters as defaults. Repeating it retries a failed restore at once. */
+  public VolumeRecord create(
+      CreateVolumeRequest request, BackupRecord backup, boolean standby, String keySecret) {
+    Restore restore =
+        Restore.begin(
+            new Restore.Source(backup.id(), backup.target(), backup.volumeId(), keySecret, false),
+            standby ? Phase.STANDBY : Phase.RESTORING);
+    VolumeRecord volume =
+        create(
+            request.toBuilder().putAllSecrets(context.secret(keySecret)).build(),
+            backup,
+            restore,
+            backup.manifest().volume().parameters());
+    return update(
+        volume,
+        now ->
+            RestoreChanges.with(
+                now, RestoreChanges.of(now).with(RestoreChanges.of(now).attempt().retried())));
+  }
+
+  VolumeRecord create(
+      CreateVolumeRequest request,
+      BackupRecord backup,
+      Restore restore,
+      Map<String, String> defaults) {
+    Backups.requireReady(backup);
+    Manifest.Point point = backup.manifest().snapshot();
+    CapacityRange range = request.getCapacityRange();
+    if ((range.getRequiredBytes() != 0 && range.getRequiredBytes() < point.requestedBytes())
+        || (range.getLimitBytes() != 0 && range.getLimitBytes() < point.sizeBytes())) {
+      throw new RefusedException(
+          Kind.SIZE,
+          "the backup has %d bytes: the volume needs at least as many",
+          point.sizeBytes());
+    }
+    CreateVolumeRequest.Builder blank = request.toBuilder().clearVolumeContentSource();
+    blank
+        .getCapacityRangeBuilder()
+        .setRequiredBytes(Math.max(range.getRequiredBytes(), point.sizeBytes()));
+    return new VolumeCreation(context.work())
+        .create(blank.build(), new VolumeSeed(restore, backup.manifest().volume().key(), defaults));
+  }
+
+  public VolumeRecord promote(VolumeRecord volume, Promotion how) {
+    if (how == Promotion.LATEST) {
+      RestoreChanges.active(volume)
+          .filter(Restore::follows)
+          .ifPresent(it -> new Targets(context).sync(it.source().target()));
+    }
+    return update(volume, now -> promoted(now, how));
+  }
+
+  private static VolumeRecord promoted(VolumeRecord volume, Promotion how) {
+    Restore restore = RestoreChanges.of(volume);
+    if (how == Promotion.FORCE && RestoreChanges.isStale(volume)) {
+      return RestoreChanges.finished(volume);
+    }
+    if (!restore.follows() || RestoreChanges.isStale(volume)) {
+      RestoreChanges.requireFinished(volume);
+      return volume;
+    }
+    require(
+        how != Promotion.FORCE, "force applies only after a metadata recovery: promote without it");
+    if (how == Promotion.LATEST) {
+      return RestoreChanges.with(
+          volume, restore.in(Phase.PROMOTING).with(restore.attempt().retried()));
+    }
+    VolumeRecord reverted = RestoreChanges.reverted(volume);
+    if (!RestoreChanges.of(reverted).consistent()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "standby %s holds no complete backup yet: wait for it",
+          volume.spec().name());
+    }
+    return RestoreChanges.finished(reverted);
+  }
+
+  VolumeRecord update(VolumeRecord volume, UnaryOperator<VolumeRecord> change) {
+    return context
+        .work()
+        .find(volume.id().value())
+        .flatMap(
+            found ->
+                context
+                    .cluster()
+                    .volumes()
+                    .update(
+                        found.key(),
+                        now ->
+                            now.id().equals(volume.id()) && now.visible()
+                                ? change.apply(now)
+                                : now))
+        .map(Versioned::value)
+        .filter(it -> it.id().equals(volume.id()) && it.visible())
+        .orElseThrow(() -> VolumeWork.gone(volume.spec().name()));
+  }
+
+  /**
+   * Asks the node: progress is not stored, since each write of the record disturbs its coordinator.
+   */
+  public JobStatus progress(VolumeRecord volume) {
+    return RestoreChanges.active(volume)
+        .map(Restore::attempt)
+        .filter(Attempt::started)
+        .map(it -> context.movers().poll(it, PROGRESS_TIMEOUT))
+        .orElse(JobStatus.getDefaultInstance());
+  }
+
+  JobSpec.Builder job(VolumeRecord volume, Map<String, String> secrets) {
+    Restore restore = RestoreChanges.of(volume);
+    VolumeAccess.Builder access =
+        VolumeAccess.newBuilder()
+            .setVolumeId(volume.id().value())
+            .setGeneration(restore.generation())
+            .putAllSecrets(secrets);
+    if (restore.phase() == Phase.IMPORTING) {
+      return JobSpec.newBuilder().setImportImage(access);
+    }
+    Restore.Applying applying = restore.applying().orElseThrow();
+    BackupRecord backup = new Backups(context).get(applying.backup());
+    return JobSpec.newBuilder()
+        .setTarget(context.access(backup.target()))
+        .setRestore(
+            RestoreJob.newBuilder()
+                .setManifest(backup.manifest().toJson())
+                .setVolume(access)
+                .setBlank(applying.blank())
+                .setApplied(restore.applied().map(Restore.Applied::backup).orElse(""))
+                .setNextSection(applying.nextSection()));
+  }
+}

@@ -1,0 +1,79 @@
+package io.ashlar.controller.backup;
+
+import static io.ashlar.model.Invariants.require;
+
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.backup.ScheduleRecord;
+import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.controller.store.Records;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.VolumeId;
+import java.util.List;
+import java.util.Set;
+
+/** Requests about schedules, and which volumes they select. */
+public record Schedules(BackupContext context) {
+  public List<Versioned<ScheduleRecord>> list() {
+    return records().list();
+  }
+
+  public Versioned<ScheduleRecord> get(String name) {
+    return Catalog.named(records(), "schedule", name);
+  }
+
+  /** Creates or replaces it. */
+  public Versioned<ScheduleRecord> put(String name, ScheduleSpec spec) {
+    Catalog.requireName("schedule", name);
+    spec.validate();
+    if (!spec.target().isEmpty()) {
+      new Targets(context).requireWritable(spec.target());
+    }
+    List<String> unknown = unknown(spec, select(spec));
+    require(unknown.isEmpty(), "no such volume: %s", unknown);
+    return records()
+        .create(name, ScheduleRecord.of(spec).countingFrom(System.currentTimeMillis()))
+        .or(() -> records().update(name, old -> old.with(spec)))
+        .orElseGet(() -> get(name));
+  }
+
+  /** Its snapshots and backups stay. */
+  public void delete(String name) {
+    if (!records().delete(get(name))) {
+      throw new RefusedException(Kind.IN_PROGRESS, "schedule '%s' changed meanwhile", name);
+    }
+  }
+
+  List<VolumeRecord> select(ScheduleSpec spec) {
+    Set<VolumeId> claimed =
+        spec.selectsClaims()
+            ? Set.copyOf(context.environment().claimedVolumes(spec.namespace(), spec.selector()))
+            : Set.of();
+    return context.cluster().volumes().cached().values().stream()
+        .filter(it -> it.visible() && RestoreChanges.active(it).isEmpty())
+        .filter(
+            it ->
+                claimed.contains(it.id())
+                    || spec.volumes().stream().anyMatch(pattern -> matches(pattern, it)))
+        .toList();
+  }
+
+  /** The names, other than patterns, that select nothing. */
+  static List<String> unknown(ScheduleSpec spec, List<VolumeRecord> selected) {
+    return spec.volumes().stream()
+        .filter(name -> !name.endsWith("*") && selected.stream().noneMatch(it -> matches(name, it)))
+        .toList();
+  }
+
+  private static boolean matches(String pattern, VolumeRecord volume) {
+    return pattern.endsWith("*")
+        ? volume.spec().name().startsWith(pattern.substring(0, pattern.length() - 1))
+        : pattern.equals(volume.spec().name()) || pattern.equals(volume.id().value());
+  }
+
+  private Records<ScheduleRecord> records() {
+    return context.catalog().schedules;
+  }
+}

@@ -1,0 +1,145 @@
+package io.ashlar.controller.backup;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.control.v1.ListManifestsRequest;
+import io.ashlar.control.v1.ManifestRef;
+import io.ashlar.control.v1.ManifestText;
+import io.ashlar.control.v1.ReadManifestRequest;
+import io.ashlar.controller.reconcile.Step;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.BackupRecord.Phase;
+import io.ashlar.controller.state.backup.TargetRecord;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.NodeId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lists each target periodically, and makes the catalog's finished backups match it. */
+final class TargetSync {
+  private static final Logger log = LoggerFactory.getLogger(TargetSync.class);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final int RETRY_SECONDS = 10;
+
+  private final BackupContext context;
+  private final Catalog catalog;
+  private final Map<String, Long> listedNanos = new ConcurrentHashMap<>();
+
+  /** Moves to another node after a failure. */
+  private final Map<String, Integer> turns = new ConcurrentHashMap<>();
+
+  TargetSync(BackupContext context) {
+    this.context = context;
+    this.catalog = context.catalog();
+  }
+
+  boolean wanted(Versioned<TargetRecord> stored) {
+    TargetRecord target = stored.value();
+    Long last = listedNanos.get(stored.key());
+    int seconds =
+        target.available()
+            ? target.spec().pollSeconds()
+            : Math.min(RETRY_SECONDS, target.spec().pollSeconds());
+    return target.pending()
+        || last == null
+        || System.nanoTime() - last > TimeUnit.SECONDS.toNanos(seconds);
+  }
+
+  Step step(String name) {
+    catalog
+        .targets
+        .cached()
+        .get(name)
+        .filter(this::wanted)
+        .ifPresent(
+            stored -> {
+              TargetRecord next = list(name, stored.value());
+              listedNanos.put(name, System.nanoTime());
+              if (!next.equals(stored.value()) && catalog.targets.swap(stored, next).isPresent()) {
+                log.info(
+                    "backup target listed target={} available={} message=\"{}\"",
+                    name,
+                    next.available(),
+                    next.message());
+              }
+            });
+    return Step.DONE;
+  }
+
+  private TargetRecord list(String name, TargetRecord target) {
+    try {
+      NodeId node =
+          Movers.pick(context.movers().all(), turns.getOrDefault(name, 0))
+              .orElseThrow(() -> new RefusedException(Kind.UNREACHABLE, "no node is reachable"));
+      return target.listed(
+          sync(
+              name,
+              node.value(),
+              ListManifestsRequest.newBuilder()
+                  .setTarget(context.access(name))
+                  .setCreate(
+                      !target.spec().readOnly()
+                          && !target.initialized().equals(target.spec().location()))
+                  .build()));
+    } catch (RefusedException | IllegalArgumentException failed) {
+      turns.merge(name, 1, Integer::sum);
+      return target.failed(failed.getMessage());
+    }
+  }
+
+  /** Returns a warning, or empty. */
+  private String sync(String name, String node, ListManifestsRequest request) {
+    // Read first: a backup that finishes during the listing may be missing from it.
+    List<Versioned<BackupRecord>> known = catalog.backups.cached().all();
+    Map<String, ManifestRef> found =
+        context
+            .movers()
+            .call(
+                node,
+                TIMEOUT,
+                stub -> {
+                  Map<String, ManifestRef> all = new HashMap<>();
+                  stub.listManifests(request).forEachRemaining(it -> all.put(it.getBackupId(), it));
+                  return all;
+                });
+    for (Versioned<BackupRecord> stored : known) {
+      BackupRecord backup = stored.value();
+      if (found.remove(backup.id()) == null
+          && backup.target().equals(name)
+          && backup.phase() == Phase.READY
+          && !backup.busy()
+          && catalog.backups.delete(stored)) {
+        log.info("backup is no longer in its target backup={} target={}", backup.id(), name);
+      }
+    }
+    String warning = "";
+    for (ManifestRef ref : found.values()) {
+      ManifestText text =
+          context
+              .movers()
+              .call(
+                  node,
+                  TIMEOUT,
+                  stub ->
+                      stub.readManifest(
+                          ReadManifestRequest.newBuilder()
+                              .setTarget(request.getTarget())
+                              .setManifest(ref)
+                              .build()));
+      if (!text.getDamage().isEmpty()) {
+        warning = text.getDamage() + "; repair or remove that object";
+      } else if (!text.getJson().isEmpty() && catalog.byId(ref.getBackupId()).isEmpty()) {
+        catalog.backups.create(
+            ref.getBackupId(), BackupRecord.discovered(name, Manifest.parse(text.getJson())));
+      }
+    }
+    return warning;
+  }
+}

@@ -1,0 +1,71 @@
+package io.ashlar.controller.backup;
+
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.backup.TargetRecord;
+import io.ashlar.controller.state.backup.TargetSpec;
+import io.ashlar.controller.store.Records;
+import io.ashlar.controller.store.Records.Versioned;
+import java.util.List;
+
+/** Requests about backup targets. */
+public record Targets(BackupContext context) {
+  public List<Versioned<TargetRecord>> list() {
+    return records().list();
+  }
+
+  public Versioned<TargetRecord> get(String name) {
+    return context.catalog().target(name);
+  }
+
+  /** Creates or replaces it. */
+  public Versioned<TargetRecord> put(String name, TargetSpec spec) {
+    Catalog.requireName("backup target", name);
+    spec.validate();
+    return records()
+        .create(name, TargetRecord.of(spec))
+        .or(() -> records().update(name, old -> old.toBeListed(spec)))
+        .orElseGet(() -> get(name));
+  }
+
+  /** The target is pending until a listing that began after this call has ended. */
+  public Versioned<TargetRecord> sync(String name) {
+    Versioned<TargetRecord> old = get(name);
+    // Written even if unchanged: the new revision discards a listing that is under way.
+    return records()
+        .swap(old, old.value().toBeListed(old.value().spec()))
+        .orElseThrow(() -> changed(name));
+  }
+
+  /** Forgets the target; its backups stay in the repository. */
+  public void delete(String name) {
+    if (!records().delete(get(name))) {
+      throw changed(name);
+    }
+  }
+
+  void requireWritable(String name) {
+    if (get(name).value().spec().readOnly()) {
+      throw new RefusedException(Kind.WRONG_STATE, "backup target '%s' is read-only", name);
+    }
+  }
+
+  public void requireAvailable(String name) {
+    TargetRecord target = get(name).value();
+    if (target.pending()) {
+      throw new RefusedException(Kind.IN_PROGRESS, "backup target '%s' is being checked", name);
+    }
+    if (!target.available()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE, "backup target '%s' is unavailable: %s", name, target.message());
+    }
+  }
+
+  private static RefusedException changed(String name) {
+    return new RefusedException(Kind.IN_PROGRESS, "backup target '%s' changed meanwhile", name);
+  }
+
+  private Records<TargetRecord> records() {
+    return context.catalog().targets;
+  }
+}

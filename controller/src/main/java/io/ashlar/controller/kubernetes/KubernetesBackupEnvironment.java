@@ -1,0 +1,65 @@
+package io.ashlar.controller.kubernetes;
+
+import static io.ashlar.model.Invariants.require;
+
+import io.ashlar.controller.backup.BackupEnvironment;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.model.VolumeId;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Secrets of the installation's namespace, and claims by label. */
+record KubernetesBackupEnvironment(KubernetesClient client, String ownNamespace, Bindings bindings)
+    implements BackupEnvironment {
+  @Override
+  public Map<String, String> secret(String name) {
+    require(name.matches("[a-z0-9][-a-z0-9.]*"), "'%s' is not the name of a Secret", name);
+    try {
+      return Optional.ofNullable(client.secrets().inNamespace(ownNamespace).withName(name).get())
+          .map(NamedSecrets::entries)
+          .orElseThrow(
+              () ->
+                  new RefusedException(
+                      Kind.WRONG_STATE, "Secret %s/%s does not exist", ownNamespace, name));
+    } catch (KubernetesClientException failed) {
+      throw failed.getCode() == 403
+          ? new RefusedException(
+              Kind.WRONG_STATE,
+              "the controller may not read Secret %s/%s: add it to the chart value"
+                  + " backup.secretNames",
+              ownNamespace,
+              name)
+          : new RefusedException(
+              Kind.UNREACHABLE,
+              "cannot read Secret %s/%s: %s",
+              ownNamespace,
+              name,
+              failed.getMessage());
+    }
+  }
+
+  @Override
+  public List<VolumeId> claimedVolumes(String namespace, String selector) {
+    var claims =
+        namespace.isEmpty()
+            ? client.persistentVolumeClaims().inAnyNamespace()
+            : client.persistentVolumeClaims().inNamespace(namespace);
+    try {
+      return (selector.isBlank() ? claims : claims.withLabelSelector(selector))
+          .list().getItems().stream()
+              .filter(it -> it.getSpec().getVolumeName() != null)
+              .flatMap(
+                  it ->
+                      bindings
+                          .boundTo(it.getSpec().getVolumeName(), it.getMetadata().getUid())
+                          .stream())
+              .toList();
+    } catch (KubernetesClientException failed) {
+      throw new RefusedException(Kind.UNREACHABLE, "cannot list claims: %s", failed.getMessage());
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.ashlar.controller.state.backup;
+
+import io.ashlar.model.NodeId;
+import io.ashlar.model.StoredAs;
+import java.time.Duration;
+
+/**
+ * The current try of a job on a node, and the back-off after failed ones.
+ *
+ * @param node empty between tries
+ * @param job id of the job on that node
+ * @param stuck it keeps failing for a reason that needs an operator
+ * @param message why the last try failed
+ */
+public record Attempt(
+    @StoredAs("node") String node,
+    @StoredAs("job") String job,
+    @StoredAs("failures") int failures,
+    @StoredAs("notBeforeMillis") long notBeforeMillis,
+    @StoredAs("stuck") boolean stuck,
+    @StoredAs("message") String message) {
+  public static final Attempt NONE = new Attempt("", "", 0, 0, false, "");
+
+  private static final int QUICK_RETRIES = 3;
+  private static final int MESSAGE_CHARS_MAX = 600;
+  private static final Duration STUCK_DELAY = Duration.ofMinutes(10);
+
+  public boolean started() {
+    return !node.isEmpty();
+  }
+
+  public boolean isDue(long nowMillis) {
+    return started() || nowMillis >= notBeforeMillis;
+  }
+
+  public Attempt on(NodeId next, String nextJob) {
+    return new Attempt(next.value(), nextJob, failures, 0, false, message);
+  }
+
+  public Attempt failed(String why, boolean permanent, long nowMillis) {
+    boolean givesUp = permanent && failures >= QUICK_RETRIES;
+    Duration delay = givesUp ? STUCK_DELAY : Duration.ofSeconds(1L << Math.min(failures, 5));
+    String text = started() ? "node " + node + ": " + why : why;
+    return new Attempt(
+        "",
+        "",
+        failures + 1,
+        nowMillis + delay.toMillis(),
+        givesUp,
+        text.substring(0, Math.min(text.length(), MESSAGE_CHARS_MAX)));
+  }
+
+  /** An operator asks again. */
+  public Attempt retried() {
+    return stuck ? NONE : this;
+  }
+}

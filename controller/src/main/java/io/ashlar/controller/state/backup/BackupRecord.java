@@ -1,0 +1,134 @@
+package io.ashlar.controller.state.backup;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.controller.state.Indexed;
+import io.ashlar.model.StoredAs;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A backup that this cluster makes, or has found in a target. The target is the authority on
+ * finished backups.
+ *
+ * @param manifest a draft until the backup is ready
+ * @param base the volume's next backup may build on it
+ */
+public record BackupRecord(
+    @StoredAs(value = "target", since = 2) String target,
+    @StoredAs("phase") Phase phase,
+    @StoredAs("manifest") Manifest manifest,
+    @StoredAs("options") Options options,
+    @StoredAs("base") boolean base,
+    @StoredAs("verification") Verification verification,
+    @StoredAs("attempt") Attempt attempt,
+    @StoredAs("doneBytes") long doneBytes,
+    @StoredAs("totalBytes") long totalBytes)
+    implements Indexed {
+  /** PENDING lasts until the snapshot is taken. */
+  public enum Phase {
+    PENDING,
+    RUNNING,
+    READY,
+    FAILED,
+    DELETING
+  }
+
+  /** FAILED means that the backup could not be checked. */
+  public enum Verification {
+    NONE,
+    RUNNING,
+    PASSED,
+    DAMAGED,
+    FAILED
+  }
+
+  /**
+   * @param full do not build on an earlier backup
+   * @param persistent never give up, because a VolumeSnapshot cannot change its handle
+   */
+  public record Options(
+      @StoredAs("full") boolean full, @StoredAs("persistent") boolean persistent) {
+    public static final Options DEFAULT = new Options(false, false);
+  }
+
+  public static BackupRecord wanted(String target, Manifest draft, Options options) {
+    return new BackupRecord(
+        target, Phase.PENDING, draft, options, true, Verification.NONE, Attempt.NONE, 0, 0);
+  }
+
+  public static BackupRecord discovered(String target, Manifest manifest) {
+    return wanted(target, manifest, Options.DEFAULT).in(Phase.READY, manifest);
+  }
+
+  public String id() {
+    return manifest.id();
+  }
+
+  public String volumeId() {
+    return manifest.volume().id();
+  }
+
+  public int snapshot() {
+    return manifest.snapshot().number();
+  }
+
+  public long createdMillis() {
+    return manifest.snapshot().createdMillis();
+  }
+
+  public boolean unfinished() {
+    return phase == Phase.PENDING || phase == Phase.RUNNING;
+  }
+
+  /** Complete, and not known to be damaged. */
+  public boolean good() {
+    return phase == Phase.READY && verification != Verification.DAMAGED;
+  }
+
+  public boolean busy() {
+    return unfinished() || phase == Phase.DELETING || verification == Verification.RUNNING;
+  }
+
+  /** The group is named like its snapshots. */
+  public String snapshotName() {
+    return manifest.groupSize() == 1 ? manifest.group() : manifest.group() + "@" + volumeId();
+  }
+
+  @Override
+  public Set<String> indexTerms() {
+    return Set.copyOf(List.of(volumeId(), manifest.group()));
+  }
+
+  public BackupRecord in(Phase next, Manifest nextManifest) {
+    return new BackupRecord(
+        target,
+        next,
+        nextManifest,
+        options,
+        base,
+        Verification.NONE,
+        Attempt.NONE,
+        doneBytes,
+        totalBytes);
+  }
+
+  public BackupRecord with(Attempt next) {
+    return new BackupRecord(
+        target, phase, manifest, options, base, verification, next, doneBytes, totalBytes);
+  }
+
+  public BackupRecord with(Verification next) {
+    return new BackupRecord(
+        target, phase, manifest, options, base, next, Attempt.NONE, doneBytes, totalBytes);
+  }
+
+  public BackupRecord withProgress(long done, long total) {
+    return new BackupRecord(
+        target, phase, manifest, options, base, verification, attempt, done, total);
+  }
+
+  public BackupRecord notBase() {
+    return new BackupRecord(
+        target, phase, manifest, options, false, verification, attempt, doneBytes, totalBytes);
+  }
+}

@@ -1,0 +1,92 @@
+package io.ashlar.controller.state.backup;
+
+import io.ashlar.model.StoredAs;
+import java.util.Optional;
+
+/**
+ * Marks a volume that a backup or an image fills. It is part of the volume's record from its
+ * creation, and until it is DONE the volume cannot be published.
+ *
+ * @param applied the backup that the volume held before {@code applying} began
+ * @param applying while present, the volume is inconsistent
+ * @param generation of the last attachment made for this restore
+ */
+public record Restore(
+    @StoredAs("source") Source source,
+    @StoredAs("phase") Phase phase,
+    @StoredAs("applied") Optional<Applied> applied,
+    @StoredAs("applying") Optional<Applying> applying,
+    @StoredAs("generation") long generation,
+    @StoredAs("attempt") Attempt attempt) {
+  /** PROMOTING is a standby that becomes DONE once it has the newest backup. */
+  public enum Phase {
+    RESTORING,
+    STANDBY,
+    PROMOTING,
+    IMPORTING,
+    DONE
+  }
+
+  /**
+   * @param id of the first backup, or of the import
+   * @param volume whose backups a standby follows
+   * @param keySecret holds the wrapping key; empty for the cluster key or the key file
+   * @param keyInRequest only CreateVolume requests have the wrapping key, so they start the job
+   */
+  public record Source(
+      @StoredAs("id") String id,
+      @StoredAs("target") String target,
+      @StoredAs("volume") String volume,
+      @StoredAs("keySecret") String keySecret,
+      @StoredAs("keyInRequest") boolean keyInRequest) {}
+
+  /** Copied from the backup, which may be deleted later. */
+  public record Applied(
+      @StoredAs("backup") String backup,
+      @StoredAs("snapshot") int snapshot,
+      @StoredAs("createdMillis") long createdMillis) {}
+
+  /** See {@link io.ashlar.backup.BackupReader.Start}. */
+  public record Applying(
+      @StoredAs("backup") String backup,
+      @StoredAs("blank") boolean blank,
+      @StoredAs("nextSection") int nextSection) {}
+
+  public static Restore begin(Source source, Phase phase) {
+    return new Restore(
+        source,
+        phase,
+        Optional.empty(),
+        Optional.of(new Applying(source.id(), true, 0)),
+        0,
+        Attempt.NONE);
+  }
+
+  public boolean follows() {
+    return phase == Phase.STANDBY || phase == Phase.PROMOTING;
+  }
+
+  public boolean consistent() {
+    return applied.isPresent() && applying.isEmpty();
+  }
+
+  public Restore in(Phase next) {
+    return new Restore(source, next, applied, applying, generation, attempt);
+  }
+
+  public Restore with(Attempt next) {
+    return new Restore(source, phase, applied, applying, generation, next);
+  }
+
+  public Restore with(Applying next) {
+    return new Restore(source, phase, applied, Optional.of(next), generation, attempt);
+  }
+
+  Restore attachedAs(long next) {
+    return new Restore(source, phase, applied, applying, next, attempt);
+  }
+
+  Restore holding(Optional<Applied> next) {
+    return new Restore(source, phase, next, Optional.empty(), generation, Attempt.NONE);
+  }
+}

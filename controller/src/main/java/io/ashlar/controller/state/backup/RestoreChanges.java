@@ -1,0 +1,141 @@
+package io.ashlar.controller.state.backup;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.controller.state.FormatState;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.Sha256;
+import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeUse;
+import io.ashlar.controller.state.backup.Restore.Phase;
+import io.ashlar.model.Attachment;
+import java.util.Optional;
+
+/** The steps of a restore, each one change of the volume's record. */
+public final class RestoreChanges {
+  private static final String STALE =
+      "its metadata was recovered or a replica was promoted, so it is unknown whether its restore"
+          + " had finished. If it had, run 'ashlar backup promote --force'; otherwise delete the"
+          + " volume and restore it again";
+
+  private RestoreChanges() {}
+
+  public static Optional<Restore> unfinished(VolumeRecord volume) {
+    return volume.spec().restore().filter(it -> it.phase() != Phase.DONE);
+  }
+
+  /**
+   * The restore, if it may write to the volume. Detaching adds one to the generation; anything
+   * higher means that the mark is outdated, and an application may have written since.
+   */
+  public static Optional<Restore> active(VolumeRecord volume) {
+    return unfinished(volume).filter(it -> volume.membership().generation() <= it.generation() + 1);
+  }
+
+  public static boolean isStale(VolumeRecord volume) {
+    return unfinished(volume).isPresent() && active(volume).isEmpty();
+  }
+
+  /** Why the restore makes no progress, or empty. */
+  public static String problem(VolumeRecord volume) {
+    return isStale(volume) ? STALE : of(volume).attempt().message();
+  }
+
+  /** Guards publishing and rollback. */
+  public static void requireFinished(VolumeRecord volume) {
+    unfinished(volume)
+        .ifPresent(
+            restore -> {
+              String reason =
+                  restore.phase() == Phase.STANDBY
+                      ? "it is a standby; run 'ashlar backup promote' to use it"
+                      : "its data is incomplete; 'ashlar backup restores' shows the progress";
+              throw new RefusedException(
+                  Kind.WRONG_STATE,
+                  "volume %s cannot be used: %s",
+                  volume.spec().name(),
+                  isStale(volume) ? STALE : reason);
+            });
+  }
+
+  /** Guards snapshots, and so clones and backups. A standby passes between two backups. */
+  public static void requireConsistent(VolumeRecord volume) {
+    if (active(volume).filter(Restore::consistent).isPresent()) {
+      return;
+    }
+    if (active(volume).filter(Restore::follows).isPresent()) {
+      throw new RefusedException(
+          Kind.IN_PROGRESS, "standby %s is applying a backup", volume.spec().name());
+    }
+    requireFinished(volume);
+  }
+
+  public static Restore of(VolumeRecord volume) {
+    return volume.spec().restore().orElseThrow();
+  }
+
+  public static VolumeRecord with(VolumeRecord volume, Restore next) {
+    return volume.withSpec(volume.spec().withRestore(next));
+  }
+
+  /** Gives the volume to a job on a node. */
+  public static VolumeRecord attached(VolumeRecord volume, Attachment to, String job) {
+    VolumeRecord next = volume.attached(to, volume.spec().uses().getFirst(), false);
+    return with(
+        next,
+        of(volume)
+            .attachedAs(next.membership().generation())
+            .with(of(volume).attempt().on(to.node(), job)));
+  }
+
+  /** Takes the volume from its job, if it has one, fencing the job if need be. */
+  public static VolumeRecord released(VolumeRecord volume) {
+    return active(volume).isPresent() && volume.membership().attachment().isPresent()
+        ? volume.revoked()
+        : volume;
+  }
+
+  /** The job has durably written all of this backup. */
+  public static VolumeRecord applied(VolumeRecord volume, Manifest backup) {
+    Manifest.Point point = backup.snapshot();
+    Restore next =
+        of(volume)
+            .holding(
+                Optional.of(
+                    new Restore.Applied(backup.id(), point.number(), point.createdMillis())));
+    return with(released(volume), next.follows() ? next : next.in(Phase.DONE))
+        .withFormat(FormatState.valueOf(point.format()), point.fsType());
+  }
+
+  /** Whatever an image holds, it is never formatted over. */
+  public static VolumeRecord imported(VolumeRecord volume) {
+    VolumeUse use = volume.spec().uses().getFirst();
+    return finished(use.block() ? volume : volume.withFormat(FormatState.FORMATTED, use.fsType()));
+  }
+
+  public static VolumeRecord finished(VolumeRecord volume) {
+    return with(released(volume), of(volume).holding(of(volume).applied()).in(Phase.DONE));
+  }
+
+  /** The snapshot that keeps a standby's last backup while the next one is applied. */
+  public static Optional<String> fallbackName(VolumeRecord volume) {
+    return unfinished(volume)
+        .flatMap(Restore::applied)
+        .map(it -> "backup-" + Sha256.hex(volume.id() + it.backup()).substring(0, 16));
+  }
+
+  /** Gives up a half-applied backup. Without a fallback snapshot, the volume holds no backup. */
+  public static VolumeRecord reverted(VolumeRecord volume) {
+    Restore restore = of(volume);
+    if (restore.applying().isEmpty()) {
+      return volume;
+    }
+    return fallbackName(volume)
+        .flatMap(name -> SnapshotChanges.taken(volume, name, false))
+        .map(
+            snapshot ->
+                with(released(volume).rollingBack(snapshot), restore.holding(restore.applied())))
+        .orElseGet(() -> with(released(volume), restore.holding(Optional.empty())));
+  }
+}

@@ -1,0 +1,62 @@
+package io.ashlar.controller.state.backup;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.ashlar.model.StoredAs;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/**
+ * A schedule and its last run. Users write only the spec.
+ *
+ * @param sinceMillis the next run is the first after this time; 0 until the leader has seen it
+ * @param message what went wrong in the last run
+ */
+public record ScheduleRecord(
+    @StoredAs("spec") ScheduleSpec spec,
+    @StoredAs("sinceMillis") Long sinceMillis,
+    @StoredAs(value = "lastRun", since = 2) String lastRun,
+    @StoredAs(value = "message", since = 2) String message) {
+  public ScheduleRecord {
+    lastRun = requireNonNullElse(lastRun, "");
+    message = requireNonNullElse(message, "");
+    sinceMillis = requireNonNullElse(sinceMillis, 0L);
+  }
+
+  public static ScheduleRecord of(ScheduleSpec spec) {
+    return new ScheduleRecord(spec, 0L, "", "");
+  }
+
+  public ScheduleRecord with(ScheduleSpec next) {
+    return new ScheduleRecord(next, sinceMillis, lastRun, "");
+  }
+
+  public ScheduleRecord withMessage(String next) {
+    return new ScheduleRecord(spec, sinceMillis, lastRun, next);
+  }
+
+  public ScheduleRecord countingFrom(long millis) {
+    return new ScheduleRecord(spec, millis, lastRun, "");
+  }
+
+  public ScheduleRecord ran(long nowMillis) {
+    return new ScheduleRecord(
+        spec,
+        nowMillis,
+        Instant.ofEpochMilli(nowMillis).truncatedTo(ChronoUnit.SECONDS).toString(),
+        message);
+  }
+
+  /** Empty while it is new, invalid or suspended. */
+  public Optional<Long> dueMillis() {
+    try {
+      spec.validate();
+      return sinceMillis == 0 || spec.suspend()
+          ? Optional.empty()
+          : Optional.of(spec.times().nextMillis(sinceMillis));
+    } catch (IllegalArgumentException invalid) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,87 @@
+paths:
+  /restores:
+    get:
+      operationId: listRestores
+      summary: Lists restores, standby volumes and imports.
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/RestorePage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: createRestore
+      summary: Creates a volume and starts filling it from a backup.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewRestore"}}}
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Restore"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /restores/{volume}:
+    parameters:
+      - {name: volume, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: getRestore
+      summary: The restore of one volume.
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Restore"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /restores/{volume}/promote:
+    parameters:
+      - {name: volume, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: promoteStandby
+      summary: Makes a standby an ordinary volume.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/StandbyPromotion"}}}
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Restore"}}}
+        default: {$ref: "#/components/responses/Problem"}
+components:
+  schemas:
+    Restore:
+      type: object
+      additionalProperties: false
+      required: [volumeId, volumeName, state, applied, appliedAt, applying, node, doneBytes, totalBytes, message]
+      properties:
+        volumeId: {type: string}
+        volumeName: {type: string}
+        state: {type: string, enum: [restoring, standby, promoting, importing, failed, done]}
+        applied: {type: string, description: "Id of the last completely applied backup."}
+        appliedAt: {type: [string, "null"], description: "Time of its snapshot."}
+        applying: {type: string}
+        node: {type: string}
+        doneBytes: {type: integer, format: int64}
+        totalBytes: {type: integer, format: int64}
+        message: {type: string}
+    RestorePage:
+      type: object
+      additionalProperties: false
+      required: [items, next]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Restore"}}
+        next: {type: string, description: "Empty on the last page."}
+    NewRestore:
+      type: object
+      additionalProperties: false
+      required: [name, backup]
+      properties:
+        name: {type: string}
+        backup: {type: string}
+        standby: {type: boolean}
+        sizeBytes: {type: integer, format: int64}
+        parameters: {type: object, additionalProperties: {type: string}}
+        keySecret: {type: string, description: "Holds the wrapping key."}
+    StandbyPromotion:
+      type: object
+      additionalProperties: false
+      properties:
+        now: {type: boolean, description: "Use the last applied backup without contacting the target."}
+        force: {type: boolean, description: "Accept the volume as it is after a metadata recovery."}

@@ -1,0 +1,71 @@
+paths:
+  /schedules:
+    get:
+      operationId: listSchedules
+      summary: Lists schedules.
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/SchedulePage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /schedules/{name}:
+    parameters:
+      - {name: name, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: getSchedule
+      summary: One schedule.
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Schedule"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putSchedule
+      summary: Creates or replaces a schedule.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/ScheduleSpec"}}}
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Schedule"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteSchedule
+      summary: Deletes a schedule, but no data.
+      responses:
+        "204": {description: Success.}
+        default: {$ref: "#/components/responses/Problem"}
+components:
+  schemas:
+    Schedule:
+      type: object
+      additionalProperties: false
+      required: [name, spec, lastRunAt, nextRunAt, message]
+      properties:
+        name: {type: string}
+        spec: {$ref: "#/components/schemas/ScheduleSpec"}
+        lastRunAt: {type: [string, "null"]}
+        nextRunAt: {type: [string, "null"]}
+        message: {type: string}
+    SchedulePage:
+      type: object
+      additionalProperties: false
+      required: [items, next]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Schedule"}}
+        next: {type: string, description: "Empty on the last page."}
+    ScheduleSpec:
+      type: object
+      additionalProperties: false
+      required: [cron]
+      properties:
+        cron: {type: string, description: "Five fields, a macro such as @daily, or @every 10m."}
+        timeZone: {type: string, description: "UTC by default."}
+        target: {type: string, description: "Without one, the schedule takes snapshots."}
+        namespace: {type: string, description: "Selects its claims."}
+        selector: {type: string, description: "Selects claims by label, as kubectl -l does."}
+        volumes: {type: array, items: {type: string}, description: "Names or ids, instead of claims. A trailing * matches any suffix."}
+        group: {type: boolean, description: "Take all selected volumes at one instant."}
+        keep: {type: integer, format: int64, description: "How many to keep of each volume."}
+        suspend: {type: boolean, description: "Neither create nor delete anything."}
