@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
+import org.eclipse.jetty.client.BytesRequestContent;
 import org.eclipse.jetty.client.ContentResponse;
+import org.eclipse.jetty.client.Request;
 
 /** A client of the controller's JSON API. Blocks; for one thread. */
 final class Api implements AutoCloseable {
@@ -23,7 +26,7 @@ final class Api implements AutoCloseable {
 
   private final Server server;
   private final Connection connection;
-  private final long endNanos;
+  private long endNanos;
 
   /**
    * @param timeout how long to wait for a long operation
@@ -74,9 +77,23 @@ final class Api implements AutoCloseable {
    * @return the object; missing if there is nothing to say
    */
   JsonNode ask(String method, String path, JsonNode body) throws Failure, InterruptedException {
+    return exchange(method, path, Http.json(body));
+  }
+
+  void upload(String path, byte[] data) throws Failure, InterruptedException {
+    var _ = exchange("PUT", path, request -> request.body(new BytesRequestContent(data)));
+  }
+
+  /** For a transfer that may take any time as long as it makes progress. */
+  void restartTimeout(Duration timeout) {
+    endNanos = System.nanoTime() + timeout.toNanos();
+  }
+
+  private JsonNode exchange(String method, String path, Consumer<Request> content)
+      throws Failure, InterruptedException {
     boolean joining = false;
     while (true) {
-      ContentResponse response = connection.send(method, ROOT + path, Http.json(body));
+      ContentResponse response = connection.send(method, ROOT + path, content);
       JsonNode answer = read(response);
       if (response.getStatus() < ERROR) {
         return answer;

@@ -24,6 +24,8 @@ import picocli.CommandLine.Command;
       UiCommand.class,
       VolumeCommands.class,
       SnapshotCommands.class,
+      BackupCommands.class,
+      ScheduleCommands.class,
       NodeCommands.class,
       DiskCommands.class,
       ClusterCommands.class,

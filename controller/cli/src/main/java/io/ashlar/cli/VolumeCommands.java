@@ -27,6 +27,8 @@ import picocli.CommandLine.Option;
       VolumeDetach.class,
       VolumeMount.class,
       VolumeUnmount.class,
+      VolumeImport.class,
+      VolumeExport.class,
       VolumeDelete.class
     })
 final class VolumeCommands {
