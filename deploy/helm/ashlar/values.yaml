@@ -158,6 +158,26 @@ podSecurityCheck:
 rebalance:
   enabled: true
 
+# For the Prometheus Operator and Grafana. See docs/guides/monitoring.md.
+monitoring:
+  # Added to the objects below, for your Prometheus' selectors; for example {release: kube-prometheus-stack}.
+  labels: {}
+  podMonitors:
+    enabled: false
+    interval: 30s
+    metricRelabelings: []
+  alerts:
+    enabled: false
+    # Names of alerts to leave out.
+    disabled: []
+    # Where your copy of Ashlar's docs directory is served. Without it, runbook links are paths in the source tree.
+    docsUrl: ""
+  # A ConfigMap for Grafana's dashboard sidecar.
+  dashboard:
+    enabled: false
+    # By default that of the release.
+    namespace: ""
+
 # Holds the cluster feature level, so that "helm rollback" stays possible after an upgrade. With 0 the level rises as soon as
 # every daemon supports it. "ashlar cluster get" shows the current level.
 maxFeatureLevel: 0

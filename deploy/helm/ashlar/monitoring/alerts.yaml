@@ -1,0 +1,167 @@
+# A Prometheus rule file, which the chart wraps in a PrometheusRule.
+# Controller series are aggregated, so that a change of leader does not restart an alert.
+groups:
+  - name: ashlar-volumes
+    rules:
+      - alert: AshlarVolumeDegraded
+        expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="Degraded"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A volume has reduced redundancy
+          description: >-
+            Volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
+            has a missing, stale or unreachable replica, or its node is unreachable.
+          runbook_url: docs/guides/troubleshooting.md#a-volume-is-degraded-or-blocked
+      - alert: AshlarVolumeBlocked
+        expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="Blocked"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Writes to a volume are blocked
+          description: >-
+            Volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
+            has fewer in-sync replicas than its failure mode needs.
+          runbook_url: docs/guides/troubleshooting.md#a-volume-is-degraded-or-blocked
+      - alert: AshlarVolumeFenceStuck
+        expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="Fencing"})
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A volume cannot fail over
+          description: >-
+            Volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
+            cannot be attached until its previous node is fenced.
+          runbook_url: docs/guides/troubleshooting.md#a-pod-does-not-start
+      - alert: AshlarVolumeOutOfSpace
+        expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="OutOfSpace"})
+        labels: {severity: critical}
+        annotations:
+          summary: Writes fail for lack of space
+          description: >-
+            A pool with a replica of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
+            is full.
+          runbook_url: docs/guides/troubleshooting.md#a-pool-is-full
+      - alert: AshlarVolumeDataLost
+        expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="DataLost"})
+        labels: {severity: critical}
+        annotations:
+          summary: A volume has lost data
+          description: >-
+            Some blocks of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
+            have no intact replica.
+          runbook_url: docs/guides/troubleshooting.md#blocks-are-lost
+      - alert: AshlarVolumeDeadMount
+        expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="DeadMount"})
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A pod cannot use its volume
+          description: >-
+            The mount of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
+            lost its device or turned read-only.
+          runbook_url: docs/guides/troubleshooting.md#a-mount-is-dead
+  - name: ashlar-nodes
+    rules:
+      - alert: AshlarPoolFilling
+        expr: 1 - ashlar_pool_free_bytes / ashlar_pool_bytes > 0.8
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A pool is over 80% full
+          description: >-
+            The pool of {{ or $labels.node $labels.instance }} is {{ $value | humanizePercentage }} full.
+          runbook_url: docs/guides/troubleshooting.md#a-pool-is-full
+      - alert: AshlarPoolFull
+        expr: 1 - ashlar_pool_free_bytes / ashlar_pool_bytes > 0.95
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A pool is over 95% full
+          description: >-
+            The pool of {{ or $labels.node $labels.instance }} is {{ $value | humanizePercentage }} full. Writes are about to fail.
+          runbook_url: docs/guides/troubleshooting.md#a-pool-is-full
+      - alert: AshlarPoolFullSoon
+        expr: predict_linear(ashlar_pool_free_bytes[6h], 24 * 3600) < 0 and 1 - ashlar_pool_free_bytes / ashlar_pool_bytes > 0.6
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: A pool will be full within a day
+          description: >-
+            At the rate of the last six hours, the pool of {{ or $labels.node $labels.instance }} fills up within 24 hours.
+          runbook_url: docs/guides/troubleshooting.md#a-pool-is-full
+      - alert: AshlarDiskFull
+        expr: 1 - ashlar_disk_free_bytes / ashlar_disk_bytes > 0.95 and ashlar_disk_failed == 0 and on (instance) 1 - ashlar_pool_free_bytes / ashlar_pool_bytes <= 0.95
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A disk is over 95% full
+          description: >-
+            Disk {{ $labels.disk }} of {{ or $labels.node $labels.instance }} is {{ $value | humanizePercentage }} full, although its pool has space.
+          runbook_url: docs/guides/troubleshooting.md#a-pool-is-full
+      - alert: AshlarDiskFailed
+        expr: ashlar_disk_failed == 1
+        labels: {severity: critical}
+        annotations:
+          summary: A disk has failed
+          description: >-
+            Disk {{ $labels.disk }} of {{ or $labels.node $labels.instance }} has failed.
+          runbook_url: docs/guides/troubleshooting.md#a-disk-fails-or-corrupts-data
+      - alert: AshlarDiskCorruption
+        expr: increase(ashlar_disk_corrupt_blocks_total[1h]) + increase(ashlar_disk_lost_map_nodes_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A disk returns corrupt data
+          description: >-
+            Disk {{ $labels.disk }} of {{ or $labels.node $labels.instance }} failed checksums in the last hour.
+          runbook_url: docs/guides/troubleshooting.md#a-disk-fails-or-corrupts-data
+      - alert: AshlarNodeUnreachable
+        expr: max by (node) (ashlar_node_reachable) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A node is unreachable
+          description: >-
+            No controller receives heartbeats from {{ $labels.node }}.
+          runbook_url: docs/guides/troubleshooting.md#a-node-is-unreachable
+  - name: ashlar-controllers
+    rules:
+      - alert: AshlarNoLeader
+        expr: absent(ashlar_leader == 1)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: No controller is leading
+          description: >-
+            Failover and repair are not running, or Prometheus cannot scrape the leader. Volume alerts cannot fire.
+          runbook_url: docs/guides/troubleshooting.md#no-controller-is-leading
+      - alert: AshlarRecordUnreadable
+        expr: max(ashlar_records_unreadable) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A metadata record is unreadable
+          description: >-
+            The controllers cannot decode {{ $value }} of the metadata records.
+          runbook_url: docs/guides/troubleshooting.md#a-record-is-unreadable
+  - name: ashlar-backups
+    rules:
+      - alert: AshlarBackupOverdue
+        expr: max by (volume, namespace, claim, schedule) (ashlar_backup_overdue_seconds) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The last good backup is too old
+          description: >-
+            Volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
+            has no good backup from the last two runs of schedule {{ $labels.schedule }}.
+          runbook_url: docs/guides/troubleshooting.md#backups-are-overdue
+      - alert: AshlarBackupTargetUnavailable
+        expr: max by (target) (ashlar_backup_target_available) == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A backup target is unavailable
+          description: >-
+            Backups to {{ $labels.target }} and restores from it fail.
+          runbook_url: docs/guides/troubleshooting.md#backups-are-overdue
