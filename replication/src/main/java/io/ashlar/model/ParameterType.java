@@ -2,6 +2,7 @@ package io.ashlar.model;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /** The values that a {@link VolumeParameter} takes, and their spellings. */
 public enum ParameterType {
@@ -13,6 +14,8 @@ public enum ParameterType {
   SELECTOR("a label selector such as disk=ssd,rack in (a,b)"),
   NODE("a node name"),
   SECTOR("512 or 4096"),
+  IOPS("a number from 10, or 0 for no limit"),
+  BANDWIDTH("a size from 1Mi to 1Ti, or 0 for no limit"),
   TEXT("any text");
 
   private final String expected;
@@ -45,6 +48,8 @@ public enum ParameterType {
       case SELECTOR -> LabelSelector.parse(text).map(_ -> text);
       case NODE -> matching(text, "\\S+");
       case SECTOR -> matching(lower.replaceFirst("^4k(i|ib|b)?$", "4096"), "512|4096");
+      case IOPS -> limit(lower.replaceFirst("(?<=[0-9])k$", "000"), Long::parseLong, 10);
+      case BANDWIDTH -> limit(lower.replaceFirst("/s$", ""), ByteSizes::parse, 1 << 20);
       case TEXT -> Optional.of(text);
     };
   }
@@ -56,6 +61,18 @@ public enum ParameterType {
       case "false", "no", "off", "disabled", "0" -> Optional.of(false);
       default -> Optional.empty();
     };
+  }
+
+  /** The minimum catches a forgotten unit, which would stall the volume. */
+  private static Optional<String> limit(String text, ToLongFunction<String> parser, long min) {
+    try {
+      long value = text.matches("none|off|unlimited") ? 0 : parser.applyAsLong(text);
+      return value == 0 || (value >= min && value <= 1L << 40)
+          ? Optional.of(Long.toString(value))
+          : Optional.empty();
+    } catch (IllegalArgumentException invalid) {
+      return Optional.empty();
+    }
   }
 
   private static Optional<String> matching(String text, String pattern) {

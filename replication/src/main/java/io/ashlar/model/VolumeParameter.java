@@ -66,6 +66,19 @@ public enum VolumeParameter {
       ParameterType.SECTOR,
       "4096",
       "Logical sector size in bytes. A clone or restore defaults to that of its source."),
+  IOPS_LIMIT(
+      Support.MUTABLE, ParameterType.IOPS, "0", "Requests per second, reads and writes together."),
+  IOPS_READ_LIMIT(Support.MUTABLE, ParameterType.IOPS, "0", "Requests per second, reads only."),
+  IOPS_WRITE_LIMIT(Support.MUTABLE, ParameterType.IOPS, "0", "Requests per second, writes only."),
+  BANDWIDTH_LIMIT(
+      Support.MUTABLE,
+      ParameterType.BANDWIDTH,
+      "0",
+      "Bytes per second, reads and writes together."),
+  BANDWIDTH_READ_LIMIT(
+      Support.MUTABLE, ParameterType.BANDWIDTH, "0", "Bytes per second, reads only."),
+  BANDWIDTH_WRITE_LIMIT(
+      Support.MUTABLE, ParameterType.BANDWIDTH, "0", "Bytes per second, writes only."),
   NOCACHE(Support.IGNORED, ParameterType.TEXT, "", "There is no per-volume read cache."),
   SPOT_INSTANCES(
       Support.IGNORED, ParameterType.TEXT, "", "Use node-selector to avoid spot instances."),
@@ -76,15 +89,8 @@ public enum VolumeParameter {
   ADMIN_SECRET_NAMESPACE(Support.IGNORED, ParameterType.TEXT, "", "Only StorageOS 1 used it."),
   NFS_SQUASH(
       Support.IGNORED, ParameterType.TEXT, "", "ReadWriteMany volumes are not available yet."),
-  THROTTLE(Support.IGNORED, ParameterType.TEXT, "", "I/O limits are not available yet."),
-  IOPS_LIMIT(Support.IGNORED, ParameterType.TEXT, "", "I/O limits are not available yet."),
-  IOPS_READ_LIMIT(Support.IGNORED, ParameterType.TEXT, "", "I/O limits are not available yet."),
-  IOPS_WRITE_LIMIT(Support.IGNORED, ParameterType.TEXT, "", "I/O limits are not available yet."),
-  BANDWIDTH_LIMIT(Support.IGNORED, ParameterType.TEXT, "", "I/O limits are not available yet."),
-  BANDWIDTH_READ_LIMIT(
-      Support.IGNORED, ParameterType.TEXT, "", "I/O limits are not available yet."),
-  BANDWIDTH_WRITE_LIMIT(
-      Support.IGNORED, ParameterType.TEXT, "", "I/O limits are not available yet."),
+  THROTTLE(Support.IGNORED, ParameterType.TEXT, "", "Use iops-limit or bandwidth-limit."),
+
   DISK_SELECTOR(
       Support.REFUSED,
       ParameterType.TEXT,

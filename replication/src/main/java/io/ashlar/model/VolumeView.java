@@ -13,7 +13,21 @@ public record VolumeView(
     int replicas,
     FailureMode failureMode,
     Compression compression,
-    Membership membership) {
+    Membership membership,
+    IoLimits limits) {
+
+  /** Without I/O limits. */
+  public VolumeView(
+      VolumeId volume,
+      long revision,
+      long sizeBytes,
+      int replicas,
+      FailureMode failureMode,
+      Compression compression,
+      Membership membership) {
+    this(
+        volume, revision, sizeBytes, replicas, failureMode, compression, membership, IoLimits.NONE);
+  }
 
   /** In-sync copies that writes need. */
   public int copiesToWrite() {

@@ -15,6 +15,7 @@ import io.ashlar.controller.state.StoreAge;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.IoLimits;
 import io.ashlar.model.MembershipRecovery.Copy;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeParameter;
@@ -93,6 +94,7 @@ final class ControlMapping {
         .setFormat(FormatState.valueOf(record.format().name()))
         .setFsType(record.fsType())
         .setRestoring(RestoreChanges.active(record).isPresent())
+        .putAllIoLimits(IoLimits.of(record.spec().settings()).rates())
         .setSectorBytes(Integer.parseInt(VolumeParameter.SECTOR_SIZE.in(record.spec().settings())))
         .setReadOnly(record.publication().map(Publication::readOnly).orElse(false))
         .setCompression(record.spec().compression().text())

@@ -9,6 +9,7 @@ import io.ashlar.controller.state.Operations.Expanding;
 import io.ashlar.controller.state.Operations.Fencing;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Attachment;
+import io.ashlar.model.IoLimits;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
@@ -244,7 +245,8 @@ public record VolumeRecord(
         next.sizeBytes() != spec.sizeBytes()
             || next.replicas() != spec.replicas()
             || !next.failureMode().equals(spec.failureMode())
-            || next.compression() != spec.compression();
+            || next.compression() != spec.compression()
+            || !IoLimits.of(next.settings()).equals(IoLimits.of(spec.settings()));
     return notify ? respecified(next) : respecified(next).withOperations(operations);
   }
 

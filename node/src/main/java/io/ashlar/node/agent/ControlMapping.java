@@ -6,6 +6,7 @@ import io.ashlar.control.MembershipMapping;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
+import io.ashlar.model.IoLimits;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import java.util.Locale;
@@ -31,7 +32,8 @@ final class ControlMapping {
         message.getReplicas(),
         failureMode(message.getFailureMode()),
         compression(message.getCompression()),
-        MembershipMapping.membership(message.getMembership()));
+        MembershipMapping.membership(message.getMembership()),
+        new IoLimits(message.getIoLimitsMap()));
   }
 
   private static FailureMode failureMode(String text) {

@@ -4,12 +4,14 @@ import io.ashlar.block.BlockRequest;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Blocks;
+import io.ashlar.model.IoLimits;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.frontend.DeviceSpec;
 import io.ashlar.node.http.NodeMetrics;
+import io.ashlar.node.qos.ThrottledDevice;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.seal.VolumeKey;
 import io.grpc.Status;
@@ -93,7 +95,11 @@ final class Attachment {
   private final Optional<VolumeKey> key;
   private final Consumer<Attachment> whenFenced;
   private final CompletableFuture<Long> servingBytes = new CompletableFuture<>();
+  private final ThrottledDevice throttled;
   private volatile boolean leaving;
+
+  /** Null while no coordinator serves. Loop thread only. */
+  private VolumeCoordinator coordinator;
 
   Attachment(
       Context context,
@@ -106,6 +112,7 @@ final class Attachment {
     this.generation = view.getMembership().getGeneration();
     this.sectorBytes = view.getSectorBytes() == 0 ? Blocks.BLOCK_BYTES : view.getSectorBytes();
     this.device = new AttachedDevice(view.getReadOnly(), sectorBytes);
+    this.throttled = new ThrottledDevice(device, this::limits, context.clock, context.loop);
     this.key = key;
     this.deviceWaits = deviceWaits;
     this.whenFenced = whenFenced;
@@ -141,21 +148,25 @@ final class Attachment {
         });
   }
 
+  private IoLimits limits() {
+    return coordinator == null
+        ? IoLimits.NONE
+        : coordinator.machine().view().orElseThrow().limits();
+  }
+
   private final class CoordinatorEvents implements VolumeCoordinator.Listener {
     @Override
     public void serving(io.ashlar.model.VolumeView view) {
-      context
-          .coordinators
-          .find(volume)
-          .ifPresent(
-              it ->
-                  device.serve(
-                      new MeteredDevice(it, context.metrics.volume(volume), context.clock)));
+      coordinator = context.coordinators.find(volume).orElse(null);
+      if (coordinator != null) {
+        device.serve(new MeteredDevice(coordinator, context.metrics.volume(volume), context.clock));
+      }
       servingBytes.complete(view.sizeBytes());
     }
 
     @Override
     public void closed(String reason) {
+      coordinator = null;
       device.interrupt();
       if (!leaving) {
         context.inBackground(() -> reopenOrFence(reason));
@@ -206,7 +217,7 @@ final class Attachment {
         Math.max(firstBytes, nowBytes),
         sectorBytes,
         readOnly,
-        device,
+        throttled,
         context.loop);
   }
 
