@@ -59,11 +59,11 @@ final class DiskCommands {
     @Option(
         names = "--node",
         paramLabel = "NODE",
-        required = true,
-        description = "The disk's node.")
+        description = "The disk's node. Omit it only on that node.")
     String node;
 
     final String disks() {
+      require(node != null, "name the disk's node with --node");
       return "/nodes/" + Api.part(node) + "/disks";
     }
   }
@@ -90,6 +90,7 @@ final class DiskCommands {
 
     @Override
     void run(Api api) throws Failure, InterruptedException {
+      String disks = disks();
       if (erase && !yes) {
         Deletion.requireMeant(
             "Erase %s on node %s?".formatted(path, node), "the disk was not added");
@@ -97,7 +98,7 @@ final class DiskCommands {
       print(
           api.ask(
               "POST",
-              disks(),
+              disks,
               object()
                   .put("path", path)
                   .put("sizeBytes", ByteSizes.parse(size))
