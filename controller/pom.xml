@@ -13,6 +13,11 @@
   <artifactId>controller</artifactId>
   <name>Ashlar controller</name>
 
+  <properties>
+    <!-- -Dui.skip builds a controller without the web UI, and needs no Node.js. -->
+    <ui.skip>false</ui.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>
@@ -100,5 +105,24 @@
         <targetPath>io/ashlar/controller/store/kubernetes</targetPath>
       </resource>
     </resources>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>web-ui</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${ui.skip}</skip>
+              <executable>${project.basedir}/ui/build</executable>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 </project>

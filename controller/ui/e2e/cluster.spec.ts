@@ -1,0 +1,194 @@
+// Runs against the real cluster that WebUiTest in sanity-tests sets up.
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync } from "node:fs";
+import { promisify } from "node:util";
+import { expect, type Page } from "@playwright/test";
+import { button, navigate, region, screenshot, submit, test } from "./fixtures";
+
+const MARKUP = "<img src=x onerror=alert(1)>";
+const SLOW = { timeout: 120_000 };
+
+test.use({ baseURL: process.env.ASHLAR_URL, ignoreHTTPSErrors: true });
+
+function setting(name: string): string {
+  const value = process.env[name];
+  if (!value) throw new Error(`${name} is not set. Run this test with: deploy/dev/verify web-ui`);
+  return value;
+}
+
+const cluster = (...words: string[]) =>
+  promisify(execFile)("../../deploy/dev/cluster", [...words, "--dir", setting("ASHLAR_DEV_DIR")]);
+
+async function signIn(page: Page, token = setting("ADMIN_TOKEN")) {
+  await page.goto("/");
+  await page.getByLabel("Token").fill(token);
+  await button(page, "Sign in").click();
+}
+
+async function openVolume(page: Page, name: string) {
+  await navigate(page, "Volumes");
+  await page.getByRole("table").getByRole("link", { name, exact: true }).click();
+  await expect(page.getByRole("heading", { level: 1 })).toHaveText(name);
+}
+
+async function takeSnapshot(page: Page, name: string) {
+  await button(page, "Take snapshot").click();
+  await page.getByRole("textbox").fill(name);
+  await submit(page, "Take snapshot");
+}
+
+test("signs in with a valid token only, and signs out", async ({ page }) => {
+  await signIn(page, "wrong");
+  await expect(page.getByRole("alert")).toContainText("token");
+  await screenshot(page, "cluster-sign-in");
+  await signIn(page);
+  await expect(region(page, "Nodes")).toContainText("3 of 3 reachable");
+  await button(page, "Sign out").click();
+  await page.reload();
+  await expect(button(page, "Sign in")).toBeVisible();
+});
+
+test("the link that `ashlar ui` prints signs in", async ({ page }) => {
+  const proxy = spawn("../../deploy/launch", ["ui", "--no-browser"], { stdio: ["ignore", "pipe", "inherit"] });
+  try {
+    await page.goto(`${await once(proxy.stdout, "data")}`.trim());
+    await expect(region(page, "Nodes")).toContainText("3 of 3 reachable");
+    expect(page.url()).not.toContain("token");
+    await openVolume(page, "ci/cache");
+    await button(page, "Clone volume").click();
+    await submit(page, "Clone");
+    await expect(page.getByRole("heading", { level: 1 })).toHaveText("cache-clone");
+  } finally {
+    proxy.kill();
+  }
+});
+
+test("takes, clones and deletes a snapshot", async ({ page }) => {
+  await signIn(page);
+  await openVolume(page, "shop/postgres");
+  await takeSnapshot(page, "before-upgrade");
+  await expect(region(page, "Snapshots")).toContainText("before-upgrade");
+  await takeSnapshot(page, "before-upgrade");
+  await expect(page.getByRole("alert")).toContainText("already exists");
+  await submit(page, "Cancel");
+
+  await button(page, "Clone").click();
+  await submit(page, "Clone");
+  await expect(page.getByRole("heading", { level: 1 })).toHaveText("before-upgrade-clone");
+  await button(page, "Delete volume").click();
+  await expect(page.locator("[type=submit]")).toBeDisabled();
+  await page.getByRole("textbox").fill("before-upgrade-clone");
+  await submit(page, "Delete volume");
+  await expect(page.getByRole("status")).toContainText("Deleted volume");
+
+  await navigate(page, "Snapshots");
+  await button(page, "Delete").click();
+  await submit(page, "Delete snapshot");
+  await expect(page.getByText("No snapshots yet")).toBeVisible();
+});
+
+test("refuses a viewer's change", async ({ page }) => {
+  await signIn(page, setting("VIEWER_TOKEN"));
+  await openVolume(page, "shop/uploads");
+  const response = page.waitForResponse((each) => each.request().method() === "POST");
+  await takeSnapshot(page, "refused");
+  expect((await response).status()).toBe(403);
+  await expect(page.getByRole("alert")).toContainText("admin");
+  await screenshot(page, "cluster-viewer");
+  await page.reload();
+  await expect(region(page, "Snapshots")).toContainText("No snapshots yet");
+});
+
+test("shows markup in a name as text, and changes replicas", async ({ page }) => {
+  await signIn(page);
+  await openVolume(page, MARKUP);
+  await button(page, "Change replicas").click();
+  await expect(page.getByRole("dialog")).toContainText(MARKUP);
+  await page.getByRole("combobox").selectOption("0");
+  await screenshot(page, "cluster-markup");
+  await submit(page, "Remove 1 replica");
+  await expect(region(page, "Replicas")).toContainText("1 of 1 in sync", SLOW);
+  await expect(page.locator("img[src=x]")).toHaveCount(0);
+  await button(page, "Delete volume").click();
+  await page.getByRole("textbox").fill(MARKUP);
+  await submit(page, "Delete volume");
+  await expect(page.getByRole("status")).toHaveText(`Deleted volume ${MARKUP}`);
+});
+
+test("predicts a power-off, then shows the volume degrade and recover", async ({ page }) => {
+  await signIn(page);
+  await navigate(page, "What if");
+  await page.getByLabel("zone3").check();
+  await expect(page.getByRole("row", { name: "shop/postgres" })).toContainText("Degraded");
+  await screenshot(page, "cluster-what-if");
+  await openVolume(page, "shop/postgres");
+  await expect(region(page, "Replicas")).toContainText("3 of 3 in sync");
+  await expect(region(page, "IOPS")).toContainText(/write [1-9]/);
+
+  await cluster("poweroff", "node3");
+  await expect(region(page, "Replicas")).toContainText(/2 of 3 in sync.*node3Unreachable/);
+  await expect(page.locator(".subtitle")).toContainText("Degraded");
+  await expect(region(page, "Recent events")).toContainText("VolumeDegraded");
+  await screenshot(page, "cluster-degraded");
+  await navigate(page, "Overview");
+  await expect(region(page, "Health")).toContainText("node3");
+  await expect(region(page, "Busiest volumes")).toContainText("shop/postgres");
+  // For the picture in the README: lets the charts fill.
+  await page.waitForTimeout(1000 * Number(process.env.CHART_SECONDS ?? 0));
+  await screenshot(page, "cluster-overview");
+  await page.goBack();
+
+  await cluster("start", "node3");
+  await expect(page.getByRole("progressbar", { name: "Resync to node3" })).toContainText("left", SLOW);
+  await screenshot(page, "cluster-resync");
+  await expect(page.locator(".subtitle")).toContainText("Healthy", SLOW);
+  await expect(region(page, "Replicas")).toContainText("3 of 3 in sync");
+});
+
+test("backs up a volume with progress, verifies, restores and deletes the backup", async ({ page }) => {
+  const folder = mkdtempSync(`${setting("ASHLAR_DEV_DIR")}/backups`);
+  await promisify(execFile)("../../deploy/launch", [
+    "backup",
+    "target",
+    "set",
+    "nfs",
+    `file://${folder}`,
+    "--rate=6Mi",
+  ]);
+  await signIn(page);
+  await openVolume(page, "payments/queue");
+  await button(page, "Back up").click();
+  await page.getByRole("textbox").fill("manual");
+  await submit(page, "Back up");
+  await expect(page.getByRole("progressbar", { name: "manual" })).toContainText("of 48 MiB");
+  await screenshot(page, "cluster-backups");
+  for (const verb of ["Verify", "Restore"]) {
+    await button(page, verb).click(SLOW);
+    await submit(page, verb);
+    await expect(page.getByRole("dialog")).toBeHidden();
+  }
+  await expect(region(page, "Restores and standbys")).toContainText("queue-restored");
+  await expect(region(page, "Restores and standbys")).toBeHidden(SLOW);
+  await expect(page.getByRole("row", { name: "manual" })).toContainText("Verified");
+  await button(page, "Delete").click();
+  await page.getByRole("textbox").fill("manual");
+  await submit(page, "Delete backup");
+  await expect(page.getByText("No backups yet")).toBeVisible();
+});
+
+test("cordons and drains a node, and logs who did", async ({ page }) => {
+  await signIn(page);
+  await navigate(page, "Nodes");
+  const node = page.getByRole("article", { name: "node2" });
+  await expect(node).toContainText("node2/disk");
+  for (const [verb, state] of Object.entries({ Cordon: "Cordoned", Drain: "Draining", Uncordon: "Ready" })) {
+    await node.getByRole("button", { name: verb }).click();
+    await submit(page, verb);
+    await expect(node).toContainText(state);
+  }
+  await screenshot(page, "cluster-nodes");
+  await navigate(page, "Events");
+  await expect(page.getByRole("row", { name: /node2.*operator/ })).toHaveCount(3);
+  await screenshot(page, "cluster-events");
+});

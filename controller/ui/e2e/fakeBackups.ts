@@ -1,0 +1,66 @@
+import type { Backup, Schemas } from "../src/api/types";
+import { GIB } from "../src/testing/builders";
+
+const createdAt = new Date(Date.now() - 600_000).toISOString();
+const transfer = { node: "worker-1", doneBytes: 3 * GIB, totalBytes: 8 * GIB, message: "" };
+const variants: Partial<Backup>[] = [
+  { state: "running" },
+  {},
+  { verification: "passed" },
+  { verification: "damaged", message: "2 chunks are missing" },
+  { state: "pending", stalled: true, message: "access denied" },
+];
+
+export const BACKUP_LISTS: Record<string, object[]> = {
+  "/backups": variants.map(
+    (variant, index): Backup => ({
+      ...transfer,
+      id: `backup-${index}`,
+      name: `nightly-${index}`,
+      target: "offsite",
+      volumeId: "vol-pvc-1",
+      volumeName: "pvc-1",
+      namespace: "team-1",
+      claim: "data-postgres-1",
+      schedule: "nightly",
+      group: "",
+      state: "ready",
+      stalled: false,
+      createdAt,
+      sizeBytes: 10 * GIB,
+      uploadedBytes: GIB / 3,
+      incremental: true,
+      encrypted: false,
+      verification: "none",
+      ...variant,
+    }),
+  ),
+  "/backup-targets": [
+    {
+      name: "offsite",
+      spec: { url: "s3://backups/production" },
+      state: "available",
+      message: "",
+    } satisfies Schemas["BackupTarget"],
+  ],
+  "/schedules": [
+    {
+      name: "nightly",
+      spec: { cron: "0 2 * * *", target: "offsite", keep: 14 },
+      lastRunAt: null,
+      nextRunAt: createdAt,
+      message: "",
+    } satisfies Schemas["Schedule"],
+  ],
+  "/restores": [
+    {
+      ...transfer,
+      volumeId: "vol-restored",
+      volumeName: "restored",
+      state: "restoring",
+      applied: "",
+      appliedAt: null,
+      applying: "backup-1",
+    } satisfies Schemas["Restore"],
+  ],
+};

@@ -1,0 +1,123 @@
+// Scale, themes, accessibility and failures, against a fake API. No request leaves the browser.
+import { AxeBuilder } from "@axe-core/playwright";
+import { expect } from "@playwright/test";
+import { problem, serveFakeApi } from "./fakeApi";
+import { button, navigate, region, screenshot, submit, test } from "./fixtures";
+
+test.use({ baseURL: "https://ashlar.test" });
+
+const PAGES = {
+  overview: "",
+  volumes: "volumes",
+  volume: "volumes/vol-pvc-2",
+  nodes: "nodes",
+  "what-if": "what-if?nodes=worker-0,worker-3,worker-6",
+  snapshots: "snapshots",
+  backups: "backups",
+  events: "events",
+};
+
+for (const variant of ["light", "dark", "narrow", "empty"]) {
+  test(`every page fits the window and is accessible: ${variant}`, async ({ page }) => {
+    await serveFakeApi(page, variant === "empty" ? 0 : 2000);
+    if (variant === "dark") await page.emulateMedia({ colorScheme: "dark" });
+    if (variant === "narrow") await page.setViewportSize({ width: 390, height: 900 });
+    for (const [name, path] of Object.entries(PAGES)) {
+      await page.goto(`/#/${path}`);
+      await expect(page.getByRole("heading", { level: 1 })).toBeVisible();
+      await screenshot(page, `${variant}-${name}`);
+      await expect(page.getByRole("alert")).toHaveCount(0);
+      expect.soft(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth), name).toBe(0);
+      const { violations } = await new AxeBuilder({ page })
+        .setLegacyMode()
+        .options({ resultTypes: ["violations"] })
+        .exclude("tr:nth-child(n+6)")
+        .analyze();
+      expect
+        .soft(
+          violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`),
+          name,
+        )
+        .toEqual([]);
+    }
+  });
+}
+
+test("2,000 volumes are paged, sorted and filtered", async ({ page }) => {
+  await serveFakeApi(page, 2000);
+  await page.goto("/#/volumes");
+  const rows = page.locator("tbody tr");
+  await expect(rows).toHaveCount(50);
+  await expect(rows.first()).toContainText("Degraded");
+  await button(page, "Next page").click();
+  await expect(page.getByText("51–100 of 2,000")).toBeVisible();
+  await button(page, "Volume").click();
+  await button(page, "Volume").click();
+  await expect(rows.first()).toContainText("team-39/data-postgres-1999");
+  await button(page, "Degraded 666").click();
+  await expect(page.getByText("1–50 of 666")).toBeVisible();
+});
+
+test("the keyboard alone finds a volume and takes a slow snapshot", async ({ page }) => {
+  await serveFakeApi(page, 2000);
+  const responses = [problem(409, "in-progress"), { json: {} }];
+  await page.route("**/api/v1/snapshots", (route) => route.fulfill(responses.shift()));
+  await page.goto("/#/volumes");
+  await page.getByRole("searchbox").waitFor();
+  await page.keyboard.type("/postgres-1999");
+  await expect(page.locator("tbody tr")).toHaveCount(1);
+  for (const target of [page.locator("tbody a"), button(page, "Take snapshot")]) {
+    while (!(await target.evaluate((element) => element === document.activeElement))) await page.keyboard.press("Tab");
+    await page.keyboard.press("Enter");
+  }
+  await expect(page.getByRole("textbox")).toBeFocused();
+  await screenshot(page, "dialog");
+  await page.keyboard.press("Enter");
+  await expect(page.getByRole("status")).toContainText("Took snapshot data-postgres-1999-");
+  expect(responses).toEqual([]);
+  await expect(button(page, "Take snapshot")).toBeFocused();
+  await page.goBack();
+  await expect(page.getByRole("searchbox")).toHaveValue("postgres-1999");
+});
+
+test("an outage marks data as stale, and an expired token asks for a new one", async ({ page }) => {
+  await serveFakeApi(page, 2);
+  await page.goto("/#token=secret");
+  await expect(region(page, "Health")).toBeVisible();
+  await page.route("**/api/**", (route) => route.abort());
+  await expect(page.getByRole("alert")).toHaveText([/Cannot reach the controller.*Showing data from/]);
+  await screenshot(page, "outage");
+  await page.unroute("**/api/**");
+  await expect(page.getByRole("alert")).toHaveCount(0);
+
+  await page.route("**/api/v1/volumes?*", (route) => route.fulfill(problem(503, "store")));
+  await navigate(page, "Volumes");
+  await expect(page.getByRole("alert")).toContainText("The cause is store. Try again.");
+
+  await page.route("**/api/**", (route) => route.fulfill(problem(401, "bad-token")));
+  await expect(button(page, "Sign in")).toBeVisible();
+});
+
+test("nothing is deleted before the confirmation", async ({ page }) => {
+  await serveFakeApi(page, 1);
+  let deletions = 0;
+  await page.route("**/snapshots/snap-0", (route) =>
+    route.fulfill(++deletions === 1 ? problem(409, "in-progress") : problem(404, "not-found")),
+  );
+  await page.goto("/#/snapshots");
+  await button(page, "Delete").click();
+  await expect(button(page, "Cancel")).toBeFocused();
+  await page.keyboard.press("Escape");
+  await button(page, "Delete").click();
+  expect(deletions).toBe(0);
+  await submit(page, "Delete snapshot");
+  await expect(page.getByRole("status")).toHaveText("Deleted snapshot nightly-0");
+});
+
+test("the chosen theme survives a reload", async ({ page }) => {
+  await serveFakeApi(page, 0);
+  await page.goto("/");
+  await button(page, "Dark theme").click();
+  await page.reload();
+  await expect(page.locator("html")).toHaveCSS("color-scheme", "dark");
+});

@@ -1,0 +1,105 @@
+import { useMutation } from "@tanstack/preact-query";
+import { Lock } from "lucide-preact";
+import type { ComponentChildren, VNode } from "preact";
+import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { queryClient, useIdentity } from "../api/queries";
+import { ErrorNotice, Notice } from "../components/Notice";
+import { dialog, showToast } from "../state/overlays";
+
+const useIsViewer = () => useIdentity().data?.role !== "admin";
+
+export function ActionButton({
+  opens,
+  kind,
+  children,
+}: {
+  opens: VNode;
+  kind?: "primary" | "danger";
+  children: ComponentChildren;
+}) {
+  const viewer = useIsViewer();
+  return (
+    <button
+      type="button"
+      class={viewer ? "muted" : kind}
+      title={viewer ? "Needs the admin role" : undefined}
+      aria-haspopup="dialog"
+      onClick={() => dialog.set(opens)}
+    >
+      {viewer && <Lock />}
+      {children}
+    </button>
+  );
+}
+
+interface Props {
+  title: string;
+  verb: string;
+  /** Gets a reader for the form's fields, and returns the message that reports success. */
+  run: (field: (name: string) => string) => Promise<string>;
+  destructive?: boolean;
+  /** Text that the user has to type first. */
+  confirmation?: string;
+  disabled?: boolean;
+  children: ComponentChildren;
+}
+
+/** A modal form for one change. The controller decides who may make it; the role is only a hint here. */
+export function ActionDialog({ title, verb, run, destructive, confirmation = "", disabled, children }: Props) {
+  const element = useRef<HTMLDialogElement>(null);
+  const titleId = useId();
+  const viewer = useIsViewer();
+  const [typed, setTyped] = useState("");
+  const action = useMutation({
+    networkMode: "always",
+    mutationFn: (form: FormData) => run((name) => `${form.get(name) ?? ""}`),
+    onSuccess: (message) => {
+      showToast(message);
+      element.current?.close();
+    },
+    onError: (error) => {
+      if (!element.current?.open) showToast(`${title} failed: ${error.message}`);
+    },
+    onSettled: () => void queryClient.invalidateQueries(),
+  });
+  useLayoutEffect(() => element.current?.showModal(), []);
+  return (
+    <dialog ref={element} aria-labelledby={titleId} onClose={() => dialog.set(undefined)}>
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          if (!action.isPending) action.mutate(new FormData(event.currentTarget));
+        }}
+      >
+        <h2 id={titleId}>{title}</h2>
+        {children}
+        {confirmation && (
+          <label class="field">
+            <span>
+              Type <code>{confirmation}</code> to confirm
+            </span>
+            <input autocomplete="off" value={typed} onInput={(event) => setTyped(event.currentTarget.value)} />
+          </label>
+        )}
+        {action.error ? (
+          <ErrorNotice error={action.error} />
+        ) : (
+          viewer && <Notice tone="neutral" title="You are signed in as a viewer. Changes need the admin role." />
+        )}
+        <div class="row end">
+          <button type="button" onClick={() => element.current?.close()}>
+            {action.isPending ? "Hide" : "Cancel"}
+          </button>
+          <button
+            type="submit"
+            class={destructive ? "primary danger" : "primary"}
+            aria-disabled={action.isPending}
+            disabled={disabled || typed !== confirmation}
+          >
+            {action.isPending ? "Working…" : verb}
+          </button>
+        </div>
+      </form>
+    </dialog>
+  );
+}

@@ -1,0 +1,96 @@
+import { change, path, requireUnused } from "../api/client";
+import { useBackupTargets } from "../api/queries";
+import type { Backup, Schemas, Volume } from "../api/types";
+import { Loaded } from "../components/Loaded";
+import { Notice } from "../components/Notice";
+import { backupSource } from "../model/backups";
+import { href } from "../model/route";
+import { displayName, suggestName, timestamp } from "../model/volumes";
+import { ActionDialog } from "./ActionDialog";
+import { NameField } from "./NameField";
+
+export function BackUp({ volume }: { volume: Volume }) {
+  const query = useBackupTargets();
+  const targets = query.data?.filter((target) => !target.spec.readOnly) ?? [];
+  const run = async (field: (name: string) => string) => {
+    const backup: Schemas["NewBackup"] = { name: field("name"), target: field("target"), volumes: [volume.id] };
+    await requireUnused("/backups", backup.name);
+    await change("POST", "/backups", backup);
+    location.hash = href("backups");
+    return `Started backup ${backup.name}`;
+  };
+  return (
+    <ActionDialog title={`Back up ${displayName(volume)}`} verb="Back up" disabled={targets.length === 0} run={run}>
+      <NameField suggestion={suggestName(volume, timestamp(new Date()))} />
+      <Loaded query={query}>
+        {() =>
+          targets.length === 0 ? (
+            <Notice tone="warning" title="There is no writable backup target" />
+          ) : (
+            <label class="field">
+              Target
+              <select name="target">
+                {targets.map(({ name }) => (
+                  <option key={name}>{name}</option>
+                ))}
+              </select>
+            </label>
+          )
+        }
+      </Loaded>
+    </ActionDialog>
+  );
+}
+
+export function RestoreBackup({ backup }: { backup: Backup }) {
+  const run = async (field: (name: string) => string) => {
+    const restore: Schemas["NewRestore"] = {
+      name: field("name"),
+      backup: backup.id,
+      keySecret: field("keySecret") || undefined,
+    };
+    await requireUnused("/volumes", restore.name);
+    await change("POST", "/restores", restore);
+    return `Restoring into volume ${restore.name}`;
+  };
+  return (
+    <ActionDialog title={`Restore ${backup.name}`} verb="Restore" run={run}>
+      <p>This creates a new volume without a PersistentVolumeClaim. The original volume does not change.</p>
+      <NameField suggestion={suggestName(backupSource(backup), "restored")} />
+      {backup.encrypted && (
+        <label class="field">
+          Key secret
+          <input name="keySecret" autocomplete="off" />
+          <small>The Secret with the wrapping key. Leave it empty for the cluster key.</small>
+        </label>
+      )}
+    </ActionDialog>
+  );
+}
+
+export function VerifyBackup({ backup }: { backup: Backup }) {
+  const run = async () => {
+    await change("POST", path`/backups/${backup.id}/verify`);
+    return `Verifying backup ${backup.name}`;
+  };
+  return (
+    <ActionDialog title={`Verify ${backup.name}`} verb="Verify" run={run}>
+      <p>This downloads the whole backup from {backup.target} and checks its checksums.</p>
+    </ActionDialog>
+  );
+}
+
+export function DeleteBackup({ backup }: { backup: Backup }) {
+  const run = async () => {
+    await change("DELETE", path`/backups/${backup.id}`);
+    return `Deleting backup ${backup.name}`;
+  };
+  return (
+    <ActionDialog title={`Delete ${backup.name}`} verb="Delete backup" destructive confirmation={backup.name} run={run}>
+      <p>
+        This permanently deletes the backup of {displayName(backupSource(backup))} from {backup.target}. Other backups
+        stay restorable.
+      </p>
+    </ActionDialog>
+  );
+}

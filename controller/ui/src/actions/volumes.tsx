@@ -1,0 +1,99 @@
+import { useState } from "preact/hooks";
+import { change, path, requireUnused } from "../api/client";
+import { useNodes } from "../api/queries";
+import type { Schemas, Volume } from "../api/types";
+import { Notice } from "../components/Notice";
+import { plural } from "../model/format";
+import { acceptsReplicas } from "../model/nodes";
+import { href } from "../model/route";
+import { displayName, type Named, suggestName } from "../model/volumes";
+import { ActionDialog } from "./ActionDialog";
+import { NameField } from "./NameField";
+
+export function Clone({ source, from }: { source: Named; from: Omit<Schemas["NewVolume"], "name"> }) {
+  const run = async (field: (name: string) => string) => {
+    await requireUnused("/volumes", field("name"));
+    await change("POST", "/volumes", { ...from, name: field("name") });
+    location.hash = href("volumes", field("name"));
+    return `Created volume ${field("name")}`;
+  };
+  return (
+    <ActionDialog title={`Clone ${displayName(source)}`} verb="Clone" run={run}>
+      <p>
+        The clone is an independent volume and is usable at once. It has no PersistentVolumeClaim: for a pod, create a
+        claim with a <code>dataSource</code> instead.
+      </p>
+      <NameField suggestion={suggestName(source, "clone")} />
+    </ActionDialog>
+  );
+}
+
+export function ChangeReplicas({ volume }: { volume: Volume }) {
+  const [replicas, setReplicas] = useState(volume.replicas);
+  const eligible = useNodes().data?.filter(
+    (node) => acceptsReplicas(node) || volume.copies.some((copy) => copy.node === node.name),
+  );
+  const removed = volume.replicas - replicas;
+  const run = async () => {
+    await change("PATCH", path`/volumes/${volume.id}`, {
+      parameters: { "ashlar.io/replicas": `${replicas}` },
+    } satisfies Schemas["VolumeChange"]);
+    return `Set replicas of ${displayName(volume)} to ${replicas}`;
+  };
+  return (
+    <ActionDialog
+      title={`Change replicas of ${displayName(volume)}`}
+      verb={removed > 0 ? `Remove ${plural(removed, "replica")}` : "Apply"}
+      destructive={removed > 0}
+      disabled={removed === 0}
+      run={run}
+    >
+      <label class="field">
+        Replicas (copies besides the first)
+        <select value={replicas} onChange={(event) => setReplicas(Number(event.currentTarget.value))}>
+          {[0, 1, 2, 3, 4, 5].map((each) => (
+            <option key={each} value={each}>
+              {each}: {each === 0 ? "a single copy" : `${each + 1} copies in total`}
+            </option>
+          ))}
+        </select>
+      </label>
+      {removed > 0 && (
+        <Notice tone="warning" title={replicas === 0 ? "No redundancy" : "Less redundancy"}>
+          <p>
+            {replicas === 0
+              ? "One failed disk or node will lose this volume's data."
+              : "The surplus replicas are deleted."}
+          </p>
+        </Notice>
+      )}
+      {removed < 0 && (
+        <p>
+          New replicas are built in the background. The failure mode is <code>{volume.failureMode}</code>; if it then
+          needs more copies than are in sync, writes wait for the resync.
+        </p>
+      )}
+      {removed < 0 && eligible && eligible.length <= replicas && (
+        <Notice tone="warning" title={`Only ${plural(eligible.length, "node")} can hold a copy`}>
+          <p>The volume stays degraded or blocked until you add nodes.</p>
+        </Notice>
+      )}
+    </ActionDialog>
+  );
+}
+
+export function DeleteVolume({ volume }: { volume: Volume }) {
+  const run = async () => {
+    await change("DELETE", path`/volumes/${volume.id}`);
+    location.hash = href("volumes");
+    return `Deleted volume ${volume.name}`;
+  };
+  return (
+    <ActionDialog title={`Delete ${volume.name}`} verb="Delete volume" destructive confirmation={volume.name} run={run}>
+      <p>
+        This permanently deletes the volume's data on every node. Its snapshots are kept. If a PersistentVolume refers
+        to it, delete that instead.
+      </p>
+    </ActionDialog>
+  );
+}

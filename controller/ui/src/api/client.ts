@@ -1,0 +1,98 @@
+import { token } from "./session";
+import type { Problem } from "./types";
+
+const TIMEOUT_MILLIS = 30_000;
+const RETRY_MILLIS = 500;
+const OPERATION_MILLIS = 120_000;
+
+/** What failed, why, and what to do. The status is 0 if there was no response. */
+export class ApiError extends Error {
+  constructor(readonly problem: Problem) {
+    super(problem.title);
+  }
+}
+
+export const hasStatus = (error: unknown, status: number): boolean =>
+  error instanceof ApiError && error.problem.status === status;
+
+/** A template tag that escapes its values. */
+export const path = (parts: TemplateStringsArray, ...values: string[]): string =>
+  String.raw(parts, ...values.map(encodeURIComponent));
+
+function unreachable(status: number, detail: string): ApiError {
+  return new ApiError({
+    status,
+    code: "unreachable",
+    title: "Cannot reach the controller",
+    detail,
+    remedy: "Check that a controller is running, and that 'ashlar ui' is still running if it opened this page",
+  });
+}
+
+async function request<T>(method: string, url: string, body?: object): Promise<T> {
+  if (/[^ -~]/.test(token.value)) {
+    throw new ApiError({
+      status: 401,
+      code: "bad-token",
+      title: "Invalid token",
+      detail: "It contains characters that no token has",
+      remedy: "Copy it again",
+    });
+  }
+  const response = await fetch(`api/v1${url}`, {
+    method,
+    headers: {
+      ...(token.value && { Authorization: `Bearer ${token.value}` }),
+      ...(body && { "Content-Type": "application/json" }),
+    },
+    body: JSON.stringify(body),
+    cache: "no-store",
+    signal: AbortSignal.timeout(TIMEOUT_MILLIS),
+  }).catch(() => {
+    throw unreachable(0, method === "GET" ? "There was no response" : "The change may or may not have been made");
+  });
+  const json = await response.json().catch(() => undefined);
+  if (response.ok && (json || method !== "GET")) return json;
+  throw json?.title
+    ? new ApiError(json)
+    : unreachable(response.status, `The response (HTTP ${response.status}) is not from the Ashlar API`);
+}
+
+export const get = <T>(url: string): Promise<T> => request("GET", url);
+
+/** Reads every page of a listing. */
+export async function list<T>(url: string, params: Record<string, string> = {}): Promise<T[]> {
+  const page = await get<{ items: T[]; next?: string }>(`${url}?${new URLSearchParams(params)}`);
+  return page.next ? page.items.concat(await list<T>(url, { ...params, after: page.next })) : page.items;
+}
+
+/** Sends a change and waits for it: repeating a request that is in progress joins it. */
+export async function change(method: "POST" | "PUT" | "PATCH" | "DELETE", url: string, body?: object): Promise<void> {
+  const deadline = Date.now() + OPERATION_MILLIS;
+  for (let repeated = false; ; repeated = true) {
+    try {
+      return await request(method, url, body);
+    } catch (error) {
+      if (repeated && method === "DELETE" && hasStatus(error, 404)) return;
+      if (!(error instanceof ApiError) || error.problem.code !== "in-progress" || Date.now() > deadline) throw error;
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MILLIS));
+    }
+  }
+}
+
+/** The API's creation is idempotent: with a used name it would return old data as if it were a new snapshot or clone. */
+export async function requireUnused(collection: string, name: string): Promise<void> {
+  try {
+    await get(collection + path`/${name}`);
+  } catch (error) {
+    if (hasStatus(error, 404)) return;
+    throw error;
+  }
+  throw new ApiError({
+    status: 409,
+    code: "conflict",
+    title: "The name is in use",
+    detail: `“${name}” already exists`,
+    remedy: "Choose another name",
+  });
+}

@@ -1,0 +1,89 @@
+import { QueryCache, QueryClient, useQuery } from "@tanstack/preact-query";
+import { addSamples, type IoHistory } from "../model/io";
+import { ApiError, get, hasStatus, list, path } from "./client";
+import type {
+  Backup,
+  Cluster,
+  ClusterEvent,
+  Identity,
+  IoSample,
+  Node,
+  Schemas,
+  Snapshot,
+  Status,
+  Volume,
+} from "./types";
+
+/** Long listings are polled less often, which bounds the load that one tab puts on a controller. */
+const pollMillis = (items = 0) => Math.max(2000, items * 4);
+
+export const queryClient: QueryClient = new QueryClient({
+  queryCache: new QueryCache({
+    onError: (error, query) => {
+      // An expired token leads back to the sign-in form.
+      if (hasStatus(error, 401) && query.queryKey[0] !== "whoami") {
+        void queryClient.refetchQueries({ queryKey: ["whoami"] }, { cancelRefetch: false });
+      }
+    },
+  }),
+  defaultOptions: {
+    queries: {
+      retry: false,
+      staleTime: 1000,
+      networkMode: "always", // a loopback address works while the browser is offline
+      refetchInterval: ({ state }) => pollMillis(Array.isArray(state.data) ? state.data.length : 0),
+    },
+  },
+});
+
+const useObject = <T>(url: string) => useQuery({ queryKey: [url], queryFn: () => get<T>(url) });
+const useList = <T>(url: string, params: Record<string, string> = {}) =>
+  useQuery({ queryKey: [url, params], queryFn: () => list<T>(url, params) });
+const ofVolume = (volume?: string): Record<string, string> => (volume ? { volume } : {});
+
+async function whoami(): Promise<Identity> {
+  const identity = await get<Identity>("/whoami");
+  if (identity.role !== "none") return identity;
+  throw new ApiError({
+    status: 401,
+    code: "forbidden",
+    title: "No access",
+    detail: `The user ${identity.user} has no role in Ashlar`,
+    remedy: "Ask an administrator for the viewer or admin role",
+  });
+}
+
+export const useIdentity = () =>
+  useQuery({
+    queryKey: ["whoami"],
+    queryFn: whoami,
+    staleTime: Infinity,
+    refetchInterval: false,
+    refetchOnWindowFocus: false,
+  });
+export const useCluster = () =>
+  useQuery({ queryKey: ["/cluster"], queryFn: () => get<Cluster>("/cluster"), refetchInterval: 60_000 });
+export const useStatus = () => useObject<Status>("/status");
+export const useNodes = () => useList<Node>("/nodes");
+export const useVolumes = () => useList<Volume>("/volumes", { limit: "1000" });
+export const useVolume = (id: string) => useObject<Volume>(path`/volumes/${id}`);
+export const useSnapshots = (volume?: string) => useList<Snapshot>("/snapshots", ofVolume(volume));
+export const useBackups = () => useList<Backup>("/backups");
+export const useBackupTargets = () => useList<Schemas["BackupTarget"]>("/backup-targets");
+export const useSchedules = () => useList<Schemas["Schedule"]>("/schedules");
+export const useRestores = () => useList<Schemas["Restore"]>("/restores");
+export const useEvents = (limit: number, volume?: string) =>
+  useList<ClusterEvent>("/events", { limit: `${limit}`, ...ofVolume(volume) });
+
+/** The API has only counters; the history accumulates in the query cache while the page is open. */
+export function useIo(volume?: string) {
+  return useQuery<IoHistory>({
+    queryKey: ["/io", volume],
+    queryFn: async ({ queryKey }) => {
+      const samples = await list<IoSample>("/io", ofVolume(volume));
+      return addSamples(queryClient.getQueryData(queryKey), samples, Date.now() / 1000);
+    },
+    structuralSharing: false,
+    refetchInterval: ({ state }) => Math.min(pollMillis(state.data?.volumes.size), 10_000),
+  });
+}

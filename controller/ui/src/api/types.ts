@@ -1,0 +1,17 @@
+// "npm run typecheck" generates this module. The bundler does not need it.
+import type { components } from "../../target/api";
+
+export type Schemas = components["schemas"];
+
+export type Backup = Schemas["Backup"];
+export type Cluster = Schemas["Cluster"];
+export type ClusterEvent = Schemas["Event"];
+export type Disk = Schemas["Disk"];
+export type Identity = Schemas["Identity"];
+export type IoSample = Schemas["IoSample"];
+export type Node = Schemas["Node"];
+export type Problem = Schemas["Problem"];
+export type Replica = Schemas["Copy"];
+export type Snapshot = Schemas["Snapshot"];
+export type Status = Schemas["Status"];
+export type Volume = Schemas["Volume"];

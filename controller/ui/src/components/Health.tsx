@@ -1,0 +1,42 @@
+import type { Status } from "../api/types";
+import { capitalize, count, sentence } from "../model/format";
+import { href } from "../model/route";
+import { ToneIcon } from "./Badge";
+import { Command } from "./Command";
+import { VolumeLink } from "./VolumeCells";
+
+const VOLUMES_SHOWN = 4;
+
+/** Whether data is safe, what is wrong, and what to do about it. */
+export function Health({ status }: { status: Status }) {
+  return (
+    <section class={`card health ${status.health}`} aria-label="Health">
+      <h2 aria-live="polite">
+        <ToneIcon tone={status.health} />
+        {capitalize(status.summary)}
+      </h2>
+      {status.findings.length > 0 && (
+        <ul class="feed">
+          {status.findings.map((finding) => (
+            <li key={finding.code + finding.message}>
+              <ToneIcon tone={finding.severity === "info" ? "neutral" : finding.severity} />
+              <div>
+                <strong>{capitalize(finding.message)}</strong>
+                <p class="muted">{sentence(finding.remedy)}</p>
+                <div class="links">
+                  {finding.volumes.slice(0, VOLUMES_SHOWN).map((volume) => (
+                    <VolumeLink key={volume.id} {...volume} />
+                  ))}
+                  {finding.volumeCount > VOLUMES_SHOWN && (
+                    <a href={href("volumes")}>and {count(finding.volumeCount - VOLUMES_SHOWN)} more</a>
+                  )}
+                </div>
+              </div>
+              {finding.command && <Command text={finding.command} />}
+            </li>
+          ))}
+        </ul>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,57 @@
+import { useEvents } from "../api/queries";
+import type { ClusterEvent } from "../api/types";
+import { capitalize } from "../model/format";
+import { href } from "../model/route";
+import type { Tone } from "../model/tone";
+import { Age } from "./Age";
+import { ToneIcon } from "./Badge";
+import { Loaded } from "./Loaded";
+import { Card, Empty } from "./Page";
+import { VolumeLink } from "./VolumeCells";
+
+export const EVENT_TONES: Record<ClusterEvent["severity"], Tone> = {
+  normal: "ok",
+  warning: "warning",
+  error: "critical",
+};
+
+export const eventKey = (event: ClusterEvent) => [event.time, event.reason, event.volume, event.message].join();
+
+export function EventObject({ event }: { event: ClusterEvent }) {
+  if (event.volume) return <VolumeLink id={event.volume} name={event.volumeName ?? event.volume} claim={event.claim} />;
+  return event.node ? (
+    <a class="name" href={href("nodes", "", { q: event.node })}>
+      {event.node}
+    </a>
+  ) : null;
+}
+
+export function RecentEvents({ volume }: { volume?: string }) {
+  return (
+    <Card title="Recent events" actions={<a href={href("events", "", { q: volume ?? "" })}>All events</a>}>
+      <Loaded query={useEvents(5, volume)}>
+        {(events) =>
+          events.length === 0 ? (
+            <Empty title="No recent events" />
+          ) : (
+            <ul class="feed">
+              {events.map((event) => (
+                <li key={eventKey(event)}>
+                  <ToneIcon tone={EVENT_TONES[event.severity]} />
+                  <div>
+                    <div class="row">
+                      <strong>{event.reason}</strong>
+                      {!volume && <EventObject event={event} />}
+                    </div>
+                    <p class="muted">{capitalize(event.message)}</p>
+                  </div>
+                  <Age time={event.time} />
+                </li>
+              ))}
+            </ul>
+          )
+        }
+      </Loaded>
+    </Card>
+  );
+}

@@ -1,0 +1,45 @@
+import type { Node } from "../api/types";
+import { ratio } from "./format";
+import { groupBy, sortBy, sum } from "./listing";
+import type { Condition, Tone } from "./tone";
+
+export interface Space {
+  totalBytes: number;
+  freeBytes: number;
+}
+
+export function spaceOf(nodes: Node[]): Space {
+  const pools = nodes.flatMap((node) => node.pools).filter((pool) => !pool.failed);
+  return { totalBytes: sum(pools, (pool) => pool.totalBytes), freeBytes: sum(pools, (pool) => pool.freeBytes) };
+}
+
+/** The default thresholds of the pool alerts. */
+export function spaceTone({ totalBytes, freeBytes }: Space): Tone {
+  const used = ratio(totalBytes - freeBytes, totalBytes);
+  if (used > 0.95) return "critical";
+  return used > 0.8 ? "warning" : "busy";
+}
+
+export function nodeCondition(node: Node): Condition {
+  if (!node.reachable) return { label: "Unreachable", tone: "critical" };
+  if (node.pools.some((pool) => pool.failed) || node.disks?.some((disk) => disk.state === "failed")) {
+    return { label: "Disk failed", tone: "critical" };
+  }
+  if (node.scheduling === "draining")
+    return node.copies > 0 ? { label: "Draining", tone: "busy" } : { label: "Drained", tone: "neutral" };
+  return node.scheduling === "cordoned" ? { label: "Cordoned", tone: "neutral" } : { label: "Ready", tone: "ok" };
+}
+
+export const acceptsReplicas = (node: Node) => node.reachable && node.scheduling === "active" && !node.computeOnly;
+
+/** Zones and their nodes, both by name. Nodes without a zone are under the empty name. */
+export const byZone = (nodes: Node[]) =>
+  sortBy(
+    [
+      ...groupBy(
+        sortBy(nodes, (node) => node.name),
+        (node) => node.zone ?? "",
+      ),
+    ],
+    ([zone]) => zone,
+  );

@@ -1,0 +1,138 @@
+import { HardDrive } from "lucide-preact";
+import { NodeActions } from "../actions/nodes";
+import { useNodes } from "../api/queries";
+import type { Disk, Node } from "../api/types";
+import { Badge } from "../components/Badge";
+import { SpaceBar } from "../components/Bars";
+import { SearchBox } from "../components/Filters";
+import { Loaded } from "../components/Loaded";
+import { Empty, Page } from "../components/Page";
+import { ZoneName } from "../components/Zone";
+import { bytes, capitalize, plural } from "../model/format";
+import { search } from "../model/listing";
+import { byZone, nodeCondition, spaceOf } from "../model/nodes";
+import { href } from "../model/route";
+import type { Tone } from "../model/tone";
+import { useParam } from "../state/location";
+
+const DISK_TONES: Partial<Record<Disk["state"], Tone>> = {
+  draining: "busy",
+  failed: "critical",
+  "left-out": "warning",
+};
+
+function DiskRow({ disk }: { disk: Disk }) {
+  return (
+    <li>
+      <HardDrive class="muted" />
+      <div>
+        <div class="spread">
+          <code title={`Disk ${disk.id}`}>{disk.path}</code>
+          {disk.state !== "in-use" && (
+            <Badge label={capitalize(disk.state.replace("-", " "))} tone={DISK_TONES[disk.state] ?? "neutral"} />
+          )}
+        </div>
+        {disk.totalBytes > 0 && disk.state !== "failed" && <SpaceBar space={disk} />}
+        <small>{capitalize(disk.detail)}</small>
+      </div>
+    </li>
+  );
+}
+
+function NodeCard({ node }: { node: Node }) {
+  return (
+    <article class="card node" aria-label={node.name}>
+      <div>
+        <div class="spread">
+          <h3>{node.name}</h3>
+          <Badge {...nodeCondition(node)} />
+        </div>
+        <small>
+          {node.replicationAddress} · {node.version}
+          {node.computeOnly && " · compute-only"}
+        </small>
+      </div>
+      <div class="links muted">
+        <a href={href("volumes", "", { node: node.name })}>{plural(node.copies, "replica")}</a>
+        <span>{node.attached} attached</span>
+        <span>{bytes(node.provisionedBytes)} provisioned</span>
+      </div>
+      {node.disks?.length ? (
+        <ul class="feed">
+          {node.disks.map((disk) => (
+            <DiskRow key={disk.id + disk.path} disk={disk} />
+          ))}
+        </ul>
+      ) : (
+        !node.computeOnly && (
+          <div>
+            <small>Pool, as last reported</small>
+            <SpaceBar space={spaceOf([node])} />
+          </div>
+        )
+      )}
+      <footer class="spread">
+        <NodeActions node={node} />
+        <a href={href("what-if", "", { nodes: node.name })}>What if it fails?</a>
+      </footer>
+    </article>
+  );
+}
+
+function Zones({ nodes }: { nodes: Node[] }) {
+  const [query] = useParam("q");
+  const zones = byZone(
+    search(nodes, query, (node) => [
+      node.name,
+      node.zone,
+      nodeCondition(node).label,
+      ...(node.disks ?? []).flatMap((disk) => [disk.id, disk.path]),
+    ]),
+  );
+  return (
+    <>
+      <SearchBox label="Search by node, zone, state or disk" />
+      {zones.length === 0 && (
+        <div class="card">
+          <Empty title="No matches" />
+        </div>
+      )}
+      <div class="zones">
+        {zones.map(([zone, members]) => (
+          <section key={zone} class="zone">
+            <header class="spread">
+              <h2>
+                <ZoneName zone={zone} />
+              </h2>
+              <span class="muted">
+                {plural(members.length, "node")} · {bytes(spaceOf(members.filter((node) => node.reachable)).freeBytes)}{" "}
+                free
+              </span>
+            </header>
+            {members.map((node) => (
+              <NodeCard key={node.name} node={node} />
+            ))}
+          </section>
+        ))}
+      </div>
+    </>
+  );
+}
+
+export function Nodes() {
+  return (
+    <Page title="Nodes">
+      <Loaded query={useNodes()}>
+        {(nodes) =>
+          nodes.length > 0 ? (
+            <Zones nodes={nodes} />
+          ) : (
+            <div class="card">
+              <Empty title="No nodes yet">A node appears here when its daemon has registered with a controller.</Empty>
+            </div>
+          )
+        }
+      </Loaded>
+    </Page>
+  );
+}

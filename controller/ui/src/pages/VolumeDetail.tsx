@@ -1,0 +1,125 @@
+import { ActionButton } from "../actions/ActionDialog";
+import { BackUp } from "../actions/backups";
+import { TakeSnapshot } from "../actions/snapshots";
+import { ChangeReplicas, Clone, DeleteVolume } from "../actions/volumes";
+import { hasStatus } from "../api/client";
+import { useSnapshots, useVolume } from "../api/queries";
+import type { Volume } from "../api/types";
+import { Badge } from "../components/Badge";
+import { IoCharts } from "../components/IoCharts";
+import { Loaded, useLastError } from "../components/Loaded";
+import { Notice } from "../components/Notice";
+import { Card, Empty, Page } from "../components/Page";
+import { RecentEvents } from "../components/RecentEvents";
+import { ReplicaMap } from "../components/ReplicaMap";
+import { SnapshotTable } from "../components/SnapshotTable";
+import { bytes, capitalize, sentence } from "../model/format";
+import { href } from "../model/route";
+import { displayName, volumeCondition } from "../model/volumes";
+
+function Details({ volume }: { volume: Volume }) {
+  const size = (value?: number) => (value === undefined ? "Unknown" : bytes(value));
+  const rows = {
+    Size: bytes(volume.sizeBytes),
+    Used: size(volume.usedBytes),
+    "Stored per replica": size(volume.storedBytes),
+    "Held by snapshots": size(volume.snapshotBytes),
+    "File system": volume.fileSystem === "none" ? "Raw block" : volume.fileSystem,
+    "Failure mode": volume.failureMode,
+    Compression: volume.compression,
+    Encrypted: volume.encrypted ? "Yes" : "No",
+    ...volume.settings,
+    Name: <code>{volume.name}</code>,
+    ID: <code>{volume.id}</code>,
+  };
+  return (
+    <Card title="Details">
+      <dl>
+        {Object.entries(rows).map(([label, value]) => (
+          <div key={label}>
+            <dt>{label}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
+      </dl>
+    </Card>
+  );
+}
+
+function Actions({ volume }: { volume: Volume }) {
+  return (
+    <>
+      <ActionButton kind="primary" opens={<TakeSnapshot volume={volume} />}>
+        Take snapshot
+      </ActionButton>
+      <ActionButton opens={<BackUp volume={volume} />}>Back up</ActionButton>
+      <ActionButton opens={<Clone source={volume} from={{ fromVolume: volume.id }} />}>Clone volume</ActionButton>
+      <ActionButton opens={<ChangeReplicas volume={volume} />}>Change replicas</ActionButton>
+      {/* Kubernetes owns the lifecycle of a volume that has a claim. */}
+      {!volume.claim && (
+        <ActionButton kind="danger" opens={<DeleteVolume volume={volume} />}>
+          Delete volume
+        </ActionButton>
+      )}
+    </>
+  );
+}
+
+function VolumePage({ volume }: { volume: Volume }) {
+  return (
+    <Page
+      title={displayName(volume)}
+      actions={<Actions volume={volume} />}
+      subtitle={
+        <>
+          <Badge {...volumeCondition(volume.state)} /> {capitalize(volume.message)}
+        </>
+      }
+    >
+      {volume.faults?.map(({ kind, detail }) => (
+        <Notice key={kind} tone="critical" title={volumeCondition(kind).label}>
+          <p>{sentence(detail)}</p>
+        </Notice>
+      ))}
+      {volume.warnings?.map((warning) => (
+        <Notice key={warning} tone="warning" title={capitalize(warning)} />
+      ))}
+      {volume.rollbackTo && (
+        <Notice tone="warning" title={`Rolls back to snapshot ${volume.rollbackTo} when it is next attached`} />
+      )}
+      <ReplicaMap volume={volume} />
+      {volume.node && <IoCharts volume={volume.id} />}
+      <div class="columns">
+        <Details volume={volume} />
+        <RecentEvents volume={volume.id} />
+      </div>
+      <Card title="Snapshots">
+        <Loaded query={useSnapshots(volume.id)}>
+          {(snapshots) =>
+            snapshots.length > 0 ? (
+              <SnapshotTable snapshots={snapshots} ofOneVolume />
+            ) : (
+              <Empty title="No snapshots yet" />
+            )
+          }
+        </Loaded>
+      </Card>
+    </Page>
+  );
+}
+
+export function VolumeDetail({ id }: { id: string }) {
+  const query = useVolume(id);
+  if (hasStatus(useLastError(query), 404)) {
+    return (
+      <Page title="Volume not found">
+        <div class="card">
+          <Empty title={`There is no volume ${id}`}>
+            It may have been deleted.<a href={href("volumes")}>All volumes</a>
+          </Empty>
+        </div>
+      </Page>
+    );
+  }
+  return <Loaded query={query}>{(volume) => <VolumePage volume={volume} />}</Loaded>;
+}

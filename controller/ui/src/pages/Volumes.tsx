@@ -1,0 +1,141 @@
+import { X } from "lucide-preact";
+import { useMemo } from "preact/hooks";
+import { useIo, useVolumes } from "../api/queries";
+import type { Volume } from "../api/types";
+import { Badge } from "../components/Badge";
+import { Bar } from "../components/Bars";
+import { Command } from "../components/Command";
+import { Choices, SearchBox } from "../components/Filters";
+import { Loaded } from "../components/Loaded";
+import { Empty, Page } from "../components/Page";
+import { type Column, Table } from "../components/Table";
+import { ReplicaChips, VolumeLink } from "../components/VolumeCells";
+import { bytes, compact } from "../model/format";
+import type { IoHistory } from "../model/io";
+import { groupBy, search } from "../model/listing";
+import { byUrgency, displayName, isAvailable, nodesOf, stateRank, volumeCondition } from "../model/volumes";
+import { useParam } from "../state/location";
+
+function columns(io?: IoHistory): Column<Volume>[] {
+  const iops = (volume: Volume) => {
+    const rates = io?.volumes.get(volume.id)?.rates;
+    return rates ? rates.read.ops + rates.write.ops : -1;
+  };
+  return [
+    { title: "Volume", sort: displayName, cell: (volume) => <VolumeLink {...volume} /> },
+    {
+      title: "State",
+      sort: ({ state }) => stateRank(state),
+      cell: ({ state, faults }) => (
+        <div class="chips">
+          <Badge {...volumeCondition(state)} />
+          {faults
+            ?.filter(({ kind }) => kind !== state)
+            .map(({ kind }) => (
+              <Badge key={kind} label={kind} tone="critical" />
+            ))}
+        </div>
+      ),
+    },
+    {
+      title: "Replicas",
+      class: "optional",
+      sort: ({ copies }) => copies.filter(isAvailable).length,
+      cell: (volume) => <ReplicaChips volume={volume} />,
+    },
+    {
+      title: "Attached to",
+      class: "optional",
+      sort: ({ node }) => node ?? "",
+      cell: ({ node, pods }) =>
+        node ? (
+          <>
+            {node}
+            <small>{pods?.join(", ")}</small>
+          </>
+        ) : (
+          <span class="muted">Detached</span>
+        ),
+    },
+    {
+      title: "Used",
+      class: "optional",
+      sort: ({ usedBytes }) => usedBytes ?? -1,
+      cell: ({ usedBytes, sizeBytes }) => (
+        <div class="meter">
+          {usedBytes === undefined ? "–" : bytes(usedBytes)} of {bytes(sizeBytes)}
+          <Bar total={sizeBytes} parts={[{ value: usedBytes ?? 0, tone: "busy" }]} />
+        </div>
+      ),
+    },
+    {
+      title: "IOPS",
+      class: "optional end",
+      sort: iops,
+      cell: (volume) => (iops(volume) < 0 ? "–" : compact(iops(volume))),
+    },
+  ];
+}
+
+function VolumeList({ volumes }: { volumes: Volume[] }) {
+  const io = useIo().data;
+  const [query] = useParam("q");
+  const [state] = useParam("state");
+  const [node, setNode] = useParam("node");
+  const ordered = useMemo(() => byUrgency(volumes), [volumes]);
+  const found = search(ordered, query, (volume) => [
+    displayName(volume),
+    volume.name,
+    volume.id,
+    ...nodesOf(volume),
+    ...(volume.pods ?? []),
+  ]).filter((volume) => !node || nodesOf(volume).includes(node));
+  const states = new Map<string, Volume[]>([["", found], ...groupBy(found, (volume) => volume.state)]);
+  const shown = states.get(state) ?? [];
+  states.set(state, shown); // the chosen filter stays visible after its last volume recovers
+  return (
+    <>
+      <div class="row">
+        <SearchBox label="Search by claim, pod, node or ID" />
+        <Choices
+          param="state"
+          choices={[...states].map(([value, { length }]) => ({
+            value,
+            label: value ? volumeCondition(value).label : "All",
+            total: length,
+          }))}
+        />
+        {node && (
+          <button type="button" aria-pressed="true" onClick={() => setNode("")}>
+            On {node}
+            <X />
+          </button>
+        )}
+      </div>
+      <div class="card flush">
+        <Table items={shown} columns={columns(io)} rowKey={({ id }) => id} />
+      </div>
+    </>
+  );
+}
+
+export function Volumes() {
+  return (
+    <Page title="Volumes">
+      <Loaded query={useVolumes()}>
+        {(volumes) =>
+          volumes.length > 0 ? (
+            <VolumeList volumes={volumes} />
+          ) : (
+            <div class="card">
+              <Empty title="No volumes yet">
+                Create a PersistentVolumeClaim with Ashlar's StorageClass, or run:
+                <Command text="ashlar volume create data --size 1Gi" />
+              </Empty>
+            </div>
+          )
+        }
+      </Loaded>
+    </Page>
+  );
+}

@@ -1,0 +1,18 @@
+import { Archive, Camera, Database, FlaskConical, LayoutDashboard, ScrollText, Server } from "lucide-preact";
+import { Backups } from "../pages/Backups";
+import { Events } from "../pages/Events";
+import { Nodes } from "../pages/Nodes";
+import { Overview } from "../pages/Overview";
+import { Snapshots } from "../pages/Snapshots";
+import { Volumes } from "../pages/Volumes";
+import { WhatIf } from "../pages/WhatIf";
+
+export const PAGES = [
+  { path: "", title: "Overview", Icon: LayoutDashboard, View: Overview },
+  { path: "volumes", title: "Volumes", Icon: Database, View: Volumes },
+  { path: "nodes", title: "Nodes", Icon: Server, View: Nodes },
+  { path: "snapshots", title: "Snapshots", Icon: Camera, View: Snapshots },
+  { path: "backups", title: "Backups", Icon: Archive, View: Backups },
+  { path: "what-if", title: "What if", Icon: FlaskConical, View: WhatIf },
+  { path: "events", title: "Events", Icon: ScrollText, View: Events },
+];
