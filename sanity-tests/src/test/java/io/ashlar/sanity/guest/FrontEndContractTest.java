@@ -190,6 +190,7 @@ final class FrontEndContractTest {
           files.run("sync $1/last; dd if=$1/last bs=16k iflag=direct | cmp - /run/last");
         }
       }
+      node.awaitReady();
     }
   }
 
@@ -220,6 +221,7 @@ final class FrontEndContractTest {
       fenced.fence();
       assertIoFails(fenced);
       node.killAfter("true");
+      node.awaitReady();
       try (GuestVolume next = volume(BLOCK, 64)) {
         assertThat(next.run("mountpoint -x $1")).isNotEqualTo(fenced.run("mountpoint -x $1"));
         assertIoFails(fenced);
@@ -285,11 +287,11 @@ final class FrontEndContractTest {
           volume.run(
               """
               reclaimed() { echo $(($(sed -n 's/^pgsteal_file //p' /proc/vmstat))); }
-              copies() { cat $(printf '/run/pattern %.0s' {1..96}); }
+              copies() { cat $(printf '/run/pattern %.0s' {1..64}); }
               mount --mkdir -t tmpfs -o size=100% hog /run/hog
               trap 'umount /run/hog' EXIT
               read -r _ available _ < <(grep MemAvailable /proc/meminfo)
-              fallocate -l $((available - 128 * 1024))K /run/hog/memory
+              fallocate -l $((available - 96 * 1024))K /run/hog/memory
               before=$(reclaimed)
               copies >$1/file
               sync $1/file

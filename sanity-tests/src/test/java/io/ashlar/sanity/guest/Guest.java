@@ -145,7 +145,7 @@ public final class Guest implements AutoCloseable {
   /** Repeats a command until it succeeds. */
   public void await(String condition, Object... arguments)
       throws IOException, InterruptedException {
-    run("until " + condition + "; do ((SECONDS < 240)); sleep 1; done", arguments);
+    run("until " + condition + "; do ((SECONDS < 240)); sleep 2; done", arguments);
   }
 
   /** Makes a Unix socket of the guest reachable at the same path on the host. */

@@ -31,7 +31,8 @@ public record GuestImage(Path directory, String architecture) {
 
   /**
    * Starts the QEMU command. Older processor models lack the extensions that are slow to emulate,
-   * and expose native libraries that depend on them.
+   * and expose native libraries that depend on them. Without address randomization QEMU can reuse
+   * translated code.
    */
   List<String> emulator(String kernelArguments) {
     boolean arm = architecture.equals("arm64");
@@ -40,13 +41,13 @@ public record GuestImage(Path directory, String architecture) {
         "-machine",
         arm ? "virt" : "pc",
         "-cpu",
-        arm ? "cortex-a72" : "Westmere",
+        arm ? "cortex-a72" : "qemu64",
         "-kernel",
         directory + "/vmlinuz",
         "-initrd",
         directory + "/initrd",
         "-append",
-        "console=%s panic=-1 mitigations=off loglevel=5 %s"
+        "console=%s panic=-1 norandmaps mitigations=off loglevel=5 %s"
             .formatted(arm ? "ttyAMA0" : "ttyS0", kernelArguments));
   }
 }

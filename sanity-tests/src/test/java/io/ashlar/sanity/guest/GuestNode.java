@@ -67,9 +67,11 @@ public final class GuestNode implements AutoCloseable {
   }
 
   private void startContainer(String flags) throws IOException, InterruptedException {
-    int before = starts();
+
     guest.run(
         """
+        echo RESTART >>/run/node.log
+        export JAVA_TOOL_OPTIONS=-XX:CompileThresholdScaling=5 # compiling is slow under emulation
         export ASHLAR_TIER=1 ASHLAR_CACHE_DIR=$1/cache ASHLAR_RECORD_AFTER=1d
         unshare --pid --fork --mount-proc --propagation shared "$1/launch" node --plain-text \
         --node-id $2 --topology topology.ashlar.io/node=$2 --controller 10.77.0.100:7431 \
@@ -82,28 +84,25 @@ public final class GuestNode implements AutoCloseable {
         guest.address(),
         cluster.socket(name),
         flags);
-    awaitStart(before);
+    awaitReady();
   }
 
-  /** Sends SIGKILL once a bash script has ended, and waits for the next daemon. $1 is its PID. */
+  /** Sends SIGKILL once a bash script has ended. $1 is the daemon's PID. */
   public void killAfter(String script) throws IOException, InterruptedException {
-    int before = starts();
-    guest.run(script + "\nkill -KILL $1", daemonPid());
-    awaitStart(before);
+    guest.run("set -- " + DAEMON + "\n" + script + "\nkill -KILL $1; echo RESTART >>/run/node.log");
   }
 
   public String daemonPid() throws IOException, InterruptedException {
     return guest.run("echo " + DAEMON);
   }
 
-  private int starts() throws IOException, InterruptedException {
-    return Integer.parseInt(guest.run("grep -c event=ready /run/node.log || true"));
-  }
-
-  private void awaitStart(int before) throws IOException, InterruptedException {
-    String crashed = "grep -E 'fatal error|cannot start|wrong (usage|configuration)' /run/node.log";
-    guest.await("(($(grep -c event=ready /run/node.log) > $1)) || " + crashed, before);
-    guest.run("! " + crashed);
+  /** Waits until the current daemon has started. */
+  public void awaitReady() throws IOException, InterruptedException {
+    String outcome =
+        "log=$(sed 'H;/RESTART/h;$!d;x' /run/node.log); [[ $log =~"
+            + " event=ready|fatal.error|cannot.start|wrong.usage ]]";
+    guest.await(outcome);
+    guest.run(outcome + "; echo \"$log\"; [ $BASH_REMATCH = event=ready ]");
   }
 
   public String log() throws IOException, InterruptedException {

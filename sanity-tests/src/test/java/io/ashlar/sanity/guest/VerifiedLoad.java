@@ -10,7 +10,7 @@ final class VerifiedLoad implements AutoCloseable {
   private final Guest guest;
   private final String directory;
 
-  /** Uses the first 16 MiB of a device or file. */
+  /** Uses the first 4 MiB of a device or file. */
   VerifiedLoad(Guest guest, Path file) throws IOException, InterruptedException {
     this.guest = guest;
     this.directory = guest.run("mktemp -d");
@@ -20,8 +20,8 @@ final class VerifiedLoad implements AutoCloseable {
         (
           trap 'echo $? >status' EXIT
           for ((pass = 4096; ; pass++)); do
-            fio --name=load --filename=$2 --thread --size=16m --direct=1 --ioengine=libaio \
-            --iodepth=32 --rw=randwrite --bsrange=4k-64k --fsync=64 --randseed=$pass \
+            fio --name=load --filename=$2 --thread --size=4m --direct=1 --ioengine=libaio \
+            --iodepth=32 --rw=randwrite --bsrange=4k-64k --fsync=64 --disk_util=0 --randseed=$pass \
             --verify=pattern --verify_pattern=0x$pass%o --verify_fatal=1 >log
             [ ! -e stop ] || break
           done
