@@ -44,6 +44,7 @@ final class FrontEndContractTest {
       "dd if=$1 bs=2M count=1 iflag=direct status=none | cmp - /run/pattern";
 
   @TempDir static Path folder;
+  private static Path top;
   private static Path logs;
   private static DevCluster cluster;
   private static GuestNode node;
@@ -51,7 +52,7 @@ final class FrontEndContractTest {
 
   @BeforeAll
   static void boot() throws Exception {
-    Path top = Path.of(System.getProperty("ashlar.top", "..")).toRealPath();
+    top = Path.of(System.getProperty("ashlar.top", "..")).toRealPath();
     logs = top.resolve("target/guest-logs/" + KERNEL + "-" + ARCHITECTURE + "-" + FRONT_END);
     GuestImage image = GuestImage.of(top, KERNEL, ARCHITECTURE);
     cluster = DevCluster.up(top, folder.resolve("c"), 0);
@@ -99,6 +100,16 @@ final class FrontEndContractTest {
                     && it.contains('"' + kind + '"'))
         .mapToDouble(it -> Double.parseDouble(it.substring(it.lastIndexOf(' '))))
         .sum();
+  }
+
+  @Test
+  void operatorsSeeTheFrontEnd() throws Exception {
+    boolean limited = FRONT_END.equals("ublk") && !UBLK_RESIZES;
+    String list = "";
+    for (int attempt = 0; attempt < 10 && !list.contains(FRONT_END); attempt++) {
+      list = cluster.cli(top, "node", "list"); // an emulated node can miss the query's deadline
+    }
+    assertThat(list).endsWith(FRONT_END + (limited ? " (limited)" : ""));
   }
 
   @Test

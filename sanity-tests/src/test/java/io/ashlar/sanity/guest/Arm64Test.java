@@ -1,0 +1,61 @@
+package io.ashlar.sanity.guest;
+
+import static io.ashlar.sanity.cluster.Report.say;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.sanity.cluster.DevCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the unit tests that depend on the processor on an arm64 kernel and JDK. */
+@Tag("server")
+final class Arm64Test {
+  private static final List<String> TESTS =
+      List.of(
+          "sys.SystemCallsTest",
+          "sys.BootClockTest",
+          "sys.SecretMemoryTest",
+          "disk.FileDiskTest",
+          "disk.KeptMemoryTest",
+          "store.LogStoreTest");
+
+  @TempDir Path folder;
+
+  @Test
+  void systemCallAndStoreTestsPass() throws Exception {
+    Path top = Path.of(System.getProperty("ashlar.top", "..")).toRealPath();
+    Path classes = top.resolve("replication/target");
+    Path jars = Files.createDirectory(folder.resolve("jars"));
+    for (String entry : System.getProperty("java.class.path").split(":", -1)) {
+      Path jar = Path.of(entry);
+      if (entry.endsWith(".jar") && !entry.contains("archunit")) {
+        Files.copy(jar, jars.resolve(jar.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+      }
+    }
+    GuestImage image = GuestImage.of(top, "6.12", "arm64");
+    try (DevCluster cluster = DevCluster.up(top, folder.resolve("c"), 0);
+        Guest guest = Guest.boot(cluster, "node1", image, List.of(classes, jars), "")) {
+      String report =
+          guest.run(
+              """
+              uname -srm
+              /usr/lib/jvm/java-25-openjdk-arm64/bin/java -ea -Xmx768m -XX:TieredStopAtLevel=1 \
+              -XX:-BytecodeVerificationRemote -Djava.io.tmpdir=/var/lib/ashlar -cp "$1/classes:$1/test-classes:$2/*" \
+              org.junit.platform.console.ConsoleLauncher execute --disable-ansi-colors --fail-if-no-tests $3
+              """,
+              classes,
+              jars,
+              TESTS.stream()
+                  .map(name -> "--select-class=io.ashlar." + name)
+                  .collect(Collectors.joining(" ")));
+      say(report);
+      assertThat(report).contains("aarch64", " 0 tests failed", " 0 tests aborted");
+    }
+  }
+}
