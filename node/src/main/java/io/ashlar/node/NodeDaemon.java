@@ -187,7 +187,13 @@ final class NodeDaemon implements AutoCloseable {
             .addService(catalog)
             .addService(
                 new NodeStatsService(
-                    loop, store, disksService, coordinators, metrics, clock::nanos))
+                    loop,
+                    store,
+                    disksService,
+                    coordinators,
+                    metrics,
+                    clock::nanos,
+                    frontEnds::choice))
             .intercept(new CallInterceptor(new StatusMapper(), CallObserver.NONE))
             .addService(nodeService.pageCacheService())
             .addService(backups)

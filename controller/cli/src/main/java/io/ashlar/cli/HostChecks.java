@@ -32,6 +32,7 @@ final class HostChecks {
     List<String> missing = TOOLS.stream().filter(tool -> !isInstalled(tool)).toList();
     return List.of(
         kernel(HOST, System.getProperty("os.version")),
+        new FrontEndCheck(Path.of("/"), System.getProperty("os.version")).run(HOST),
         device(Path.of("/dev/fuse"), "fuse"),
         device(Path.of("/dev/loop-control"), "loop"),
         Check.required(
@@ -54,9 +55,9 @@ final class HostChecks {
     return Check.advised(
         subject,
         "kernel",
-        Check.isAtLeast(release, 6, 9),
+        Check.isAtLeast(release, 6, 1),
         release,
-        "Before Linux 6.9, volumes must be mounted again after a node daemon restart.");
+        "Before Linux 6.1, volumes must be mounted again after a node daemon restart.");
   }
 
   private static Check device(Path device, String module) {

@@ -8,7 +8,8 @@ import java.util.List;
 final class NodeView implements View {
   @Override
   public List<String> columns() {
-    return List.of("NAME", "STATE", "SIZE", "FREE", "COPIES", "ATTACHED", "VERSION", "ZONE");
+    return List.of(
+        "NAME", "STATE", "SIZE", "FREE", "COPIES", "ATTACHED", "VERSION", "ZONE", "FRONT-END");
   }
 
   @Override
@@ -21,7 +22,13 @@ final class NodeView implements View {
         node.path("copies").asText(),
         node.path("attached").asText(),
         node.path("version").asText(),
-        Format.orDash(node.path("zone").asText()));
+        Format.orDash(node.path("zone").asText()),
+        frontEnd(node));
+  }
+
+  private static String frontEnd(JsonNode node) {
+    return Format.orDash(node.path("frontEnd").asText())
+        + (node.has("frontEndWarning") ? " (limited)" : "");
   }
 
   private static String state(JsonNode node) {
@@ -46,6 +53,10 @@ final class NodeView implements View {
     lines.add(List.of("Name:", node.path("name").asText()));
     lines.add(List.of("State:", state(node)));
     lines.add(List.of("Version:", node.path("version").asText()));
+    lines.add(List.of("Front-end:", frontEnd(node)));
+    if (node.has("frontEndWarning")) {
+      lines.add(List.of("Warning:", node.path("frontEndWarning").asText()));
+    }
     for (JsonNode pool : node.path("pools")) {
       lines.add(
           List.of(

@@ -19,6 +19,8 @@ spec:
       volumeMounts:
         - {name: data, mountPath: /data, readOnly: true}
         - {name: dev, mountPath: /dev}
+        - {name: modules, mountPath: /lib/modules, readOnly: true}
   volumes:
     - {name: data, hostPath: {path: /var/lib/ashlar, type: DirectoryOrCreate}}
     - {name: dev, hostPath: {path: /dev}}
+    - {name: modules, hostPath: {path: /lib/modules}}

@@ -107,6 +107,18 @@ final class Findings {
                 "ashlar disk add --node %s DEVICE".formatted(node)));
   }
 
+  static Optional<Finding> ofFrontEnd(NodeId node, String warning) {
+    return warning.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Finding(
+                Severity.WARNING,
+                "FrontEndLimited",
+                "The front-end of node %s is limited: %s.".formatted(node, warning),
+                "Use Linux 6.1 or newer with the nbd module, and the front-end 'auto'.",
+                "ashlar node get " + node));
+  }
+
   static Optional<Finding> ofDisk(NodeId node, Disk disk) {
     String subject = "Disk %s of node %s".formatted(disk.getPath(), node);
     return switch (disk.getState()) {

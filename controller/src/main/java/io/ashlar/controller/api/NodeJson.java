@@ -26,7 +26,9 @@ record NodeJson(
     SortedMap<String, String> topology,
     String agentAddress,
     String replicationAddress,
-    List<DiskJson> disks) {
+    List<DiskJson> disks,
+    String frontEnd,
+    String frontEndWarning) {
 
   /**
    * @param node with what the volumes' records have put on it
@@ -49,6 +51,8 @@ record NodeJson(
         record.topology(),
         record.agentAddress(),
         record.replicationAddress(),
-        stats.map(it -> DiskJson.allOf(record.id(), it)).orElse(null));
+        stats.map(it -> DiskJson.allOf(record.id(), it)).orElse(null),
+        stats.map(NodeStatsReply::getFrontEnd).orElse(null),
+        stats.map(NodeStatsReply::getFrontEndWarning).filter(it -> !it.isEmpty()).orElse(null));
   }
 }

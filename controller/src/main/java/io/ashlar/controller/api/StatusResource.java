@@ -94,10 +94,10 @@ record StatusResource(ApiContext context) implements Resource {
     context
         .statsOfAllNodes()
         .forEach(
-            (node, stats) ->
-                stats
-                    .getDisksList()
-                    .forEach(disk -> Findings.ofDisk(node, disk).ifPresent(all::add)));
+            (node, stats) -> {
+              stats.getDisksList().forEach(disk -> Findings.ofDisk(node, disk).ifPresent(all::add));
+              Findings.ofFrontEnd(node, stats.getFrontEndWarning()).ifPresent(all::add);
+            });
     all.addAll(VolumeFindings.of(volumes));
     all.sort(Comparator.comparing(Finding::severity));
     return all;

@@ -8,6 +8,7 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.admin.DisksService;
 import io.ashlar.node.attach.Coordinators;
+import io.ashlar.node.frontend.FrontEndChoice;
 import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.store.ReplicaStore;
@@ -16,6 +17,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Reports this node's disks, space usage, I/O counters and resyncs when an operator asks. */
 public final class NodeStatsService extends NodeStatsGrpc.NodeStatsImplBase {
@@ -25,6 +27,7 @@ public final class NodeStatsService extends NodeStatsGrpc.NodeStatsImplBase {
   private final Coordinators coordinators;
   private final NodeMetrics metrics;
   private final LongSupplier nanos;
+  private final Supplier<FrontEndChoice> frontEnd;
 
   public NodeStatsService(
       Executor loop,
@@ -32,19 +35,25 @@ public final class NodeStatsService extends NodeStatsGrpc.NodeStatsImplBase {
       DisksService disks,
       Coordinators coordinators,
       NodeMetrics metrics,
-      LongSupplier nanos) {
+      LongSupplier nanos,
+      Supplier<FrontEndChoice> frontEnd) {
     this.loop = loop;
     this.pool = pool;
     this.disks = disks;
     this.coordinators = coordinators;
     this.metrics = metrics;
     this.nanos = nanos;
+    this.frontEnd = frontEnd;
   }
 
   @Override
   public void get(NodeStatsRequest request, StreamObserver<NodeStatsReply> observer) {
     try {
       NodeStatsReply.Builder reply = CompletableFuture.supplyAsync(this::sample, loop).join();
+      FrontEndChoice choice = frontEnd.get();
+      reply
+          .setFrontEnd(choice.usable() ? choice.kind().toString() : "none")
+          .setFrontEndWarning(choice.warning());
       observer.onNext(reply.addAllDisks(disks.all()).build());
       observer.onCompleted();
     } catch (InterruptedException stopping) {
