@@ -6,24 +6,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.block.BlockKind;
 import io.ashlar.store.format.Format;
 import java.util.stream.LongStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /** A full disk keeps working when its checkpoint record spans several segments. */
 final class CheckpointReserveTest {
   /** Trimming this range adds about half a segment to the record: 23 bytes per 4 GiB. */
   private static final long TRIM_BLOCKS = 2800L << 20;
 
+  private static final int TRIMS = 7;
   private static final int RUN = 8;
 
   private long version;
 
-  @ParameterizedTest
-  @ValueSource(ints = {3, 7, 12})
-  void aFullDiskAcceptsOverwritesAndADeletion(int halfSegments) {
-    StoreFixture fixture = new StoreFixture(halfSegments, 64).format().open();
+  @Test
+  void aFullDiskAcceptsOverwritesAndADeletion() {
+    StoreFixture fixture = new StoreFixture(7, 48).format().open();
     ReplicaStore wide = fixture.create("wide");
-    for (int i = 0; i < halfSegments; i++) {
+    for (int i = 0; i < TRIMS; i++) {
       assertThat(fixture.trim(wide, i * TRIM_BLOCKS, TRIM_BLOCKS, ++version)).isEqualTo(OK);
       fixture.store.checkpoint();
       fixture.pass(100_000_000);

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /** Lists block devices and partitions from sysfs, with their udev links. Blocking. */
 final class Devices {
-  /** What lies behind a volume's loop or NBD device: TAG@VOLUME@GENERATION. */
+  /** The backing name of a volume's loop or NBD device: TAG@VOLUME@GENERATION. */
   private static final Pattern VOLUME_FILE = Pattern.compile("(.*/)?[A-Za-z0-9-]+@vol-[^/]*");
 
   private final Path sysBlock;

@@ -33,8 +33,8 @@ import java.util.zip.CRC32C;
  *         4 keyId    encoded with a key
  *        16 tag      encoded with a key
  *
- * body of an interior page: number of runs 2, then runs of equal extents; what no run
- * tells of is empty
+ * body of an interior page: number of runs 2, then runs of equal extents; all other
+ * extents are empty
  *   0    1 first     extent in the node
  *   1    1 count     minus 1
  *   2    8 version   of each extent
