@@ -134,4 +134,21 @@ class PoolSwitchTest {
     its.tryOpen(its.mediums);
     assertThat(its.on.read(its.replica("a"), 0, 1).versions()).containsExactly(10);
   }
+
+  @Test
+  void aStaleDiskWithLeftoversOfAMoveDoesNotEraseNewerShards() throws IOException {
+    for (int steps = 4; steps < 40; steps++) {
+      PoolFixture its = endedInTheSwitch(1, 2, steps);
+      its.tryOpen(its.mediumsWithout(to));
+      assertThat(its.on.write(its.replica("a"), PoolFixture.SHARD_BLOCKS, 20)).isEqualTo(Result.OK);
+      its.settleAndCrash();
+      its.tryOpen(its.mediumsWithout(from)).settleAndCrash();
+
+      its.tryOpen(its.mediums);
+      assertThat(its.on.read(its.replica("a"), 0, PoolFixture.SHARD_BLOCKS + 1).versions())
+          .as("%s steps", steps)
+          .startsWith(10)
+          .endsWith(20);
+    }
+  }
 }

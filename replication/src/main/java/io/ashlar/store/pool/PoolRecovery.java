@@ -51,7 +51,15 @@ final class PoolRecovery {
     // An absent disk may hold a later change, which a new sequence must outrank.
     needed |= meta.spread().sequence() < pool.roster().firstSequence();
     provisional =
-        isStale(stayed) && deleted.isEmpty() && meta.spread().equals(found) && drops.isEmpty();
+        isStale(stayed)
+            && deleted.isEmpty()
+            && meta.spread().equals(found)
+            && drops.stream().allMatch(this::followsOwnTable);
+  }
+
+  /** If a disk drops data on another disk's word, that table must outrank all that disagree. */
+  private boolean followsOwnTable(Drop drop) {
+    return parts.get(drop.disk).meta().spread().sequence() == meta.spread().sequence();
   }
 
   private boolean isStale(Roster.Known stayed) {
@@ -59,7 +67,7 @@ final class PoolRecovery {
         || parts.keySet().stream().noneMatch(disk -> stayed.disks().contains(disk.id()));
   }
 
-  /** Whether only stale disks were found, and recovery removes nothing from them. */
+  /** Whether only stale disks were found, and recovery changes no shard's owner. */
   boolean isProvisional() {
     return provisional;
   }
