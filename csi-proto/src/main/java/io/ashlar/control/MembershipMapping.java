@@ -43,7 +43,8 @@ public final class MembershipMapping {
         message.getSettled(),
         message.getMembersList().stream().map(MembershipMapping::member).toList(),
         snapshots(message.getSnapshotsList()),
-        message.getRollback());
+        message.getRollback(),
+        Optional.of(message.getRollbackUnstarted()));
   }
 
   /** Without its members' addresses, which only controllers know. */
@@ -54,7 +55,8 @@ public final class MembershipMapping {
             .setEpoch(membership.epoch())
             .setGeneration(membership.generation())
             .setSettled(membership.settled())
-            .setRollback(membership.rollback());
+            .setRollback(membership.rollback())
+            .setRollbackUnstarted(membership.canCancelRollback());
     membership.coordinator().ifPresent(ref -> message.setCoordinator(message(ref)));
     membership
         .attachment()

@@ -18,6 +18,7 @@ import java.util.function.UnaryOperator;
  * @param snapshots every in-sync member holds them whole; ascending
  * @param rollback number of the snapshot whose content the volume gets again before it is used; 0:
  *     none
+ * @param rollbackUnstarted see {@link #canCancelRollback}; false is stored as empty
  */
 public record Membership(
     @StoredAs("lineage") long lineage,
@@ -28,12 +29,43 @@ public record Membership(
     @StoredAs("settled") long settled,
     @StoredAs("members") List<Member> members,
     @StoredAs("snapshots") List<Snapshot> snapshots,
-    @StoredAs("rollback") Integer rollback) {
+    @StoredAs("rollback") Integer rollback,
+    @StoredAs(value = "rollbackUnstarted", since = Membership.CANCEL_ROLLBACK_LEVEL)
+        Optional<Boolean> rollbackUnstarted) {
+
+  /** The feature level from which coordinators record that a rollback starts to write. */
+  public static final int CANCEL_ROLLBACK_LEVEL = 2;
 
   public Membership {
     members = List.copyOf(members);
     snapshots = snapshots == null ? List.of() : List.copyOf(snapshots); // older records have none
     rollback = rollback == null ? 0 : rollback; // the same
+    boolean unstarted = rollback != 0 && Optional.of(true).equals(rollbackUnstarted);
+    rollbackUnstarted = unstarted ? rollbackUnstarted : Optional.empty();
+  }
+
+  /** With a rollback, if any, that may have started. */
+  public Membership(
+      long lineage,
+      int epoch,
+      Optional<CoordinatorRef> coordinator,
+      Optional<Attachment> attachment,
+      long generation,
+      long settled,
+      List<Member> members,
+      List<Snapshot> snapshots,
+      Integer rollback) {
+    this(
+        lineage,
+        epoch,
+        coordinator,
+        attachment,
+        generation,
+        settled,
+        members,
+        snapshots,
+        rollback,
+        Optional.empty());
   }
 
   /** Replica ids of the in-sync set, ascending. Never empty once the volume exists. */
@@ -80,17 +112,44 @@ public record Membership(
 
   public Membership withEpoch(int next) {
     return new Membership(
-        lineage, next, coordinator, attachment, generation, settled, members, snapshots, rollback);
+        lineage,
+        next,
+        coordinator,
+        attachment,
+        generation,
+        settled,
+        members,
+        snapshots,
+        rollback,
+        rollbackUnstarted);
   }
 
   public Membership withCoordinator(Optional<CoordinatorRef> next) {
     return new Membership(
-        lineage, epoch, next, attachment, generation, settled, members, snapshots, rollback);
+        lineage,
+        epoch,
+        next,
+        attachment,
+        generation,
+        settled,
+        members,
+        snapshots,
+        rollback,
+        rollbackUnstarted);
   }
 
   public Membership withAttachment(Optional<Attachment> next, long nextGeneration) {
     return new Membership(
-        lineage, epoch, coordinator, next, nextGeneration, settled, members, snapshots, rollback);
+        lineage,
+        epoch,
+        coordinator,
+        next,
+        nextGeneration,
+        settled,
+        members,
+        snapshots,
+        rollback,
+        rollbackUnstarted);
   }
 
   /** Settled only grows. */
@@ -104,17 +163,36 @@ public record Membership(
         Math.max(settled, version),
         members,
         snapshots,
-        rollback);
+        rollback,
+        rollbackUnstarted);
   }
 
   public Membership withMembers(List<Member> next) {
     return new Membership(
-        lineage, epoch, coordinator, attachment, generation, settled, next, snapshots, rollback);
+        lineage,
+        epoch,
+        coordinator,
+        attachment,
+        generation,
+        settled,
+        next,
+        snapshots,
+        rollback,
+        rollbackUnstarted);
   }
 
   public Membership withSnapshots(List<Snapshot> next) {
     return new Membership(
-        lineage, epoch, coordinator, attachment, generation, settled, members, next, rollback);
+        lineage,
+        epoch,
+        coordinator,
+        attachment,
+        generation,
+        settled,
+        members,
+        next,
+        rollback,
+        rollbackUnstarted);
   }
 
   /** The same with one more, which is newer than all others. */
@@ -126,7 +204,35 @@ public record Membership(
 
   public Membership withRollback(int number) {
     return new Membership(
-        lineage, epoch, coordinator, attachment, generation, settled, members, snapshots, number);
+        lineage,
+        epoch,
+        coordinator,
+        attachment,
+        generation,
+        settled,
+        members,
+        snapshots,
+        number,
+        rollbackUnstarted);
+  }
+
+  /** Whether a rollback is pending that has certainly not changed any block yet. */
+  public boolean canCancelRollback() {
+    return rollbackUnstarted.isPresent();
+  }
+
+  public Membership withRollbackUnstarted(boolean unstarted) {
+    return new Membership(
+        lineage,
+        epoch,
+        coordinator,
+        attachment,
+        generation,
+        settled,
+        members,
+        snapshots,
+        rollback,
+        Optional.of(unstarted));
   }
 
   public Optional<Snapshot> snapshot(int number) {

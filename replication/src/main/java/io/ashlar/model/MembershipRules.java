@@ -75,7 +75,8 @@ public final class MembershipRules {
     if (!after.members().equals(before.members())
         || after.settled() != before.settled()
         || !after.snapshots().equals(before.snapshots())
-        || !after.rollback().equals(before.rollback())) {
+        || !after.rollback().equals(before.rollback())
+        || after.canCancelRollback() != before.canCancelRollback()) {
       return refused("opening may not change members, settled, snapshots or a rollback");
     }
     if (before.inSync().isEmpty()) {
@@ -109,6 +110,9 @@ public final class MembershipRules {
     }
     if (!after.rollback().equals(before.rollback()) && after.rollback() != 0) {
       return refused("a coordinator may only end a rollback");
+    }
+    if (after.canCancelRollback() && !before.canCancelRollback()) {
+      return refused("a rollback that has started cannot become unstarted");
     }
     for (Member member : before.members()) {
       Optional<String> refusal = member(before, after, member);
@@ -274,6 +278,12 @@ public final class MembershipRules {
         .withRollback(snapshot);
   }
 
+  /** Drops the pending rollback of a detached volume. The new epoch ends any coordinator. */
+  public static Membership rollbackCancelled(Membership before) {
+    Invariants.check(before.attachment().isEmpty(), "the volume is attached");
+    return before.withCoordinator(Optional.empty()).withEpoch(before.epoch() + 1).withRollback(0);
+  }
+
   /**
    * The copies that were in sync are gone for ever, and an operator says that another one is the
    * volume from now on, with what it has. Nobody uses the volume. Snapshots that are newer than the
@@ -327,7 +337,8 @@ public final class MembershipRules {
         Math.min(before.settled(), common),
         members,
         before.snapshots(),
-        before.rollback());
+        before.rollback(),
+        before.rollbackUnstarted());
   }
 
   /** What a replica is told with a promise. */

@@ -208,4 +208,13 @@ final class MembershipRulesTest {
         .hasMessageContaining("holds a copy");
     assertThat(MembershipRules.without(shrunk(OPEN, 0), 2).members()).hasSize(1);
   }
+
+  @Test
+  void onlyTheRecordedCoordinatorStartsARollbackAndItCannotUndoThat() {
+    Membership started = OPEN.withRollback(1);
+    Membership unstarted = started.withRollbackUnstarted(true);
+    allowed(ONE, unstarted, started);
+    refused(ONE, started, unstarted, "has started");
+    refused(ONE, ATTACHED.withRollback(1).withRollbackUnstarted(true), started, "opening may not");
+  }
 }

@@ -5,12 +5,15 @@ import static io.ashlar.model.ReplicaState.IN_SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.block.BlockRequest.Status;
+import io.ashlar.model.Address;
 import io.ashlar.model.MembershipRules;
+import io.ashlar.model.Snapshot;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.BeginAttempt;
 import io.ashlar.wire.Message.KeepSnapshots;
 import io.ashlar.wire.Message.ListExtents;
 import io.ashlar.wire.Message.Write;
+import io.ashlar.wire.Message.WriteRange;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -107,5 +110,43 @@ final class CoordinatorOrderingTest {
     cluster.recordGoesOutAt(next -> next.inSyncCount() == 1);
     cluster.open(true);
     assertThat(cluster.membership().generation()).isEqualTo(generation + 1);
+  }
+
+  @Test
+  void aRollbackThatNeedsALostBlockWritesNothing() {
+    ScriptedCluster cluster = withUnstartedRollback();
+    cluster.member(1).loses(Address.of(7, 3));
+    cluster.open();
+    cluster.pass(5_000);
+    assertThat(cluster.member(1).heard(WriteRange.class)).isEmpty();
+    assertThat(cluster.membership().canCancelRollback()).isTrue();
+    assertThat(cluster.waitingFor()).contains("block 3 ", "unchanged", "cancel-rollback");
+
+    cluster.member(1).loses(-1);
+    cluster.pass(2_000);
+    assertThat(cluster.membership().rollback()).as("after a repair").isZero();
+    assertThat(cluster.member(1).heard(WriteRange.class)).hasSize(1);
+  }
+
+  @Test
+  void aRollbackWritesOnlyOnceItsStartIsKnownToBeRecorded() {
+    ScriptedCluster cluster = withUnstartedRollback();
+    cluster.recordGoesOutAt(next -> !next.canCancelRollback());
+    cluster.open();
+    cluster.pass(2_000);
+    assertThat(cluster.member(1).heard(WriteRange.class)).isEmpty();
+
+    cluster.recordIsOut(false);
+    cluster.pass(2_000);
+    assertThat(cluster.member(1).heard(WriteRange.class)).hasSize(1);
+    assertThat(cluster.membership().rollback()).isZero();
+  }
+
+  private static ScriptedCluster withUnstartedRollback() {
+    ScriptedCluster cluster = new ScriptedCluster(IN_SYNC);
+    cluster.change(
+        old -> old.withSnapshot(new Snapshot(7, 1)).withRollback(7).withRollbackUnstarted(true));
+    cluster.member(1).stores(5);
+    return cluster;
   }
 }

@@ -152,7 +152,13 @@ final class EndingFaults {
     operator.detach();
     cluster.await("detached", operator::isDetached);
     cluster.note("roll back to " + wanted);
-    cluster.records().change(old -> MembershipRules.rollingBack(without(old), wanted.number()));
+    boolean dryRun = rng.fork("dry run").oneIn(2);
+    cluster
+        .records()
+        .change(
+            old ->
+                MembershipRules.rollingBack(without(old), wanted.number())
+                    .withRollbackUnstarted(dryRun));
     operator.attachAgain();
     if (rng.oneIn(2)) {
       cluster.events().runUntil(cluster.events().now() + rng.between(0, SimCluster.SECOND / 20));
@@ -166,7 +172,7 @@ final class EndingFaults {
     snapshots.requireVolumeIs(wanted);
   }
 
-  private static Membership without(Membership old) {
+  static Membership without(Membership old) {
     return old.withAttachment(Optional.empty(), old.generation() + 1);
   }
 

@@ -155,7 +155,7 @@ public final class SimCluster {
         ending.promoteWhoWasLeftBehind(rng.fork("promotion"), snapshots);
         ending.powerLossAfterAnOrderlyEnd(rng.fork("orderly end"));
       }
-      new SimLostBlock(this, rng.fork("lost block")).happen();
+      new SimLostBlock(this, operator, rng.fork("lost block")).happen();
       failuresWereLogged();
     } catch (RuntimeException e) {
       throw new SimFailure("seed " + seed + " at " + events.now() + " ns: " + e.getMessage(), e);

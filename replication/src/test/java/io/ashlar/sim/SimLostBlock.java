@@ -9,6 +9,8 @@ import io.ashlar.block.BlockRequest.Kind;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.Payload;
 import io.ashlar.model.Member;
+import io.ashlar.model.Membership;
+import io.ashlar.model.MembershipRules;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.StoreProbe;
 import java.nio.ByteBuffer;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 
 /**
  * While a member is away a block rots on the others. That must not keep it from coming back. If
@@ -26,11 +29,16 @@ import java.util.OptionalLong;
 final class SimLostBlock {
   private record Answer(Status status, byte[] data) {}
 
+  /** Above every number that {@link SimSnapshots} uses. */
+  private static final int SNAPSHOT = 100_000;
+
   private final SimCluster cluster;
+  private final SimOperator operator;
   private final SimRng rng;
 
-  SimLostBlock(SimCluster cluster, SimRng rng) {
+  SimLostBlock(SimCluster cluster, SimOperator operator, SimRng rng) {
     this.cluster = cluster;
+    this.operator = operator;
     this.rng = rng;
   }
 
@@ -88,6 +96,9 @@ final class SimLostBlock {
     }
     cluster.await("good on all copies", () -> members.stream().allMatch(it -> hasGood(it, block)));
     cluster.checks().membersAreEqual("after a block was lost");
+    if (lost) {
+      cancelRollback(block);
+    }
   }
 
   private long[] versions(SimNode node) {
@@ -134,15 +145,54 @@ final class SimLostBlock {
       cluster.await("served without a block", cluster::allWell);
       requireError(block);
     }
+    cluster.serving().orElseThrow().takeSnapshot(SNAPSHOT, taken -> {});
+    cluster.await("snapshot taken", () -> membership().snapshot(SNAPSHOT).isPresent());
+    overwrite(block);
+  }
+
+  /** The snapshot holds the lost block, and one more that a rollback could rewrite (I22). */
+  private void cancelRollback(long lost) {
+    long other = (lost + 1) % cluster.options().blocks();
+    byte[] current = overwrite(other);
+    reattachAfter(old -> MembershipRules.rollingBack(old, SNAPSHOT).withRollbackUnstarted(true));
+    cluster.await(
+        "rollback blocked",
+        () ->
+            cluster
+                .serving()
+                .filter(it -> it.machine().waitingFor().contains("cancel-rollback"))
+                .isPresent());
+    cluster.events().runUntil(cluster.events().now() + rng.between(0, 3 * SimCluster.SECOND));
+    if (!membership().canCancelRollback()) {
+      throw new SimFailure("I22: a rollback that needs a lost block has started");
+    }
+    reattachAfter(MembershipRules::rollbackCancelled);
+    cluster.await("served after a cancelled rollback", cluster::allWell);
+    require(other, request(Kind.READ, other, null), current);
+  }
+
+  private void reattachAfter(UnaryOperator<Membership> change) {
+    operator.detach();
+    cluster.await("detached", operator::isDetached);
+    cluster.records().change(old -> change.apply(EndingFaults.without(old)));
+    operator.attachAgain();
+  }
+
+  private Membership membership() {
+    return cluster.records().view().membership();
+  }
+
+  private byte[] overwrite(long block) {
     byte[] bytes = new byte[BLOCK_BYTES];
     Stamps.fill(ByteBuffer.wrap(bytes), BLOCK_BYTES, cluster.nextStamp());
     Payload data = cluster.pool().lease(BLOCK_BYTES);
     data.view().put(bytes);
     Answer written = request(Kind.WRITE, block, data);
     if (written.status != Status.OK) {
-      throw new SimFailure("block " + block + " was lost, and writing it gave " + written.status);
+      throw new SimFailure("writing block " + block + " gave " + written.status);
     }
     require(block, request(Kind.READ, block, null), bytes);
+    return bytes;
   }
 
   private void requireError(long block) {

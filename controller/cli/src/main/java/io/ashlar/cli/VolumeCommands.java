@@ -22,6 +22,7 @@ import picocli.CommandLine.Option;
       VolumeResize.class,
       VolumeSet.class,
       VolumeRollback.class,
+      VolumeCancelRollback.class,
       VolumePromote.class,
       VolumeAttach.class,
       VolumeDetach.class,

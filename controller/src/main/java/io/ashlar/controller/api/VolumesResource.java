@@ -60,6 +60,8 @@ final class VolumesResource implements Resource {
     this.snapshots = new Snapshots(work);
   }
 
+  private record Cancellation(Boolean force) {}
+
   private record Page(List<VolumeJson> items, String next) {}
 
   @Override
@@ -75,6 +77,11 @@ final class VolumesResource implements Resource {
         new Route(HandlerType.GET, "/volumes/{volume}", "the volume was not read", this::get),
         new Route(
             HandlerType.PATCH, "/volumes/{volume}", "the volume was not changed", this::change),
+        new Route(
+            HandlerType.POST,
+            "/volumes/{volume}/cancel-rollback",
+            "the rollback was not cancelled",
+            this::cancelRollback),
         new Route(
             HandlerType.DELETE, "/volumes/{volume}", "the volume was not deleted", this::delete));
   }
@@ -157,6 +164,14 @@ final class VolumesResource implements Resource {
       throw new RefusedException(
           Kind.INVALID, "with rollbackTo or promote nothing else can be changed");
     }
+    answer(exchange, volumeId);
+  }
+
+  private void cancelRollback(Context exchange) {
+    String volumeId = id(exchange);
+    boolean force = Boolean.TRUE.equals(Json.read(exchange, Cancellation.class).force());
+    unlessStale(
+        volumeId, () -> changes.cancelRollback(volumeId, force, Requests.revision(exchange)));
     answer(exchange, volumeId);
   }
 

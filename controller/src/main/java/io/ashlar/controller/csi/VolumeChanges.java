@@ -4,16 +4,14 @@ import io.ashlar.controller.reconcile.RecordRecovery;
 import io.ashlar.controller.state.Operations.Expanding;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
-import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.VolumeSpec;
-import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.ControllerExpandVolumeRequest;
 import io.ashlar.csi.v1.ControllerModifyVolumeRequest;
 import io.ashlar.model.Member;
+import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import java.util.List;
@@ -122,27 +120,22 @@ public final class VolumeChanges {
       throw Requests.invalid("snapshot %s is of volume %s", to.id(), to.volume().id());
     }
     var _ = work.require(volumeId);
-    var _ = work.update(volumeId, atRevision, record -> rollingBack(record, to.snapshot()));
+    boolean tracksStart = work.cluster().volumes().allowsLevel(Membership.CANCEL_ROLLBACK_LEVEL);
+    var _ =
+        work.update(
+            volumeId,
+            atRevision,
+            record -> RollbackTransitions.request(record, to.snapshot(), tracksStart));
   }
 
-  private static VolumeRecord rollingBack(VolumeRecord record, VolumeSnapshot to) {
-    RestoreChanges.requireFinished(record);
-    if (record.membership().rollback() == to.number()) {
-      return record;
-    }
-    boolean busy =
-        record.membership().attachment().isPresent() || record.operations().fencing().isPresent();
-    if (busy || SnapshotChanges.next(record).isPresent()) {
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "volume %s is %s: it can go back to a snapshot after that",
-          record.id(),
-          busy ? "in use" : "having a snapshot taken");
-    }
-    if (record.membership().snapshot(to.number()).isEmpty()) {
-      throw new RefusedException(Kind.NOT_FOUND, "snapshot '%s' does not exist", to.name());
-    }
-    return record.rollingBack(to);
+  /**
+   * Cancels the pending rollback of a detached volume.
+   *
+   * @param force accept a volume that may be partly rolled back
+   */
+  public void cancelRollback(String volumeId, boolean force, OptionalLong atRevision) {
+    var _ = work.require(volumeId);
+    var _ = work.update(volumeId, atRevision, record -> RollbackTransitions.cancel(record, force));
   }
 
   /**

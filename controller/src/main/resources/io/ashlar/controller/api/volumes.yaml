@@ -49,6 +49,25 @@ paths:
       responses:
         "204": {description: It is gone.}
         default: {$ref: "#/components/responses/Problem"}
+  /volumes/{volume}/cancel-rollback:
+    parameters:
+      - {name: volume, in: path, required: true, description: "Its id, its name, or namespace:claim.", schema: {type: string}}
+    post:
+      operationId: cancelRollback
+      summary: Cancels the pending rollback of a detached volume. Refused if it may have rewritten blocks.
+      parameters: [{$ref: "#/components/parameters/IfMatch"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                force: {type: boolean, description: Accept a volume that may hold a mix of old and new blocks.}
+      responses:
+        "200": {$ref: "#/components/responses/Volume"}
+        default: {$ref: "#/components/responses/Problem"}
 components:
   responses:
     Volume:

@@ -635,4 +635,19 @@ final class ApiContractTest {
     assertThat(api.ask("DELETE", "/volumes/reported/attachments/node-1", null).status())
         .isEqualTo(204);
   }
+
+  @Test
+  void aPendingRollbackCanBeCancelled() throws Exception {
+    api.ask(
+        "POST", "/volumes", "{\"name\":\"undo\",\"sizeBytes\":67108864,\"fileSystem\":\"none\"}");
+    assertThat(snapshot("undo-1", "undo").status()).isEqualTo(200);
+    assertThat(api.ask("PATCH", "/volumes/undo", "{\"rollbackTo\":\"undo-1\"}").text("rollbackTo"))
+        .isNotEmpty();
+
+    Answer cancelled = api.ask("POST", "/volumes/undo/cancel-rollback", "{\"force\":true}");
+    assertThat(cancelled.status()).isEqualTo(200);
+    assertThat(cancelled.text("rollbackTo")).isEmpty();
+    assertThat(api.ask("POST", "/volumes/undo/cancel-rollback", "{}").body().toString())
+        .contains("none is pending");
+  }
 }

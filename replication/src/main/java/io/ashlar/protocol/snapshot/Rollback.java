@@ -11,12 +11,14 @@ import io.ashlar.block.BlockRun;
 import io.ashlar.block.Payload;
 import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
+import io.ashlar.model.Membership;
 import io.ashlar.model.Snapshot;
 import io.ashlar.protocol.io.ReadPath;
 import io.ashlar.protocol.io.RequestDispatcher;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.ResponseHandler;
 import io.ashlar.protocol.state.CoordinatorContext;
+import io.ashlar.protocol.state.RecordClient;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Extents;
 import io.ashlar.wire.Message.ListExtents;
@@ -27,6 +29,10 @@ import java.util.Deque;
  * Reverts the volume to a snapshot before the front-end starts. Differences are applied as ordinary
  * writes, so versions never decrease, and resync, newer snapshots and encryption need no special
  * case. It is idempotent: after an interruption it starts over. Loop thread only.
+ *
+ * <p>While the record marks the rollback as unstarted, it is a dry run that only checks that the
+ * snapshot's blocks are readable. The mark is cleared before the first write (I22), so a rollback
+ * that needs a lost block leaves the volume intact and can be cancelled.
  */
 public final class Rollback {
   private static final int EXTENTS_AT_ONCE = 8;
@@ -41,6 +47,7 @@ public final class Rollback {
   private final Snapshot snapshot;
   private final long session;
   private final Deque<Piece> pieces = new ArrayDeque<>();
+  private boolean dryRun;
   private long nextToList;
   private boolean listing;
   private int inFlight;
@@ -57,6 +64,7 @@ public final class Rollback {
     this.requests = requests;
     this.snapshot = snapshot;
     this.session = requests.openSession();
+    this.dryRun = context.record().membership().canCancelRollback();
   }
 
   /** Whether all in-sync members durably hold the snapshot's content. */
@@ -84,8 +92,28 @@ public final class Rollback {
     if (pieces.isEmpty() && nextToList >= 0 && !listing) {
       list();
     } else if (pieces.isEmpty() && nextToList < 0 && inFlight == 0 && !flushing) {
-      flushing = true;
-      submit(Kind.FLUSH, 0, 0, null, this::flushed);
+      if (dryRun) {
+        startWriting();
+      } else {
+        flushing = true;
+        submit(Kind.FLUSH, 0, 0, null, this::flushed);
+      }
+    }
+  }
+
+  private void startWriting() {
+    RecordClient record = context.record();
+    if (record.busy() || record.uncertain() || !context.policy().mayIssue()) {
+      return;
+    }
+    Membership membership = record.membership();
+    if (membership.canCancelRollback()) {
+      record.compareAndSet(membership.withRollbackUnstarted(false), context.now());
+    } else if (membership.rollback() == snapshot.number()) {
+      dryRun = false;
+      waitsFor = "";
+      nextToList = 0;
+      list();
     }
   }
 
@@ -103,6 +131,16 @@ public final class Rollback {
     flushing = false;
     durable = status == Status.OK;
     later(status);
+  }
+
+  private String remedy(Status status) {
+    if (status != Status.IO_ERROR) {
+      return "";
+    }
+    return dryRun
+        ? ". The volume is unchanged: detach it and run 'ashlar volume cancel-rollback'"
+        : ". Detach the volume, then roll back to another snapshot or run 'ashlar volume"
+            + " cancel-rollback --force'";
   }
 
   private void later(Status status) {
@@ -155,6 +193,10 @@ public final class Rollback {
   }
 
   private void restore(Piece piece) {
+    if (dryRun && piece.count > 1) {
+      restore(piece, null); // the current content matters only next to a lost block
+      return;
+    }
     reads.read(
         piece.firstBlock,
         piece.count,
@@ -173,8 +215,8 @@ public final class Rollback {
   }
 
   /**
-   * @param present null if the volume's block is lost. If the snapshot's is lost too, reads of it
-   *     keep failing
+   * @param present null if not read in a dry run, or if the volume's block is lost. If the
+   *     snapshot's is lost too, reads of it keep failing
    */
   private void restore(Piece piece, BlockRun present) {
     reads.read(
@@ -182,7 +224,11 @@ public final class Rollback {
         piece.count,
         (status, past) -> {
           if (status == Status.OK) {
-            new Difference(piece, present, past).write();
+            if (dryRun) {
+              ended(piece, Status.OK);
+            } else {
+              new Difference(piece, present, past).write();
+            }
             past.release();
           } else {
             ended(piece, present == null && isLost(piece, status) ? Status.OK : status);
@@ -206,8 +252,9 @@ public final class Rollback {
       pieces.add(piece);
       waitsFor =
           String.format(
-              "rollback to snapshot %s is retrying: block %s failed with %s",
-              snapshot.number(), piece.firstBlock, status);
+                  "rollback to snapshot %s is retrying: block %s failed with %s",
+                  snapshot.number(), piece.firstBlock, status)
+              + remedy(status);
     }
     later(status);
   }

@@ -1,0 +1,83 @@
+package io.ashlar.controller.csi;
+
+import io.ashlar.controller.state.FormatState;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSnapshot;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.model.MembershipRules;
+
+/** The record changes that request and cancel a rollback. */
+final class RollbackTransitions {
+  private RollbackTransitions() {}
+
+  /**
+   * @param tracksStart whether the feature level lets coordinators record the first write
+   */
+  static VolumeRecord request(VolumeRecord record, VolumeSnapshot to, boolean tracksStart) {
+    RestoreChanges.requireFinished(record);
+
+    if (record.membership().rollback() == to.number()) {
+      return record;
+    }
+    boolean busy = isInUse(record);
+    if (busy || SnapshotChanges.next(record).isPresent()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "volume %s is %s: it can go back to a snapshot after that",
+          record.id(),
+          busy ? "in use" : "having a snapshot taken");
+    }
+    if (record.membership().snapshot(to.number()).isEmpty()) {
+      throw new RefusedException(Kind.NOT_FOUND, "snapshot '%s' does not exist", to.name());
+    }
+
+    boolean intact = record.membership().rollback() == 0 || record.membership().canCancelRollback();
+    // The record takes the snapshot's format state, which a cancellation could not restore.
+    boolean sameFormat = record.format() == to.format() && record.fsType().equals(to.fsType());
+    VolumeRecord next = record.rollingBack(to);
+    return next.withMembership(
+        next.membership().withRollbackUnstarted(tracksStart && intact && sameFormat));
+  }
+
+  /**
+   * @param force accept a volume that may be partly rolled back
+   */
+  static VolumeRecord cancel(VolumeRecord record, boolean force) {
+    RestoreChanges.requireFinished(record);
+    if (record.membership().rollback() == 0) {
+      throw refusal(record, "none is pending; it has finished or was already cancelled");
+    }
+    if (isInUse(record)) {
+      throw refusal(record, "it is in use. Stop its pods and wait until it is detached");
+    }
+    if (!record.membership().canCancelRollback()) {
+      boolean hasFileSystem = record.spec().uses().stream().anyMatch(use -> !use.block());
+      if (hasFileSystem && record.format() != FormatState.FORMATTED) {
+        throw refusal(
+            record,
+            "the snapshot predates the file system, so the next mount could format over the data."
+                + " Roll back to a newer snapshot instead");
+      }
+      if (!force) {
+        throw refusal(
+            record,
+            "it may already have rewritten blocks. Let it finish, roll back to another snapshot, or"
+                + " use --force to accept a mix of old and new blocks");
+      }
+    }
+    return record.withMembership(MembershipRules.rollbackCancelled(record.membership()));
+  }
+
+  private static boolean isInUse(VolumeRecord record) {
+    return record.membership().attachment().isPresent()
+        || record.operations().fencing().isPresent();
+  }
+
+  private static RefusedException refusal(VolumeRecord record, String reason) {
+    return new RefusedException(
+        Kind.WRONG_STATE, "cannot cancel the rollback of volume %s: %s", record.id(), reason);
+  }
+}

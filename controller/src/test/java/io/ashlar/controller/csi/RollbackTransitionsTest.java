@@ -1,0 +1,113 @@
+package io.ashlar.controller.csi;
+
+import static io.ashlar.controller.csi.RollbackTransitions.cancel;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.control.MembershipMapping;
+import io.ashlar.controller.state.FormatState;
+import io.ashlar.controller.state.RecordCodec;
+import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.VolumeKeys;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.VolumeUse;
+import io.ashlar.model.Attachment;
+import io.ashlar.model.Compression;
+import io.ashlar.model.FailureMode;
+import io.ashlar.model.Member;
+import io.ashlar.model.Membership;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.ReplicaState;
+import io.ashlar.model.Snapshot;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+final class RollbackTransitionsTest {
+  private static final NodeId NODE = new NodeId("n1");
+  private static final VolumeUse MOUNT = new VolumeUse(false, "xfs", "SINGLE_NODE_WRITER");
+
+  /** Snapshot 1 predates the file system; 2 and 3 have it. */
+  private final VolumeRecord volume =
+      withSnapshot(
+          withSnapshot(withSnapshot(created(), 1).withFormat(FormatState.FORMATTED, "xfs"), 2), 3);
+
+  private static VolumeRecord created() {
+    VolumeSpec spec =
+        new VolumeSpec(
+            "pvc",
+            1 << 20,
+            0,
+            FailureMode.SOFT,
+            Compression.NONE,
+            new TreeMap<>(),
+            new TreeMap<>(),
+            List.of(MOUNT));
+    Member member = new Member(1, NODE, "default", 1, ReplicaState.EMPTY, 0, 0);
+    return VolumeRecord.wanted(
+            VolumeKeys.newId("pvc", 7), spec, 5, List.of(member), Optional.empty())
+        .created();
+  }
+
+  private static VolumeRecord withSnapshot(VolumeRecord record, int number) {
+    return SnapshotChanges.recorded(
+        SnapshotChanges.wanted(record, "s" + number, false, "", 1),
+        record.membership().withSnapshot(new Snapshot(number, number)));
+  }
+
+  private static VolumeRecord request(VolumeRecord record, int snapshot, boolean upgraded) {
+    return RollbackTransitions.request(
+        record, record.snapshots().numbered(snapshot).orElseThrow(), upgraded);
+  }
+
+  @Test
+  void cancellingAnUnstartedRollbackChangesOnlyTheEpoch() {
+    VolumeRecord pending = request(request(volume, 2, true), 3, true);
+    assertThat(cancel(pending, false))
+        .isEqualTo(
+            volume.withMembership(volume.membership().withEpoch(pending.membership().epoch() + 1)));
+  }
+
+  @Test
+  void aRollbackThatMayHaveWrittenNeedsForce() {
+    VolumeRecord pending = request(volume, 2, true);
+    VolumeRecord started =
+        pending.withMembership(pending.membership().withRollbackUnstarted(false));
+    for (VolumeRecord record :
+        List.of(
+            started,
+            request(started, 2, true),
+            request(started, 3, true),
+            request(volume, 2, false))) {
+      assertThatThrownBy(() -> cancel(record, false)).hasMessageContaining("--force");
+      assertThat(cancel(record, true).membership().rollback()).isZero();
+    }
+  }
+
+  @Test
+  void dataIsNeverLeftOnAVolumeThatCountsAsUnformatted() {
+    assertThatThrownBy(() -> cancel(request(volume, 1, true), true))
+        .hasMessageContaining("predates the file system");
+  }
+
+  @Test
+  void anAttachedVolumeIsRefused() {
+    VolumeRecord attached =
+        request(volume, 2, true).attached(new Attachment(NODE, "boot"), MOUNT, false);
+    assertThatThrownBy(() -> cancel(attached, true)).hasMessageContaining("in use");
+  }
+
+  @Test
+  void theMarkIsStoredAndSentOnlyFromFeatureLevelTwo() {
+    RecordCodec<VolumeRecord> codec = new RecordCodec<>(VolumeRecord.class);
+    assertThat(codec.write(request(volume, 2, false))).doesNotContain("rollbackUnstarted");
+
+    Membership stored = codec.read(codec.write(request(volume, 2, true))).membership();
+    assertThat(
+            MembershipMapping.membership(MembershipMapping.message(stored).build())
+                .canCancelRollback())
+        .isTrue();
+  }
+}
