@@ -8,11 +8,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Connections that have not proved yet that they mean something. They have {@link #PATIENCE_NANOS}
- * for it. In a crowd the oldest have to go sooner, so that silent clients do not keep those out who
- * speak at once; yet nobody can tell an honest client from the others before it has spoken, so
- * everybody has {@link #GRACE_NANOS}, until the crowd is many times as large. Whoever owns this
- * closes those that it names. Thread-safe.
+ * Connections awaiting a handshake. They time out after {@link #PATIENCE_NANOS}. Under load the
+ * oldest close first, so that idle clients cannot lock out others; each still gets {@link
+ * #GRACE_NANOS} unless the overload is severe. The owner closes the connections that this class
+ * returns. Thread-safe.
  *
  * @param <C> a connection
  */

@@ -7,10 +7,8 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
- * A log for lines that strangers can provoke. Every kind of line has a rate of its own, so that a
- * flood of one kind does not crowd out another: of each kind some lines are logged at once, then
- * one in each period. What is left out is counted, and the next line of its kind tells the count.
- * Thread-safe.
+ * A rate-limited log for messages that untrusted clients can provoke. Each kind has its own limit,
+ * a burst and then one line per period, and reports how many lines were suppressed. Thread-safe.
  */
 public final class RareLog {
   /** So many kinds have a rate of their own; those that come later share one. */

@@ -1,6 +1,5 @@
 /**
- * What every socket of ours does about strangers, whatever it speaks: log lines at a bounded rate,
- * and a bounded crowd of those who have not said anything of use yet. Knows no protocol and no
- * network library; thread-safe throughout.
+ * Overload protection for every listener: rate-limited logging, and a bound on connections awaiting
+ * a handshake. Independent of any protocol or network library, and thread-safe.
  */
 package io.ashlar.guard;

@@ -18,14 +18,12 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * A copy that begins with a snapshot of another volume, while {@link CloneHydrator} has not given
- * it everything: where it has nothing of a block, the snapshot in that volume's copy on the same
- * node has the answer. So the volume can be used at once, whatever its size. From the moment when
- * its state names no source any more, all of this is only passed on.
+ * A clone's replica as an overlay: until {@link CloneHydrator} has finished, unmapped blocks are
+ * read from the source snapshot on the same node. Afterwards it only delegates.
  *
- * <p>What the volume writes has higher versions than what comes from the source, so it does not
- * matter which of the two arrives first; a trimmed block has to remember its version until then.
- * Snapshots are another matter: nobody may take one before. Loop thread only.
+ * <p>The clone's writes have higher versions than the source's blocks, so arrival order does not
+ * matter, provided that trims keep their tombstones. No snapshot may be taken during hydration.
+ * Loop thread only.
  */
 final class ClonedStore implements ReplicaStore {
   /** Whether the source's copy can answer. */

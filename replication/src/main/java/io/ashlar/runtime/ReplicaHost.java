@@ -25,8 +25,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The replicas of a node: one machine each, over the store, behind the links that come in. Loop
- * thread only.
+ * Hosts a node's replicas, one machine each, and routes incoming links to them. Loop thread only.
  */
 public final class ReplicaHost {
   private final NodePorts ports;

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Lists where a snapshot holds data, or differs from an older one, without reading any: versions
- * tell. A page a time. Loop thread only.
+ * Changed block tracking: lists, page by page, where a snapshot has data or differs from an older
+ * one. It compares versions and reads no data. Loop thread only.
  */
 public final class SnapshotBlocks {
   private static final int EXTENTS_IN_PAGE = 512;

@@ -12,8 +12,8 @@ import io.ashlar.model.Address;
 import java.nio.ByteBuffer;
 
 /**
- * Decrypts and restores blocks, of whatever codecs they are stored with. Loop thread only; nothing
- * to close.
+ * The block decoder: authenticates, decrypts and decompresses blocks of any codec. Loop thread
+ * only.
  */
 public final class Opener {
   private static final byte[] ZEROS = new byte[BLOCK_BYTES];

@@ -4,10 +4,10 @@ import io.ashlar.block.BlockSeal;
 import io.ashlar.block.Payload;
 
 /**
- * What a write looks like once it is sealed. One count of the payload is the holder's to release.
+ * The encoded blocks of a write. The holder releases one reference to the payload.
  *
  * @param crcs CRC32C of each block's stored bytes
- * @param seals null elements for blocks that are stored as they are; null if all of them are
- * @param payload the stored bytes, one block behind the other
+ * @param seals each block's encoding, null for a plain block; null if all are plain
+ * @param payload the stored bytes, concatenated
  */
 public record SealedBlocks(int[] crcs, BlockSeal[] seals, Payload payload) {}

@@ -12,9 +12,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Seals the blocks of writes, once, at the coordinator: makes each smaller if that saves an eighth
- * of it, encrypts it if the volume has a key, and makes a checksum of what will be stored. One per
- * volume; loop thread only. Has nothing to close.
+ * The block encoder: compresses, encrypts and checksums each written block once, at the
+ * coordinator. One per volume. Loop thread only.
  */
 public final class Sealer {
   /** To hand fewer to another thread takes as long as to make them smaller. */

@@ -7,9 +7,8 @@ import io.ashlar.block.Payload;
 import java.nio.ByteBuffer;
 
 /**
- * The blocks of a write, made smaller ahead of their sealing. Made and released by the loop; in
- * between another thread runs it, once. The write's own bytes stay as they are: whoever has it sent
- * again, if its coordinator ends, still holds them.
+ * An offloaded compression task and its result. The loop creates and releases it; the offload
+ * thread runs it once. The input is not modified, since the front-end may resend it.
  */
 public final class ShrunkBlocks implements Runnable {
   private final AdaptiveCompressor compressor;

@@ -1,9 +1,8 @@
 /**
- * What is done to a block between the coordinator and the copies: made smaller and encrypted before
- * it is stored, restored when it is read. Replicas carry the stored bytes along and know nothing of
- * it.
+ * Block encoding: compression, encryption and checksums, done at the coordinator. Replicas treat
+ * the stored bytes as opaque. Unrelated to the sealing of epochs.
  *
- * <p>Depends on {@code block} and {@code model} only. Everything here runs on the loop thread and
- * computes; nothing waits, but for a library's native code at its first use.
+ * <p>Depends only on {@code block} and {@code model}. Nothing blocks, except for loading native
+ * code on first use.
  */
 package io.ashlar.seal;
