@@ -44,9 +44,10 @@ final class VolumeLookup {
    * By id, name or {@code namespace/claim}. A colon may replace the slash, which proxies decode.
    */
   Versioned<VolumeRecord> require(String reference) {
+    String claim = reference.replace(':', '/');
     return work.findByIdOrName(reference)
-        .or(() -> byClaim(reference.replace(':', '/')))
-        .orElseThrow(() -> VolumeWork.gone(reference));
+        .or(() -> byClaim(claim))
+        .orElseThrow(() -> VolumeWork.gone(claim));
   }
 
   private Optional<Versioned<VolumeRecord>> byClaim(String name) {

@@ -13,7 +13,7 @@ final class GettingStartedTest extends KubernetesScenario {
     assertThat(run("Check the cluster")).containsPattern("worker1 +ports +ok");
     assertThat(run("Install")).containsPattern("worker3 +reachable");
     assertThat(run("Create a volume"))
-        .containsPattern("default/first-volume +1 GiB .* first-volume")
+        .containsPattern("default/first-volume +1 GiB .* Healthy")
         .containsPattern("default/first-volume +worker");
     run("Watch a failover");
     String pod = kube.pods("app=writer").getFirst();
@@ -21,9 +21,12 @@ final class GettingStartedTest extends KubernetesScenario {
     String synced = kube.kubectl("exec", pod, "--", "sh", "-c", "cat /data/dates; sync");
     kube.machine("poweroff", node);
     await("the node is NotReady", () -> !isReady(node));
-    assertThat(run("See the result")).contains("Node " + node + " is unreachable", synced);
+    assertThat(run("See the result"))
+        .contains("VolumeFailedOver", synced)
+        // The node may have run a controller, whose replacement responds.
+        .containsAnyOf("Node " + node + " is unreachable", "The controller has just started");
     kube.machine("start", node);
-    assertThat(run("Recover")).contains("Data is safe");
+    assertThat(run("Recover")).containsPattern("State: +Healthy");
     run("Clean up");
   }
 
