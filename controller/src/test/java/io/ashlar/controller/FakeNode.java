@@ -30,6 +30,7 @@ import io.ashlar.control.v1.TakeSnapshotRequest;
 import io.ashlar.control.v1.VolumeStatusReply;
 import io.ashlar.control.v1.VolumeStatusRequest;
 import io.ashlar.control.v1.VolumesGrpc;
+import io.ashlar.model.FeatureLevel;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.StatusRuntimeException;
@@ -66,6 +67,8 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
   private final String bootId;
   private final int maxVolumes;
   private final Server server;
+  private final FakeMover mover = new FakeMover();
+  private volatile int featureLevel;
   private final Map<Long, ReplicaInfo> replicas = new ConcurrentHashMap<>();
   private final List<String> calls = new CopyOnWriteArrayList<>();
   private final List<TakeSnapshotRequest> asked = new CopyOnWriteArrayList<>();
@@ -88,6 +91,7 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
         NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
             .executor(Executors.newVirtualThreadPerTaskExecutor())
             .addService(this)
+            .addService(mover)
             .build()
             .start();
     var _ = heart.scheduleWithFixedDelay(this::beat, 100, 100, TimeUnit.MILLISECONDS);
@@ -95,6 +99,13 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
 
   public String id() {
     return id;
+  }
+
+  /** Registers again with the feature level that has a data mover. */
+  public FakeMover enableMover() {
+    featureLevel = FeatureLevel.SUPPORTED;
+    register();
+    return mover;
   }
 
   public long stateDirId() {
@@ -158,6 +169,7 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
             .setAgentAddress("127.0.0.1:" + server.getPort())
             .setReplicationAddress("127.0.0.1:1")
             .setMaxVolumes(maxVolumes)
+            .setFeatureLevel(featureLevel)
             .build();
     var _ =
         NodesGrpc.newBlockingStub(controller)

@@ -26,9 +26,7 @@ record RestoreJson(
     return new RestoreJson(
         volume.id().value(),
         volume.spec().name(),
-        restore.attempt().stuck() || RestoreChanges.isStale(volume)
-            ? "failed"
-            : BackupJson.word(restore.phase()),
+        hasFailed(volume) ? "failed" : BackupJson.word(restore.phase()),
         restore.applied().map(Restore.Applied::backup).orElse(""),
         restore.applied().map(it -> BackupJson.time(it.createdMillis())).orElse(null),
         restore.applying().map(Restore.Applying::backup).filter(Manifest::isId).orElse(""),
@@ -36,6 +34,11 @@ record RestoreJson(
         progress.getDoneBytes(),
         progress.getTotalBytes(),
         RestoreChanges.problem(volume));
+  }
+
+  static boolean hasFailed(VolumeRecord volume) {
+    return RestoreChanges.isStale(volume)
+        || RestoreChanges.active(volume).filter(it -> it.attempt().stuck()).isPresent();
   }
 
   /** Fails for a volume that was neither restored nor imported. */

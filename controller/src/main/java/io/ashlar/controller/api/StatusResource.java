@@ -89,6 +89,7 @@ record StatusResource(ApiContext context) implements Resource {
     List<Finding> all =
         new ArrayList<>(
             Findings.ofCluster(context.status().get(), nodes, cluster.nodes().isLivenessKnown()));
+    all.addAll(BackupFindings.of(context.backups()));
     nodes.forEach(
         node -> all.addAll(Findings.ofNode(node, !cluster.volumesOn(node.id()).isEmpty())));
     context

@@ -9,6 +9,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.VolumeSummary;
 import io.ashlar.controller.state.VolumeUse;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -17,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * A volume as the API shows it; volumes.yaml says what the fields mean.
@@ -96,7 +98,12 @@ record VolumeJson(
         spec.labels(),
         record.key().isPresent(),
         spec.settings(),
-        spec.warnings(),
+        Stream.concat(
+                RestoreChanges.obstacle(record)
+                    .map(it -> "The volume cannot be attached: " + it + ".")
+                    .stream(),
+                spec.warnings().stream())
+            .toList(),
         summary.node().map(NodeId::value).orElse(null),
         record.membership().rollback() == 0
             ? null

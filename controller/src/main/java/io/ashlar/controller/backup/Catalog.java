@@ -48,7 +48,7 @@ public final class Catalog implements AutoCloseable {
     caches().forEach(CachedRecords::reloadIfStale);
   }
 
-  boolean isLoaded() {
+  public boolean isLoaded() {
     return loadedEra >= 0;
   }
 

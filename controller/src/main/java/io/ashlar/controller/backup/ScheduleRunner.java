@@ -35,6 +35,8 @@ final class ScheduleRunner {
       DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final Pattern SUFFIX = Pattern.compile("-[0-9]{8}-[0-9]{6}(-[0-9a-f]{8}|@vol-.*)");
   private static final Duration RETRY_WINDOW = Duration.ofMinutes(5);
+
+  /** Retention is applied at every run, and this often in between. */
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
 
   private final BackupContext context;
@@ -81,7 +83,9 @@ final class ScheduleRunner {
               .map(due -> run(name, schedule, due, now))
               .orElse(schedule);
       if (!schedule.spec().suspend()
-          && Math.abs(now - expiredMillis.getOrDefault(name, 0L)) > EXPIRY_INTERVAL.toMillis()) {
+          && (next.sinceMillis() == now
+              || Math.abs(now - expiredMillis.getOrDefault(name, 0L))
+                  > EXPIRY_INTERVAL.toMillis())) {
         expiredMillis.put(name, now);
         expire(name, schedule.spec());
       }

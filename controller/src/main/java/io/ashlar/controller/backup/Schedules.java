@@ -17,7 +17,7 @@ import java.util.Set;
 /** Requests about schedules, and which volumes they select. */
 public record Schedules(BackupContext context) {
   public List<Versioned<ScheduleRecord>> list() {
-    return records().list();
+    return records().cached().all();
   }
 
   public Versioned<ScheduleRecord> get(String name) {

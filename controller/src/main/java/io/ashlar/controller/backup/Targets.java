@@ -11,7 +11,7 @@ import java.util.List;
 /** Requests about backup targets. */
 public record Targets(BackupContext context) {
   public List<Versioned<TargetRecord>> list() {
-    return records().list();
+    return records().cached().all();
   }
 
   public Versioned<TargetRecord> get(String name) {

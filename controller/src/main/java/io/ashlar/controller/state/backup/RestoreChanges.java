@@ -42,20 +42,25 @@ public final class RestoreChanges {
     return isStale(volume) ? STALE : of(volume).attempt().message();
   }
 
+  /** Why the volume cannot be used, if a restore is the reason. */
+  public static Optional<String> obstacle(VolumeRecord volume) {
+    return isStale(volume)
+        ? Optional.of(STALE)
+        : unfinished(volume)
+            .map(
+                it ->
+                    it.phase() == Phase.STANDBY
+                        ? "it is a standby; run 'ashlar backup promote' to use it"
+                        : "its data is incomplete; 'ashlar backup restores' shows the progress");
+  }
+
   /** Guards publishing and rollback. */
   public static void requireFinished(VolumeRecord volume) {
-    unfinished(volume)
+    obstacle(volume)
         .ifPresent(
-            restore -> {
-              String reason =
-                  restore.phase() == Phase.STANDBY
-                      ? "it is a standby; run 'ashlar backup promote' to use it"
-                      : "its data is incomplete; 'ashlar backup restores' shows the progress";
+            reason -> {
               throw new RefusedException(
-                  Kind.WRONG_STATE,
-                  "volume %s cannot be used: %s",
-                  volume.spec().name(),
-                  isStale(volume) ? STALE : reason);
+                  Kind.WRONG_STATE, "volume %s cannot be used: %s", volume.spec().name(), reason);
             });
   }
 

@@ -6,8 +6,10 @@ import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.ClusterStore.Collection;
+import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.SharedStoreContract;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
@@ -114,5 +116,25 @@ public final class KubernetesStoreTest extends SharedStoreContract {
         assertThat(result.get()).isTrue();
       }
     }
+  }
+
+  @Test
+  void aScheduleThatAUserWroteIsARecordAndKeepsItsLabels() {
+    var resource =
+        server
+            .client()
+            .resource(
+                """
+                apiVersion: ashlar.io/v1alpha1
+                kind: AshlarSchedule
+                metadata: {name: nightly, labels: {team: shop}}
+                spec: {cron: "@daily", namespace: shop}
+                """);
+    resource.create();
+    Records<ScheduleRecord> schedules =
+        new Records<>(open(), Collection.SCHEDULES, ScheduleRecord.class, _ -> true);
+    schedules.update("nightly", it -> it.countingFrom(1));
+    assertThat(schedules.get("nightly").orElseThrow().value().dueMillis()).contains(86_400_000L);
+    assertThat(resource.get().getMetadata().getLabels()).containsEntry("team", "shop");
   }
 }

@@ -1,0 +1,97 @@
+package io.ashlar.controller;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.control.v1.BackupAgentGrpc;
+import io.ashlar.control.v1.JobRef;
+import io.ashlar.control.v1.JobSpec;
+import io.ashlar.control.v1.JobStatus;
+import io.ashlar.control.v1.JobStatus.State;
+import io.ashlar.control.v1.ListManifestsRequest;
+import io.ashlar.control.v1.ManifestRef;
+import io.ashlar.control.v1.ManifestText;
+import io.ashlar.control.v1.ReadManifestRequest;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+
+/** A data mover whose target is a map of manifests, and whose jobs end as the test says. */
+public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
+  public final Map<String, Manifest> manifests = new ConcurrentHashMap<>();
+  public final List<JobSpec> started = new CopyOnWriteArrayList<>();
+
+  /** Asked at every poll. */
+  public volatile Function<JobSpec, State> outcome = _ -> State.DONE;
+
+  private final Map<String, JobSpec> jobs = new ConcurrentHashMap<>();
+
+  /** As a restart of the daemon does. */
+  public void loseJobs() {
+    jobs.clear();
+  }
+
+  @Override
+  public void startJob(JobSpec job, StreamObserver<JobStatus> observer) {
+    started.add(job);
+    jobs.put(job.getId(), job);
+    getJob(JobRef.newBuilder().setId(job.getId()).build(), observer);
+  }
+
+  @Override
+  public void getJob(JobRef ref, StreamObserver<JobStatus> observer) {
+    observer.onNext(
+        Optional.ofNullable(jobs.get(ref.getId()))
+            .map(this::status)
+            .orElse(JobStatus.getDefaultInstance()));
+    observer.onCompleted();
+  }
+
+  private JobStatus status(JobSpec job) {
+    State state = outcome.apply(job);
+    String manifest = job.hasBackup() ? job.getBackup().getDraft() : job.getRestore().getManifest();
+    if (state == State.DONE && job.hasBackup()) {
+      manifests.put(Manifest.parse(manifest).id(), Manifest.parse(manifest));
+    } else if (state == State.DONE && job.hasDelete()) {
+      manifests.remove(job.getDelete().getBackupId());
+    }
+    return JobStatus.newBuilder()
+        .setState(state)
+        .setMessage("as told")
+        .setManifest(manifest)
+        .setTotalBytes(1)
+        .setNextSection(3)
+        .build();
+  }
+
+  @Override
+  public void cancelJob(JobRef ref, StreamObserver<JobStatus> observer) {
+    jobs.remove(ref.getId());
+    getJob(ref, observer);
+  }
+
+  @Override
+  public void listManifests(ListManifestsRequest request, StreamObserver<ManifestRef> observer) {
+    manifests
+        .values()
+        .forEach(
+            it ->
+                observer.onNext(
+                    ManifestRef.newBuilder()
+                        .setVolumeId(it.volume().id())
+                        .setBackupId(it.id())
+                        .build()));
+    observer.onCompleted();
+  }
+
+  @Override
+  public void readManifest(ReadManifestRequest request, StreamObserver<ManifestText> observer) {
+    observer.onNext(
+        ManifestText.newBuilder()
+            .setJson(manifests.get(request.getManifest().getBackupId()).toJson())
+            .build());
+    observer.onCompleted();
+  }
+}

@@ -1,0 +1,192 @@
+package io.ashlar.controller.api;
+
+import static io.ashlar.testing.Eventually.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.backup.Manifest;
+import io.ashlar.control.v1.JobStatus.State;
+import io.ashlar.controller.FakeMover;
+import io.ashlar.controller.TestCluster;
+import io.ashlar.controller.csi.CsiRequests;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The controller's side of backups, with a fake data mover. Every response is checked against the
+ * OpenAPI document.
+ */
+final class BackupApiTest {
+  @TempDir static Path folder;
+  private static TestCluster cluster;
+  private static FakeMover mover;
+  private static ApiClient api;
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = new TestCluster(folder, 1, Duration.ofSeconds(20));
+    mover = cluster.node(1).enableMover();
+    api = new ApiClient(cluster.apiSocket());
+    awaitField("/cluster", "featureLevel", "2");
+    ok("PUT", "/backup-targets/nfs", "{'url':'file:///backup'}");
+    awaitField("/backup-targets/nfs", "state", "available");
+  }
+
+  @AfterAll
+  static void stop() {
+    api.close();
+    cluster.close();
+  }
+
+  @BeforeEach
+  void letJobsSucceed() {
+    mover.outcome = _ -> State.DONE;
+  }
+
+  private static ApiClient.Answer ask(String method, String path, String body) throws Exception {
+    return api.ask(method, path, body.replace('\'', '"'));
+  }
+
+  private static JsonNode ok(String method, String path, String body) throws Exception {
+    AtomicReference<ApiClient.Answer> last = new AtomicReference<>();
+    await(
+        () -> {
+          last.set(ask(method, path, body));
+          return last.get().status() < 400
+              || !last.get().text("code").matches("in-progress|unreachable");
+        });
+    assertThat(last.get().status()).as("%s", last).isLessThan(400);
+    return last.get().body();
+  }
+
+  private static void awaitField(String path, String field, String value) throws Exception {
+    await(() -> api.get(path).text(field).equals(value));
+  }
+
+  private static void volume(String name) throws Exception {
+    ok(
+        "POST",
+        "/volumes",
+        "{'name':'%s','sizeBytes':33554432,'parameters':{'ashlar.io/replicas':'0'}}"
+            .formatted(name));
+  }
+
+  private static String backUp(String name, String volume) throws Exception {
+    ok("POST", "/backups", "{'name':'%s','target':'nfs','volumes':['%s']}".formatted(name, volume));
+    awaitField("/backups/" + name, "state", "ready");
+    return api.get("/backups/" + name).text("id");
+  }
+
+  private static void publish(String volume) throws Exception {
+    var _ =
+        cluster
+            .csi()
+            .controllerPublishVolume(
+                CsiRequests.publish(api.get("/volumes/" + volume).text("id"), "node-1"));
+  }
+
+  private static List<String> snapshots(String volume) throws Exception {
+    return api.get("/snapshots?volume=" + volume).body().findValuesAsText("name");
+  }
+
+  @Test
+  void aRestoreResumesAndHoldsItsBackupAndCannotBeUsedMeanwhile() throws Exception {
+    volume("a");
+    String backup = backUp("a1", "a");
+    AtomicInteger polls = new AtomicInteger();
+    mover.outcome =
+        job -> job.hasRestore() && polls.incrementAndGet() > 0 ? State.RUNNING : State.DONE;
+    ok("POST", "/restores", "{'name':'a-copy','backup':'a1'}");
+    await(() -> polls.get() > 3);
+    ok("DELETE", "/backups/a1", "");
+    mover.loseJobs();
+    await(() -> mover.started.getLast().getRestore().getNextSection() == 3);
+    assertThatThrownBy(() -> publish("a-copy")).hasMessageContaining("incomplete");
+    assertThat(ask("POST", "/volumes", "{'name':'clone','fromVolume':'a-copy'}").text("detail"))
+        .contains("incomplete");
+    assertThat(ask("POST", "/restores/a-copy/promote", "{'force':true}").text("detail"))
+        .contains("incomplete");
+    assertThat(mover.manifests).containsKey(backup);
+
+    letJobsSucceed();
+    awaitField("/restores/a-copy", "state", "done");
+    publish("a-copy");
+    await(() -> !mover.manifests.containsKey(backup) && snapshots("a").isEmpty());
+  }
+
+  @Test
+  void promotionAppliesABackupThatWasNotListedYet() throws Exception {
+    volume("b");
+    String first = backUp("b1", "b");
+    ok("POST", "/restores", "{'name':'b-standby','backup':'b1','standby':true}");
+    awaitField("/restores/b-standby", "applied", first);
+    String foreign = "bak-00000000000000000000-00000001";
+    mover.manifests.put(
+        foreign,
+        Manifest.parse(mover.manifests.get(first).toJson().replace(first, foreign))
+            .with(new Manifest.Point(99, 1, 0, 64 << 20, 64 << 20, "FORMATTED", "ext4")));
+    ok("POST", "/restores/b-standby/promote", "{}");
+    awaitField("/restores/b-standby", "state", "done");
+    assertThat(api.get("/restores/b-standby").text("applied")).isEqualTo(foreign);
+    assertThat(mover.started.getLast().getRestore().getApplied()).isEqualTo(first);
+    assertThat(api.get("/volumes/b-standby").body().path("sizeBytes").asLong()).isEqualTo(64 << 20);
+  }
+
+  @Test
+  void afterDamageTheNextBackupIsFull() throws Exception {
+    volume("c");
+    String first = backUp("c1", "c");
+    backUp("c2", "c");
+    assertThat(mover.started.getLast().getBackup().getParent()).contains(first);
+    mover.outcome = job -> job.hasVerify() ? State.DAMAGED : State.DONE;
+    ok("POST", "/backups/c1/verify", "");
+    awaitField("/backups/c1", "verification", "damaged");
+    assertThat(api.get("/status").body().findValuesAsText("code")).contains("BackupFailed");
+    backUp("c3", "c");
+    assertThat(mover.started.getLast().getBackup().getParent()).isEmpty();
+  }
+
+  @Test
+  void aSnapshotScheduleExpiresOnlyItsOwn() throws Exception {
+    volume("d");
+    ok("POST", "/snapshots", "{'name':'often-manual','volume':'d'}");
+    ok("PUT", "/schedules/often", "{'cron':'@every 1s','volumes':['d'],'keep':1}");
+    await(() -> snapshots("d").size() > 1);
+    String first = snapshots("d").get(1);
+    await(() -> !snapshots("d").contains(first));
+    assertThat(snapshots("d")).hasSizeGreaterThan(1).contains("often-manual");
+    ok("DELETE", "/schedules/often", "");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          /backup-targets/x | {'url':'file:///a/../etc'}                          | invalid url
+          /backup-targets/x | {'url':'file:///a','rate':'fast'}                   | fast
+          /backup-targets/x | {'url':'s3://bucket','secret':'s'}                  | needs an endpoint
+          /backup-targets/X | {'url':'file:///a'}                                 | lowercase
+          /schedules/x      | {'cron':'0 25 * * *','volumes':['*']}               | not within 0-23
+          /schedules/x      | {'cron':'@daily'}                                   | select either
+          /schedules/x      | {'cron':'@daily','volumes':['typo']}                | no such volume
+          /schedules/x      | {'cron':'@daily','volumes':['*'],'keep':0}          | keep must be
+          /schedules/x      | {'cron':'@daily','namespace':'shop'}                | without Kubernetes
+          /schedules/x      | {'cron':'@daily','volumes':['*'],'target':'absent'} | does not exist
+          """)
+  void badInputIsExplained(String path, String body, String message) throws Exception {
+    assertThat(ask("PUT", path, body).text("detail")).contains(message);
+  }
+}
