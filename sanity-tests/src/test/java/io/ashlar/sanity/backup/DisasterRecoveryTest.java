@@ -1,0 +1,140 @@
+package io.ashlar.sanity.backup;
+
+import static io.ashlar.sanity.backup.Site.await;
+import static io.ashlar.sanity.cluster.Report.say;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.csi.v1.CapacityRange;
+import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.sanity.cluster.CsiVolume;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * PostgreSQL is backed up on a schedule under load. A new cluster gets only the bucket and the
+ * wrapping key.
+ */
+@Tag("server")
+final class DisasterRecoveryTest {
+  private static final Map<String, String> KEY = Map.of("encryption-key", "A".repeat(43) + "=");
+  private static final List<String> PARTS = List.of("data", "wal");
+
+  @TempDir Path work;
+  private Site site;
+
+  @AfterEach
+  void destroy() throws Exception {
+    if (site != null) {
+      site.destroy();
+    }
+    site = null;
+  }
+
+  @Test
+  void aNewClusterRestoresTheDatabaseAndPromotesAStandby() throws Exception {
+    Path root = Files.createDirectory(work.resolve("postgres"));
+    Site.shell(
+        "cd %1$s; sanity-tests/kubernetes/lib/postgres-image %2$s.tar; deploy/dev/lib/unpack-image"
+            + " %2$s.tar %2$s",
+        Site.TOP, root);
+    long committed = runPrimary(root);
+    destroy();
+
+    site = new Site(work, "recovery", 2);
+    site.startS3();
+    site.target("offsite", "--read-only");
+    List<Map<String, JsonNode>> groups = completeGroups();
+    assertThat(groups).hasSizeGreaterThan(1);
+    Path key = Files.writeString(work.resolve("key"), "encryption-key=" + "E".repeat(43) + "=");
+    site.assertFails(
+        "wrapped", "backup restore %s refused --key-secret %s", id(groups.getLast(), "data"), key);
+    Files.writeString(key, "encryption-key=" + KEY.get("encryption-key"));
+    for (String part : PARTS) {
+      site.ashlar(
+          "backup restore %s restored-%s --key-secret %s", id(groups.getLast(), part), part, key);
+      site.ashlar(
+          "backup restore %s standby-%s --key-secret %s --standby",
+          id(groups.getFirst(), part), part, key);
+    }
+    assertThat(site.metrics()).contains("ashlar_standby_age_seconds{");
+    new Postgres(site, root, "restored", KEY).assertRecoversWith(committed);
+    for (String part : PARTS) {
+      assertThat(site.ashlar("backup promote standby-%s", part))
+          .contains(id(groups.getLast(), part));
+    }
+    new Postgres(site, root, "standby", KEY).assertRecoversWith(committed);
+  }
+
+  /** Returns how many transactions were committed before the last backup began. */
+  private long runPrimary(Path root) throws Exception {
+    site = new Site(work, "primary", 2);
+    site.startS3();
+    site.target("offsite", "");
+    for (String part : PARTS) {
+      CsiVolume.create(
+          site.cluster,
+          CreateVolumeRequest.newBuilder()
+              .setName("db-" + part)
+              .setCapacityRange(CapacityRange.newBuilder().setRequiredBytes(512L * Site.MIB))
+              .addVolumeCapabilities(CsiVolume.capability(CsiVolume.EXT4))
+              .putAllSecrets(KEY)
+              .putAllParameters(
+                  Map.of(
+                      "ashlar.io/replicas",
+                      "1",
+                      "ashlar.io/encryption",
+                      "true",
+                      "ashlar.io/compression",
+                      "lz4")));
+    }
+    Postgres database = new Postgres(site, root, "db", KEY);
+    database.createAndLoad();
+    site.ashlar(
+        "schedule set db --cron '@every 5s' --volume 'db-*' --group --target offsite --keep 2");
+    await("a first backup", () -> !completeGroups().isEmpty());
+    site.awaitField("/backups/" + id(completeGroups().getFirst(), "data"), "code", "not-found");
+    long committed = database.transactions();
+    assertThat(committed).isPositive();
+    Instant then = Instant.now();
+    await("a later backup", () -> created(completeGroups().getLast()).isAfter(then));
+    assertThat(site.metrics()).contains("ashlar_backup_age_seconds{");
+    say(site.ashlar("backup list"));
+    return committed;
+  }
+
+  /** Oldest first; each by volume name. */
+  private List<Map<String, JsonNode>> completeGroups() throws Exception {
+    return site
+        .get("/backups")
+        .path("items")
+        .valueStream()
+        .filter(it -> it.path("state").asText().equals("ready"))
+        .collect(
+            Collectors.groupingBy(
+                it -> it.path("group").asText(),
+                Collectors.toMap(it -> it.path("volumeName").asText(), it -> it)))
+        .values()
+        .stream()
+        .filter(it -> it.size() == PARTS.size())
+        .sorted(Comparator.comparing(DisasterRecoveryTest::created))
+        .toList();
+  }
+
+  private static Instant created(Map<String, JsonNode> group) {
+    return Instant.parse(group.get("db-data").path("createdAt").asText());
+  }
+
+  private static String id(Map<String, JsonNode> group, String part) {
+    return group.get("db-" + part).path("id").asText();
+  }
+}

@@ -1,0 +1,160 @@
+package io.ashlar.sanity.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A claim is moved to Ashlar, backed up by a schedule and by a VolumeSnapshot, and restored in its
+ * own namespace only.
+ */
+final class BackupScenarioTest extends KubernetesScenario {
+  @Test
+  void aMovedClaimIsBackedUpAndRestored() throws Exception {
+    ensureInstalled();
+    // The nodes of the test cluster all see its directory.
+    Path shared = Files.createDirectories(kube.onNode("shared", "/backup"));
+    installation.beginUpgrade("backup.hostPath=" + shared);
+    installation.awaitRollout();
+    moveClaim();
+    kube.kubectl("label", "pvc/new-data", "app=shop");
+    kube.apply(
+        """
+        apiVersion: ashlar.io/v1alpha1
+        kind: AshlarBackupTarget
+        metadata: {name: shared, labels: {team: shop}}
+        spec: {url: "file:///backup"}
+        ---
+        apiVersion: ashlar.io/v1alpha1
+        kind: AshlarSchedule
+        metadata: {name: often}
+        spec: {cron: "@every 20s", target: shared, selector: app=shop, keep: 1}
+        ---
+        apiVersion: snapshot.storage.k8s.io/v1
+        kind: VolumeSnapshotClass
+        metadata: {name: backup}
+        driver: csi.ashlar.io
+        deletionPolicy: Delete
+        parameters: {ashlar.io/backup-target: shared}
+        """);
+    await(
+        "a scheduled backup",
+        () -> kube.kubectl("get", "ashlarbackups").matches("(?s).*often-.*new-data +READY.*"));
+    kube.kubectl("delete", "ashlarschedule/often");
+    assertThat(kube.field("ashlarbackuptarget/shared", ".metadata.labels.team")).isEqualTo("shop");
+
+    kube.apply(
+        """
+        apiVersion: snapshot.storage.k8s.io/v1
+        kind: VolumeSnapshot
+        metadata: {name: saved}
+        spec: {volumeSnapshotClassName: backup, source: {persistentVolumeClaimName: new-data}}
+        """);
+    await(
+        "the VolumeSnapshot is ready",
+        () -> kube.field("volumesnapshot/saved", ".status.readyToUse").equals("true"));
+    String handle =
+        kube.field(
+            "volumesnapshotcontent/"
+                + kube.field("volumesnapshot/saved", ".status.boundVolumeSnapshotContentName"),
+            ".status.snapshotHandle");
+    kube.kubectl("delete", "pvc/new-data");
+    kube.makeClass("at-once", "ext4");
+    restore(kube.field("volumesnapshot/saved", ".metadata.namespace"));
+    assertThat(read()).isEqualTo("orders");
+    refuseAnotherNamespace(handle);
+    kube.kubectl("delete", "pod/reader", "pvc/restored", "volumesnapshot/saved");
+    await("the backup is deleted", () -> !kube.kubectl("get", "ashlarbackups").contains(handle));
+  }
+
+  private void moveClaim() throws Exception {
+    Path old = Files.createDirectories(kube.onNode("shared", "/old"));
+    Files.writeString(old.resolve("file"), "orders");
+    kube.apply(
+        """
+        apiVersion: v1
+        kind: PersistentVolume
+        metadata: {name: old-data}
+        spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: %s}}
+        ---
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: old-data}
+        spec:
+          storageClassName: ""
+          volumeName: old-data
+          accessModes: [ReadWriteOnce]
+          resources: {requests: {storage: 1Gi}}
+        """
+            .formatted(old));
+    kube.kubectl("apply", "-f", kube.top() + "/deploy/examples/move-claim.yaml");
+    await(
+        "the claim is copied", () -> kube.field("job/move-claim", ".status.succeeded").equals("1"));
+    kube.kubectl("delete", "job/move-claim", "pvc/old-data", "pv/old-data");
+  }
+
+  private void restore(String namespace) throws Exception {
+    kube.apply(
+        """
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: restored, namespace: %s, labels: {ashlar.io/encryption: "true"}}
+        spec:
+          storageClassName: at-once
+          dataSource: {apiGroup: snapshot.storage.k8s.io, kind: VolumeSnapshot, name: saved}
+          accessModes: [ReadWriteOnce]
+          resources: {requests: {storage: 1Gi}}
+        """
+            .formatted(namespace));
+  }
+
+  private String read() throws Exception {
+    kube.apply(
+        """
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: reader}
+        spec:
+          restartPolicy: Never
+          containers:
+            - name: reader
+              image: busybox:stable
+              command: [cat, /data/file]
+              volumeMounts: [{name: data, mountPath: /data}]
+          volumes: [{name: data, persistentVolumeClaim: {claimName: restored}}]
+        """);
+    await(
+        "the restored claim is read",
+        () -> kube.field("pod/reader", ".status.phase").equals("Succeeded"));
+    return kube.kubectl("logs", "reader");
+  }
+
+  private void refuseAnotherNamespace(String handle) throws Exception {
+    kube.kubectl("create", "namespace", "other");
+    kube.apply(
+        """
+        apiVersion: snapshot.storage.k8s.io/v1
+        kind: VolumeSnapshotContent
+        metadata: {name: foreign}
+        spec:
+          driver: csi.ashlar.io
+          deletionPolicy: Retain
+          source: {snapshotHandle: %s}
+          volumeSnapshotRef: {namespace: other, name: saved}
+        ---
+        apiVersion: snapshot.storage.k8s.io/v1
+        kind: VolumeSnapshot
+        metadata: {name: saved, namespace: other}
+        spec: {source: {volumeSnapshotContentName: foreign}}
+        """
+            .formatted(handle));
+    restore("other");
+    await(
+        "the restore is refused",
+        () ->
+            kube.kubectl("get", "events", "-n", "other").contains("belongs to another namespace"));
+    kube.kubectl("delete", "--wait=false", "namespace/other", "volumesnapshotcontent/foreign");
+  }
+}
