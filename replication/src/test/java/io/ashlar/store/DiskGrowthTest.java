@@ -4,22 +4,27 @@ import static io.ashlar.store.ReplicaStore.Result.OK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.block.BlockKind;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store takes over space that was appended to its disk. */
 final class DiskGrowthTest {
-  @Test
-  void aFullDiskGainsTheCapacityOfANewDiskOfItsSize() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFullDiskGainsTheCapacityOfANewDiskOfItsSize(boolean restart) {
     StoreFixture large = new StoreFixture(1, 40).format().open();
     StoreFixture fixture = new StoreFixture(1, 16).format();
     fixture.medium = fixture.medium.enlarged(large.medium.sizeBytes());
     fixture.open().create("v");
     int before = fill(fixture, 0);
 
+    fixture.settle();
     fixture.store.grow(() -> {});
     fixture.settle();
+    if (restart) {
+      fixture.losePower();
+      fixture.open();
+    }
     assertThat(fixture.store.space().totalBytes()).isEqualTo(large.store.space().totalBytes());
     int after = fill(fixture, before);
     assertThat(after).isGreaterThan(3 * before);
