@@ -1,0 +1,76 @@
+package io.ashlar.node.gateway;
+
+import io.ashlar.control.v1.GatewayPlan;
+import io.ashlar.control.v1.GatewayStatus;
+import io.ashlar.control.v1.ShareClient;
+import io.ashlar.model.VolumeId;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The server side of one volume: runs Ganesha while the plan says so, and admits its clients. */
+final class Export {
+  private final VolumeId volume;
+  private final GatewayFiles files;
+  private final Connections connections = new Connections();
+  private volatile GatewayPlan plan = GatewayPlan.getDefaultInstance();
+  private volatile Optional<Ganesha> server = Optional.empty();
+
+  Export(VolumeId volume, GatewayFiles files) {
+    this.volume = volume;
+    this.files = files;
+  }
+
+  /** Clients that the plan omits are disconnected when this returns. */
+  GatewayStatus.Builder apply(GatewayPlan next) {
+    plan = next;
+    connections.sweep();
+    server = server.filter(it -> !it.hasEnded());
+    if (next.getMountPoint().isEmpty()) {
+      server.ifPresent(Ganesha::stop);
+    } else if (server.isEmpty()) {
+      server =
+          Optional.of(
+              new Ganesha(volume, Path.of(next.getMountPoint()), () -> plan.getShare(), files));
+    }
+    return GatewayStatus.newBuilder()
+        .setApplied(next)
+        .setRunning(server.isPresent())
+        .setServing(server.filter(Ganesha::isServing).isPresent())
+        .setProblem(server.map(Ganesha::problem).orElse(""));
+  }
+
+  /** A connection to Ganesha for an authenticated node. Completes on the loop. */
+  CompletableFuture<Channel> connect(EventLoop loop, Hello hello) {
+    Optional<ShareClient> client = admitted(plan, hello);
+    Optional<Ganesha> serving = server.filter(Ganesha::isServing);
+    if (client.isEmpty() || serving.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new IOException("volume " + volume + " is not served here to node " + hello.node()));
+    }
+    return serving
+        .get()
+        .connect(client.get())
+        .thenApplyAsync(
+            socket -> {
+              Channel channel = Sockets.adopt(loop, socket);
+              connections.keepWhile(channel, () -> admitted(plan, hello).equals(client));
+              return channel;
+            },
+            loop);
+  }
+
+  static Optional<ShareClient> admitted(GatewayPlan plan, Hello hello) {
+    if (plan.getMountPoint().isEmpty() || plan.getShare().getGeneration() != hello.generation()) {
+      return Optional.empty();
+    }
+    // A client whose node daemon is down keeps its connection.
+    return plan.getShare().getClientsList().stream()
+        .filter(client -> client.getNode().equals(hello.node()))
+        .map(client -> client.toBuilder().clearUnreachable().build())
+        .findFirst();
+  }
+}

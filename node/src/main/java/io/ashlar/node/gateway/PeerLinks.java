@@ -1,0 +1,77 @@
+package io.ashlar.node.gateway;
+
+import io.ashlar.control.HostPort;
+import io.ashlar.tls.Tls;
+import io.ashlar.tls.TlsNames;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Connections between gateways: mutual TLS with the nodes' certificates, then a {@link Hello}. */
+final class PeerLinks {
+  private final Optional<SslContext> clientTls;
+  private final Optional<SslContext> serverTls;
+
+  PeerLinks(Optional<Tls> tls) {
+    clientTls = tls.map(it -> Tls.built(it.client()));
+    serverTls = tls.map(it -> Tls.built(it.server(ClientAuth.REQUIRE)));
+  }
+
+  /** Completes on the loop, once the server has accepted. */
+  CompletableFuture<Channel> dial(EventLoop loop, String server, HostPort address, Hello hello) {
+    CompletableFuture<Channel> connected = new CompletableFuture<>();
+    ChannelFuture connecting = Sockets.connect(loop, address.address());
+    connecting.addListener(
+        _ -> {
+          if (connecting.isSuccess()) {
+            connected.complete(connecting.channel());
+          } else {
+            connected.completeExceptionally(connecting.cause());
+          }
+        });
+    return connected.thenCompose(
+        channel -> {
+          clientTls.ifPresent(
+              tls ->
+                  channel
+                      .pipeline()
+                      .addLast(
+                          tls.newHandler(channel.alloc(), TlsNames.node(server), address.port())));
+          CompletableFuture<String> response = Handshake.receive(channel);
+          Handshake.send(channel, hello.line());
+          return response.thenApply(line -> requireAccepted(channel, line));
+        });
+  }
+
+  private static Channel requireAccepted(Channel channel, String response) {
+    if (!response.equals(Hello.ACCEPTED)) {
+      Sockets.close(channel);
+      throw new IllegalStateException("the peer is not an NFS gateway");
+    }
+    return channel;
+  }
+
+  /** The request on an accepted channel. Fails unless the peer is the node that it names. */
+  CompletableFuture<Hello> authenticate(Channel channel) {
+    Optional<SslHandler> tls = serverTls.map(it -> it.newHandler(channel.alloc()));
+    tls.ifPresent(channel.pipeline()::addLast);
+    return Handshake.receive(channel)
+        .thenApply(
+            line ->
+                Hello.parse(line)
+                    .filter(
+                        hello ->
+                            tls.isEmpty()
+                                || Tls.peer(tls.get().engine().getSession())
+                                    .equals(Optional.of(TlsNames.node(hello.node()))))
+                    .orElseThrow(
+                        () ->
+                            new IllegalArgumentException(
+                                "invalid request, or another node's certificate")));
+  }
+}
