@@ -36,6 +36,7 @@ import io.ashlar.node.backup.BackupAgentService;
 import io.ashlar.node.backup.DataMover;
 import io.ashlar.node.csi.CsiNodeOptions;
 import io.ashlar.node.csi.NodeService;
+import io.ashlar.node.csi.SharedNodeService;
 import io.ashlar.node.csi.StatusMapper;
 import io.ashlar.node.frontend.fuse.holder.HolderClient;
 import io.ashlar.node.frontend.nbd.NbdServer;
@@ -47,6 +48,8 @@ import io.ashlar.node.pool.NodeDisks;
 import io.ashlar.node.pool.Opening;
 import io.ashlar.node.recovery.CatalogService;
 import io.ashlar.node.rehearsal.Rehearsal;
+import io.ashlar.node.share.NodeShares;
+import io.ashlar.node.share.ShareAgentService;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.seal.NativeCodecs;
@@ -117,6 +120,8 @@ final class NodeDaemon implements AutoCloseable {
   private final BackupAgentService backups;
   private final Server agent;
   private final NodeService nodeService;
+  private final NodeShares shares;
+  private final SharedNodeService sharedService;
   private final CsiServer csi;
   private final CsiServer admin;
   private final HttpEndpoint http;
@@ -175,6 +180,14 @@ final class NodeDaemon implements AutoCloseable {
             CsiNodeOptions.of(
                 config.node(), config.deviceDir(), config.topology(), config.maxVolumes()),
             new LocalAttacher(attachments, coordinators, controller, loop));
+    this.shares =
+        new NodeShares(
+            config.node(),
+            config.holderSocket().toAbsolutePath().getParent(),
+            stateDir.path(),
+            nodeService.serverMounts(),
+            controller::share);
+    this.sharedService = new SharedNodeService(nodeService, shares);
     this.catalog = new CatalogService(disks, loop);
     this.backups =
         new BackupAgentService(
@@ -196,6 +209,7 @@ final class NodeDaemon implements AutoCloseable {
                     frontEnds::choice))
             .intercept(new CallInterceptor(new StatusMapper(), CallObserver.NONE))
             .addService(nodeService.pageCacheService())
+            .addService(new ShareAgentService(shares))
             .addService(backups)
             .addService(
                 new NodeAgentService(
@@ -209,7 +223,7 @@ final class NodeDaemon implements AutoCloseable {
     this.csi =
         new CsiServer(
                 config.csiEndpoint(),
-                List.of(new IdentityService(VERSION, () -> ready), nodeService),
+                List.of(new IdentityService(VERSION, () -> ready), sharedService),
                 new CallInterceptor(new StatusMapper(), metrics::csiCall))
             .start();
     sampler.start(disks, replicas, coordinators);
@@ -359,6 +373,8 @@ final class NodeDaemon implements AutoCloseable {
     http.close();
     csi.close();
     admin.close();
+    sharedService.close();
+    shares.close();
     nodeService.close();
     agent.shutdownNow();
     backups.close();

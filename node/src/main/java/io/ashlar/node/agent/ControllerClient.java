@@ -3,6 +3,7 @@ package io.ashlar.node.agent;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.control.v1.GetDataKeyReply;
 import io.ashlar.control.v1.GetDataKeyRequest;
+import io.ashlar.control.v1.GetShareRequest;
 import io.ashlar.control.v1.GetVolumeRequest;
 import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
@@ -11,9 +12,12 @@ import io.ashlar.control.v1.Pool;
 import io.ashlar.control.v1.RecordFormatRequest;
 import io.ashlar.control.v1.RecordKeyRequest;
 import io.ashlar.control.v1.RegisterRequest;
+import io.ashlar.control.v1.ShareDirectoryGrpc;
+import io.ashlar.control.v1.ShareView;
 import io.ashlar.control.v1.StoreAge;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.control.v1.VolumesGrpc.VolumesBlockingStub;
+import io.ashlar.model.VolumeId;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -309,6 +313,16 @@ public final class ControllerClient implements AutoCloseable {
   /** Blocks. */
   public GetDataKeyReply dataKey(GetDataKeyRequest request) {
     return call(stub -> stub.getDataKey(request));
+  }
+
+  /** Blocks. */
+  public ShareView share(VolumeId volume) {
+    GetShareRequest request = GetShareRequest.newBuilder().setVolumeId(volume.value()).build();
+    return call(
+        stub ->
+            ShareDirectoryGrpc.newBlockingStub(stub.getChannel())
+                .withDeadline(stub.getCallOptions().getDeadline())
+                .get(request));
   }
 
   /** What may be asked twice is asked of one after the other, until one answers. */

@@ -10,6 +10,7 @@ import io.ashlar.csi.v1.NodeUnstageVolumeRequest;
 import io.ashlar.csi.v1.VolumeCapability;
 import io.ashlar.node.mount.MountEntry;
 import io.ashlar.node.mount.MountTable;
+import io.ashlar.node.mount.NfsClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,6 +106,10 @@ record LocalMounts(NodeGrpc.NodeBlockingStub csi, Path blockStaging) {
         "'%s' is not a volume id; 'ashlar volume get' shows it",
         volume);
     return MountTable.read().entries().stream()
+        // The mount of a shared volume's NFS server is not the user's.
+        .filter(
+            it ->
+                NfsClient.isMountOf(volume, it) || !it.mountPoint().endsWith("/exports/" + volume))
         .filter(it -> it.source().endsWith("/" + volume) || it.rootPath().endsWith("/" + volume))
         .toList();
   }

@@ -64,8 +64,12 @@ final class Measuring {
       long total = attached(volume).sizeBytes();
       return response.addUsage(usage(VolumeUsage.Unit.BYTES).setTotal(total)).build();
     }
-    Usage usage = Usage.of(STAT_LIMIT, path);
-    return response
+    addUsage(response, Usage.of(STAT_LIMIT, path));
+    return response.build();
+  }
+
+  static void addUsage(NodeGetVolumeStatsResponse.Builder response, Usage usage) {
+    response
         .addUsage(
             usage(VolumeUsage.Unit.BYTES)
                 .setTotal(usage.totalBytes())
@@ -75,8 +79,7 @@ final class Measuring {
             usage(VolumeUsage.Unit.INODES)
                 .setTotal(usage.inodes())
                 .setUsed(usage.usedInodes())
-                .setAvailable(usage.freeInodes()))
-        .build();
+                .setAvailable(usage.freeInodes()));
   }
 
   private Optional<MountFault> faultAt(VolumeId volume, Path path) throws IOException {

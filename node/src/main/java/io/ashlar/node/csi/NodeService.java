@@ -28,6 +28,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.mount.FileSystems;
 import io.ashlar.node.mount.Mounter;
+import io.ashlar.node.share.ServerMounts;
 import io.grpc.BindableService;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -66,6 +67,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   private final Thread sweeper;
   private final Thread trimmer;
   private final PageCacheService pageCache;
+  private final ServerMounts serverMounts;
 
   public NodeService(CsiNodeOptions options, VolumeAttacher attacher) {
     NodeMounts mounts = new NodeMounts(options.deviceDir());
@@ -93,7 +95,13 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
             .daemon()
             .start(new PeriodicTrim(attacher, mounts, tasks));
     this.pageCache = new PageCacheService(attacher, mounts, tasks);
+    this.serverMounts = new ExportStaging(attacher, staging, measuring, monitor, tasks);
     monitor.start();
+  }
+
+  /** For the shared volumes that this node serves. */
+  public ServerMounts serverMounts() {
+    return serverMounts;
   }
 
   /** For the server that the controller calls. */

@@ -227,7 +227,7 @@ final class Publishing {
     }
   }
 
-  private static void createTarget(Path target, boolean file) throws IOException {
+  static void createTarget(Path target, boolean file) throws IOException {
     PathState state = PathState.of(STAT_LIMIT, target);
     PathState wanted = file ? PathState.FILE : PathState.DIRECTORY;
     if (state == wanted) {
@@ -279,7 +279,7 @@ final class Publishing {
   }
 
   /** Never recursive: if an unmount had failed silently, the volume's files would go. */
-  private static void removeTarget(Path target) throws IOException {
+  static void removeTarget(Path target) throws IOException {
     PathState state = PathState.of(STAT_LIMIT, target);
     boolean ours =
         state == PathState.DIRECTORY || (state == PathState.FILE && Files.size(target) == 0);

@@ -17,6 +17,7 @@ import io.ashlar.node.mount.MountTable;
 import io.ashlar.node.mount.Mounter;
 import io.ashlar.node.mount.PathState;
 import io.ashlar.node.mount.PendingDiscards;
+import io.ashlar.node.mount.ShareLayout;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -61,7 +62,16 @@ final class Staging {
     this.devices = new DeviceRevocation(attacher, mounts, mounter);
   }
 
+  /** Keeps the layout of a shared volume. */
+  void stageForExport(NodeStageVolumeRequest request) throws IOException {
+    stage(request, false);
+  }
+
   void stage(NodeStageVolumeRequest request) throws IOException {
+    stage(request, true);
+  }
+
+  private void stage(NodeStageVolumeRequest request, boolean singleNode) throws IOException {
     VolumeId volume = Requests.existing(request.getVolumeId());
     Path path = Path.of(request.getStagingTargetPath());
     VolumeView view = attacher.view(volume);
@@ -77,7 +87,19 @@ final class Staging {
       }
       throw failed;
     }
+    if (singleNode
+        && view.getFormat() == FormatState.FORMATTED
+        && isNewWritableMount(volume, use)) {
+      ShareLayout.unshare(path); // it may be a clone or restore of a shared volume
+    }
     records.staged(volume, StageRecords.Stage.of(MountTable.read().at(path)));
+  }
+
+  private boolean isNewWritableMount(VolumeId volume, VolumeUse use) throws IOException {
+    return !use.block()
+        && !use.readerOnly()
+        && records.stage(volume).isEmpty()
+        && mounts.alive(volume).size() == 1;
   }
 
   /**

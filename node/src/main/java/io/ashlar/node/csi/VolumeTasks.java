@@ -65,7 +65,7 @@ final class VolumeTasks implements AutoCloseable {
     }
   }
 
-  private static IOException rethrown(Throwable cause) {
+  static IOException rethrown(Throwable cause) {
     return switch (cause) {
       case RuntimeException unchecked -> throw unchecked;
       case Error error -> throw error;
