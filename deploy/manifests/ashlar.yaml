@@ -485,6 +485,20 @@ metadata:
 automountServiceAccountToken: false
 
 ---
+# Source: ashlar/templates/nfs-gateway.yaml
+# Runs the NFS servers of shared volumes and relays their traffic. An upgrade does not replace it, so that they keep running.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: ashlar-nfs-gateway
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+automountServiceAccountToken: false
+
+---
 # Source: ashlar/templates/node.yaml
 # May do nothing in the API: its token only proves to the controllers which node it is on.
 apiVersion: v1
@@ -947,6 +961,89 @@ spec:
       volumes:
         - name: run
           hostPath: {path: /run/ashlar, type: DirectoryOrCreate}
+        - {name: tmp, emptyDir: {}}
+
+---
+# Source: ashlar/templates/nfs-gateway.yaml
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: ashlar-nfs-gateway
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+spec:
+  selector:
+    matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: nfs-gateway}
+  updateStrategy: {type: OnDelete}
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: ashlar
+        app.kubernetes.io/instance: ashlar
+        app.kubernetes.io/version: 0.2.0
+        app.kubernetes.io/component: nfs-gateway
+    spec:
+      serviceAccountName: ashlar-nfs-gateway
+      automountServiceAccountToken: false
+      priorityClassName: system-node-critical
+      
+      # The kernel's NFS client connects to it on the node's loopback device.
+      hostNetwork: true
+      terminationGracePeriodSeconds: 5
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+              - matchExpressions:
+                  - {key: kubernetes.io/arch, operator: In, values: ["amd64"]}
+      nodeSelector:
+        kubernetes.io/os: linux
+      tolerations:
+        - operator: Exists
+      containers:
+        - name: nfs-gateway
+          image: ashlar.io/ashlar:0.2.0
+          imagePullPolicy: IfNotPresent
+          args:
+            - nfs-gateway
+            - --node-id=$(NODE_NAME)
+            - --listen=$(HOST_IP):7437
+            - --run-dir=/run/ashlar
+            - --state-dir=/var/lib/ashlar/node
+            - --tls-ca=/var/run/secrets/ashlar.io/ca.crt
+          env:
+            - name: NODE_NAME
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            - name: HOST_IP
+              valueFrom: {fieldRef: {fieldPath: status.hostIP}}
+          ports:
+            - {name: relay, containerPort: 7437, hostPort: 7437}
+          # Creates network namespaces. Ganesha opens files by handle, and reads the file system's UUID from its device.
+          securityContext:
+            privileged: true
+            readOnlyRootFilesystem: true
+          resources:
+            requests:
+              cpu: 5m
+              memory: 32Mi
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/ashlar, mountPropagation: HostToContainer}
+            - {name: run, mountPath: /run/ashlar}
+            - {name: dev, mountPath: /dev}
+            - {name: authority, mountPath: /var/run/secrets/ashlar.io, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - name: data
+          hostPath: {path: /var/lib/ashlar, type: DirectoryOrCreate}
+        - name: run
+          hostPath: {path: /run/ashlar, type: DirectoryOrCreate}
+        - name: dev
+          hostPath: {path: /dev, type: Directory}
+        - name: authority
+          configMap: {name: ashlar-ca, items: [{key: ca.crt, path: ca.crt}]}
         - {name: tmp, emptyDir: {}}
 
 ---

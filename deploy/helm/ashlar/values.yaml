@@ -104,6 +104,13 @@ deviceHolder:
   resources:
     requests: {cpu: 5m, memory: 32Mi}
 
+# Needed for ReadWriteMany and ReadOnlyMany. Idle on a node that has no such volume.
+nfsGateway:
+  enabled: true
+  port: 7437
+  resources:
+    requests: {cpu: 5m, memory: 32Mi}
+
 storageClass:
   create: true
   name: ashlar
