@@ -31,6 +31,7 @@ import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.VolumeReconciler;
+import io.ashlar.controller.share.ShareDirectoryService;
 import io.ashlar.controller.state.ControllerRecord;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.Records.Versioned;
@@ -269,6 +270,7 @@ public final class Controller implements AutoCloseable {
     List<BindableService> services = new ArrayList<>();
     services.add(nodes);
     services.add(reports);
+    services.add(new ShareDirectoryService(cluster));
     services.add(
         new VolumesService(cluster.volumes(), cluster.nodes(), cluster.clock(), keys.cluster()));
     trust

@@ -15,6 +15,7 @@ final class Periodic implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Periodic.class);
 
   private final List<ScheduledExecutorService> timers = new CopyOnWriteArrayList<>();
+  private final List<Runnable> cleanups = new CopyOnWriteArrayList<>();
 
   /** A failed run is retried at the next interval; a repeated failure is logged once. */
   void every(Duration interval, String name, Runnable task) {
@@ -37,8 +38,13 @@ final class Periodic implements AutoCloseable {
     var _ = timer.scheduleWithFixedDelay(guarded, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
   }
 
+  void onClose(Runnable cleanup) {
+    cleanups.add(cleanup);
+  }
+
   @Override
   public void close() {
     timers.forEach(ScheduledExecutorService::shutdownNow);
+    cleanups.forEach(Runnable::run);
   }
 }

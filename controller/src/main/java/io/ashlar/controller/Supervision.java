@@ -10,10 +10,13 @@ import io.ashlar.controller.health.RolloutGate;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.ReconcileLoop;
 import io.ashlar.controller.reconcile.node.DrainProtection;
 import io.ashlar.controller.reconcile.node.Rebalancer;
 import io.ashlar.controller.reconcile.volume.ParameterWarnings;
 import io.ashlar.controller.recovery.CatalogPublisher;
+import io.ashlar.controller.share.ServerLoss;
+import io.ashlar.controller.share.ShareReconciler;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.telemetry.EventLog;
 import io.ashlar.env.Clock;
@@ -78,7 +81,21 @@ final class Supervision {
         TICK.multipliedBy(5), "parameter-warnings", new ParameterWarnings(cluster, events)::step);
     term.every(TICK, "pool-warnings", new PoolWarnings(cluster.nodes(), events, clock)::step);
     term.every(TICK, "recovery-catalog", new CatalogPublisher(cluster, events)::step);
+    leadShares(term);
     orchestrator.ifPresent(it -> lead(term, it));
+  }
+
+  private void leadShares(Periodic term) {
+    ShareReconciler shares =
+        new ShareReconciler(
+            cluster,
+            new ServerLoss(cluster),
+            volume -> orchestrator.map(it -> it.claims().stageSecrets(volume)).orElse(Map.of()),
+            events,
+            clock);
+    ReconcileLoop loop = new ReconcileLoop("share", shares::step);
+    term.onClose(loop::close);
+    term.every(TICK.dividedBy(2), "shares", () -> shares.active().forEach(loop::kick));
   }
 
   private void lead(Periodic term, Orchestrator ports) {

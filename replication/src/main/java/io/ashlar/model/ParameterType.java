@@ -16,6 +16,7 @@ public enum ParameterType {
   SECTOR("512 or 4096"),
   IOPS("a number from 10, or 0 for no limit"),
   BANDWIDTH("a size from 1Mi to 1Ti, or 0 for no limit"),
+  SQUASH("none, root, rootuid or all"),
   TEXT("any text");
 
   private final String expected;
@@ -50,6 +51,7 @@ public enum ParameterType {
       case SECTOR -> matching(lower.replaceFirst("^4k(i|ib|b)?$", "4096"), "512|4096");
       case IOPS -> limit(lower.replaceFirst("(?<=[0-9])k$", "000"), Long::parseLong, 10);
       case BANDWIDTH -> limit(lower.replaceFirst("/s$", ""), ByteSizes::parse, 1 << 20);
+      case SQUASH -> matching(lower, "none|root|rootuid|all");
       case TEXT -> Optional.of(text);
     };
   }

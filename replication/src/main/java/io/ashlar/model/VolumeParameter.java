@@ -79,6 +79,11 @@ public enum VolumeParameter {
       Support.MUTABLE, ParameterType.BANDWIDTH, "0", "Bytes per second, reads only."),
   BANDWIDTH_WRITE_LIMIT(
       Support.MUTABLE, ParameterType.BANDWIDTH, "0", "Bytes per second, writes only."),
+  NFS_SQUASH(
+      Support.IMMUTABLE,
+      ParameterType.SQUASH,
+      "none",
+      "Which users of a shared volume are mapped to user and group 65534."),
   NOCACHE(Support.IGNORED, ParameterType.TEXT, "", "There is no per-volume read cache."),
   SPOT_INSTANCES(
       Support.IGNORED, ParameterType.TEXT, "", "Use node-selector to avoid spot instances."),
@@ -87,8 +92,7 @@ public enum VolumeParameter {
   DESCRIPTION(Support.IGNORED, ParameterType.TEXT, "", "Only StorageOS 1 used it."),
   ADMIN_SECRET_NAME(Support.IGNORED, ParameterType.TEXT, "", "Only StorageOS 1 used it."),
   ADMIN_SECRET_NAMESPACE(Support.IGNORED, ParameterType.TEXT, "", "Only StorageOS 1 used it."),
-  NFS_SQUASH(
-      Support.IGNORED, ParameterType.TEXT, "", "ReadWriteMany volumes are not available yet."),
+
   THROTTLE(Support.IGNORED, ParameterType.TEXT, "", "Use iops-limit or bandwidth-limit."),
 
   DISK_SELECTOR(

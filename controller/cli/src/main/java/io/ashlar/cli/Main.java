@@ -15,8 +15,8 @@ import picocli.CommandLine.Command;
     description = "Manages Ashlar, replicated block storage. Start with 'status'.%n",
     commandListHeading = "%nCommands:%n",
     footer =
-        "%nEvery command takes --help. The daemons are 'ashlar controller', 'ashlar node' and"
-            + " 'ashlar device-holder'.",
+        "%nEvery command takes --help. The daemons are 'ashlar controller', 'ashlar node',"
+            + " 'ashlar device-holder' and 'ashlar nfs-gateway'.",
     subcommands = {
       StatusCommand.class,
       TopCommand.class,

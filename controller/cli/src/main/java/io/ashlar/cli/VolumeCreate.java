@@ -41,6 +41,9 @@ final class VolumeCreate extends VolumeVerb {
       description = "none is a raw block device. Default: the source's, else ext4.")
   private String fileSystem;
 
+  @Option(names = "--shared", description = "Let several nodes mount it at once, over NFS.")
+  private boolean shared;
+
   @Parameters(
       index = "1..*",
       paramLabel = "KEY=VALUE",
@@ -59,6 +62,9 @@ final class VolumeCreate extends VolumeVerb {
     putParameters(body, parameters);
     if (fileSystem != null) {
       body.put("fileSystem", fileSystem);
+    }
+    if (shared) {
+      body.put("shared", true);
     }
     if (size != null) {
       body.put("sizeBytes", ByteSizes.parse(size));

@@ -1,5 +1,7 @@
 package io.ashlar.cli;
 
+import static io.ashlar.model.Invariants.require;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.cli.Failures.Failure;
 import picocli.CommandLine.Command;
@@ -21,14 +23,24 @@ final class VolumeDetach extends Verb {
           "Fence the node if it has not unmounted the volume. Its unsynced writes are lost.")
   private boolean force;
 
+  @Option(names = "--node", description = "The node to detach. Required for a shared volume.")
+  private String node;
+
   @Override
   void run(Api api) throws Failure, InterruptedException {
     JsonNode found = api.get(VolumeCommands.path(volume));
-    if (found.has("node")) {
+    require(
+        node != null || !found.has("share"),
+        "volume %s is shared: give --node, one of %s",
+        volume,
+        VolumeView.clients(found));
+    if (node != null || found.has("node")) {
       var _ =
           api.ask(
               "DELETE",
-              VolumeAttach.path(found, found.path("node").asText()) + "?force=" + force,
+              VolumeAttach.path(found, node != null ? node : found.path("node").asText())
+                  + "?force="
+                  + force,
               null);
     }
     String path = VolumeCommands.path(found.path("id").asText());
@@ -37,6 +49,8 @@ final class VolumeDetach extends Verb {
       api.pauseUnlessOver(now.path("message").asText());
       now = api.get(path);
     }
-    print(now, "volume " + volume + " is detached\n");
+    print(
+        now,
+        "volume " + volume + " is detached" + (node == null ? "" : " from node " + node) + "\n");
   }
 }

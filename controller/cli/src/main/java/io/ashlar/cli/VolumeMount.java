@@ -66,13 +66,16 @@ final class VolumeMount extends Verb {
   }
 
   private void attachAndMount(Api api, JsonNode found) throws Failure, InterruptedException {
-    String attachment = VolumeAttach.path(found, node.run(timeout(), "node-id"));
+    String here = node.run(timeout(), "node-id");
+    String attachment = VolumeAttach.path(found, here);
+    boolean shared = found.has("share");
+    boolean attachedBefore = shared ? VolumeView.clients(found).contains(here) : found.has("node");
     var _ = api.ask("PUT", attachment, object().put("readOnly", readOnly));
     try {
       mount(found.path("id").asText(), found.path("fileSystem").asText());
     } catch (Failure failed) {
-      if (!found.has("node") && failed.exitCode() != Failures.NOT_YET) {
-        undo(api, attachment);
+      if (!attachedBefore && failed.exitCode() != Failures.NOT_YET) {
+        undo(api, attachment + "?force=" + shared);
       }
       throw failed;
     }

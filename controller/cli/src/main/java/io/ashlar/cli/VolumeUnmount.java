@@ -39,7 +39,7 @@ final class VolumeUnmount extends Verb {
     String here = node.run(timeout(), "unmount", found.path("id").asText());
     // Nothing here uses it now, but after a reboot the record still names the old coordinator.
     var _ = api.ask("DELETE", VolumeAttach.path(found, here) + "?force=true", null);
-    String holder = found.path("node").asText(here);
+    String holder = found.has("share") ? here : found.path("node").asText(here);
     out()
         .println(
             holder.equals(here)

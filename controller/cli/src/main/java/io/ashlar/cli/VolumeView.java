@@ -41,6 +41,10 @@ final class VolumeView implements View {
         volume.path("pods").valueStream().map(JsonNode::asText).collect(Collectors.joining(",")));
   }
 
+  static List<String> clients(JsonNode volume) {
+    return volume.at("/share/clients").valueStream().map(JsonNode::asText).toList();
+  }
+
   private static void addUsage(JsonNode volume, List<List<String>> lines) {
     claim(volume).ifPresent(claim -> lines.add(List.of("Claim:", claim)));
     if (volume.has("pods")) {
@@ -90,6 +94,12 @@ final class VolumeView implements View {
                         "Fault:",
                         fault.path("kind").asText() + ": " + fault.path("detail").asText())));
     lines.add(List.of("Attached to:", volume.path("node").asText("nobody")));
+    if (volume.has("share")) {
+      lines.add(
+          List.of(
+              "NFS server:", volume.at("/share/serving").asBoolean() ? "running" : "not running"));
+      lines.add(List.of("NFS clients:", Format.orDash(String.join(",", clients(volume)))));
+    }
     if (volume.has("rollbackTo")) {
       lines.add(List.of("Goes back to:", volume.path("rollbackTo").asText()));
     }

@@ -3,6 +3,7 @@ package io.ashlar.controller.api;
 import io.ashlar.controller.api.Resource.Route;
 import io.ashlar.controller.csi.Publishing;
 import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSummary;
 import io.ashlar.csi.v1.ControllerPublishVolumeRequest;
@@ -46,7 +47,7 @@ final class AttachmentsResource implements Resource {
     NodeId node = new NodeId(exchange.pathParam("node"));
     // CSI would fence an unreachable holder unasked. Here that takes an explicit detach.
     Optional<NodeId> holder = VolumeSummary.of(volume).node().filter(it -> !it.equals(node));
-    if (holder.isPresent()) {
+    if (holder.isPresent() && !volume.shared()) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "it is attached to node %s; unmount or detach it there, or use 'ashlar volume detach"
@@ -69,8 +70,14 @@ final class AttachmentsResource implements Resource {
     VolumeRecord volume = unclaimed(exchange);
     NodeId node = new NodeId(exchange.pathParam("node"));
     boolean inUse =
-        volume.attachedTo(node)
-            && volume.membership().coordinator().filter(it -> it.node().equals(node)).isPresent();
+        volume.shared()
+            ? Share.of(volume).client(node).isPresent()
+            : volume.attachedTo(node)
+                && volume
+                    .membership()
+                    .coordinator()
+                    .filter(it -> it.node().equals(node))
+                    .isPresent();
     if (inUse && !Requests.query(exchange, "force").equals(Optional.of("true"))) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.control.v1.ReplicaUsage;
 import io.ashlar.controller.nodes.NodeAgents.Resync;
 import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
@@ -52,7 +53,8 @@ record VolumeJson(
     List<String> pods,
     Long usedBytes,
     Long storedBytes,
-    Long snapshotBytes) {
+    Long snapshotBytes,
+    ShareJson share) {
 
   /** Of a volume that is a device and nothing else. */
   static final String RAW = "none";
@@ -63,6 +65,15 @@ record VolumeJson(
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Copy(String node, String state, boolean reachable, Boolean leaving, Progress resync) {}
+
+  record ShareJson(List<String> clients, boolean serving) {
+    private static ShareJson of(VolumeRecord record) {
+      Share share = Share.of(record);
+      return new ShareJson(
+          share.nodeNames(),
+          record.membership().attachment().isPresent() && !share.address().isEmpty());
+    }
+  }
 
   record Fault(String kind, String detail) {}
 
@@ -115,7 +126,8 @@ record VolumeJson(
         details.pods(record).orElse(null),
         usage.map(ReplicaUsage::getUsedBytes).orElse(null),
         usage.map(ReplicaUsage::getStoredBytes).orElse(null),
-        usage.map(ReplicaUsage::getSnapshotBytes).orElse(null));
+        usage.map(ReplicaUsage::getSnapshotBytes).orElse(null),
+        record.shared() ? ShareJson.of(record) : null);
   }
 
   static String fileSystem(VolumeRecord record) {

@@ -32,6 +32,7 @@ final class VolumeRequests {
    * @param parameters null for none
    * @param fromSnapshot id or name of what it begins with; null for nothing
    * @param fromVolume the same
+   * @param shared whether several nodes can mount it; null for false
    */
   record NewVolume(
       String name,
@@ -39,7 +40,8 @@ final class VolumeRequests {
       String fileSystem,
       Map<String, String> parameters,
       String fromSnapshot,
-      String fromVolume) {
+      String fromVolume,
+      Boolean shared) {
     /**
      * @param snapshots by id or name
      * @param volumes the same
@@ -66,9 +68,14 @@ final class VolumeRequests {
         request.getVolumeContentSourceBuilder().getVolumeBuilder().setVolumeId(source.id().value());
         otherwise = VolumeJson.fileSystem(source);
       }
-      return request
-          .addVolumeCapabilities(capability(Objects.requireNonNullElse(fileSystem, otherwise)))
-          .build();
+      request.addVolumeCapabilities(capability(Objects.requireNonNullElse(fileSystem, otherwise)));
+      if (Boolean.TRUE.equals(shared)) {
+        request
+            .getVolumeCapabilitiesBuilder(0)
+            .getAccessModeBuilder()
+            .setMode(Mode.MULTI_NODE_MULTI_WRITER);
+      }
+      return request.build();
     }
   }
 

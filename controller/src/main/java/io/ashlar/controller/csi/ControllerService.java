@@ -5,6 +5,7 @@ import io.ashlar.backup.Manifest;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
@@ -60,6 +61,9 @@ import java.util.OptionalLong;
 public final class ControllerService extends ControllerGrpc.ControllerImplBase {
   /** In publish_context: the attachment that staging belongs to. */
   public static final String GENERATION = "ashlar.io/generation";
+
+  /** In publish_context instead: the node mounts the volume over NFS. */
+  private static final String SHARED = "ashlar.io/shared";
 
   private static final ControllerGetCapabilitiesResponse CAPABILITIES =
       capabilities(
@@ -154,7 +158,10 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
     answer(
         observer,
         ControllerPublishVolumeResponse.newBuilder()
-            .putPublishContext(GENERATION, Long.toString(attached.membership().generation()))
+            .putAllPublishContext(
+                attached.shared()
+                    ? Map.of(SHARED, "true")
+                    : Map.of(GENERATION, Long.toString(attached.membership().generation())))
             .build());
   }
 
@@ -196,7 +203,8 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
     Optional<String> never = Uses.unsupported(capability);
     boolean otherKind =
         record.spec().uses().stream().noneMatch(use -> use.block() == capability.hasBlock());
-    return never.isPresent() || !otherKind
+    return never.isPresent()
+            || (!otherKind && (record.shared() || !Uses.require(capability).multiNode()))
         ? never
         : Optional.of("the volume was made for " + record.spec().uses());
   }
@@ -274,7 +282,9 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
   }
 
   private static List<String> publishedNodes(VolumeRecord record) {
-    return record.membership().attachment().stream().map(at -> at.node().value()).toList();
+    return record.shared()
+        ? Share.of(record).nodeNames()
+        : record.membership().attachment().stream().map(at -> at.node().value()).toList();
   }
 
   private static Volume volume(VolumeRecord record) {
@@ -320,12 +330,12 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
   public void controllerExpandVolume(
       ControllerExpandVolumeRequest request,
       StreamObserver<ControllerExpandVolumeResponse> observer) {
-    long sizeBytes = changes.expand(request);
+    VolumeRecord expanded = changes.expand(request);
     answer(
         observer,
         ControllerExpandVolumeResponse.newBuilder()
-            .setCapacityBytes(sizeBytes)
-            .setNodeExpansionRequired(true)
+            .setCapacityBytes(expanded.spec().sizeBytes())
+            .setNodeExpansionRequired(!expanded.shared())
             .build());
   }
 

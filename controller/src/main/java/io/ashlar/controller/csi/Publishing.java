@@ -1,7 +1,7 @@
 package io.ashlar.controller.csi;
 
-import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.reconcile.replica.DetachedRepair;
 import io.ashlar.controller.state.Operations.Fencing;
 import io.ashlar.controller.state.Publication;
 import io.ashlar.controller.state.RefusedException;
@@ -13,7 +13,6 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.csi.v1.ControllerPublishVolumeRequest;
 import io.ashlar.csi.v1.ControllerUnpublishVolumeRequest;
 import io.ashlar.model.Attachment;
-import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.NodeId;
 import java.util.Map;
 import java.util.Optional;
@@ -61,6 +60,10 @@ public final class Publishing {
     Versioned<VolumeRecord> volume = work.require(request.getVolumeId());
     NodeStatus node = requireNode(request.getNodeId());
     requireSameKind(volume.value(), wanted.use);
+    if (volume.value().shared() || wanted.use.multiNode()) {
+      return new SharedPublishing(work)
+          .publish(volume.value(), new Publication(node.id(), wanted.use, wanted.readOnly));
+    }
     CallDeadline deadline = work.deadline();
     while (true) {
       Optional<VolumeRecord> attached = tryAttach(request.getVolumeId(), node, wanted);
@@ -99,7 +102,7 @@ public final class Publishing {
     Optional<Attachment> attachment = record.membership().attachment();
     if (attachment.isEmpty()) {
       requireNotAbandoned(node.id());
-      closeDetachedCoordinator(record, node.id());
+      DetachedRepair.yieldTo(work.cluster(), record, node.id());
       return attach(volume, node, wanted);
     }
     if (attachment.get().node().equals(node.id())) {
@@ -196,28 +199,14 @@ public final class Publishing {
     }
   }
 
-  /** One that repairs the members elsewhere gives up its leases; if it cannot, they run out. */
-  private void closeDetachedCoordinator(VolumeRecord record, NodeId target) {
-    record
-        .membership()
-        .coordinator()
-        .map(CoordinatorRef::node)
-        .filter(node -> !node.equals(target) && work.cluster().nodes().isReachable(node))
-        .ifPresent(
-            node -> {
-              try {
-                work.cluster().agents().closeCoordinator(node, record.id());
-              } catch (AgentException failed) {
-                log.info(
-                    "coordinator not closed volume={} error={}", record.id(), failed.getMessage());
-              }
-            });
-  }
-
   public void unpublish(ControllerUnpublishVolumeRequest request) {
     Requests.requireVolumeId(request.getVolumeId());
     CallDeadline deadline = work.deadline();
     Optional<Versioned<VolumeRecord>> volume = work.find(request.getVolumeId());
+    if (volume.isPresent() && volume.get().value().shared()) {
+      new SharedPublishing(work).unpublish(request.getVolumeId(), request.getNodeId());
+      return;
+    }
     while (volume.isPresent() && concerns(volume.get().value(), request.getNodeId())) {
       if (volume.get().value().operations().fencing().isEmpty()) {
         var _ = takeAway(volume.get());

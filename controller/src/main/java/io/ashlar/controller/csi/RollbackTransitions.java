@@ -72,7 +72,8 @@ final class RollbackTransitions {
   }
 
   private static boolean isInUse(VolumeRecord record) {
-    return record.membership().attachment().isPresent()
+    return record.share().isPresent()
+        || record.membership().attachment().isPresent()
         || record.operations().fencing().isPresent();
   }
 

@@ -54,6 +54,12 @@ final class Uses {
     if (!capability.hasAccessMode()) {
       return Optional.of("volume_capability needs an access_mode");
     }
+    if (capability.hasBlock()
+        && capability.getAccessMode().getMode().name().startsWith("MULTI_NODE_")) {
+      return Optional.of(
+          "access mode %s is not supported for raw block volumes, which one node uses at a time: use volumeMode Filesystem, or ReadWriteOnce"
+              .formatted(capability.getAccessMode().getMode()));
+    }
     Optional<String> mode = unsupported(capability.getAccessMode().getMode());
     return mode.isPresent() || capability.hasBlock() ? mode : unsupported(capability.getMount());
   }
@@ -63,10 +69,12 @@ final class Uses {
       case SINGLE_NODE_WRITER,
           SINGLE_NODE_READER_ONLY,
           SINGLE_NODE_SINGLE_WRITER,
-          SINGLE_NODE_MULTI_WRITER ->
+          SINGLE_NODE_MULTI_WRITER,
+          MULTI_NODE_READER_ONLY,
+          MULTI_NODE_MULTI_WRITER ->
           Optional.empty();
-      case MULTI_NODE_READER_ONLY, MULTI_NODE_SINGLE_WRITER, MULTI_NODE_MULTI_WRITER ->
-          Optional.of("access mode " + mode + " is not available yet: one node at a time");
+      case MULTI_NODE_SINGLE_WRITER ->
+          Optional.of("access mode " + mode + " is not supported: use MULTI_NODE_MULTI_WRITER");
       case UNKNOWN, UNRECOGNIZED -> Optional.of("volume_capability needs an access_mode");
     };
   }

@@ -61,8 +61,8 @@ public final class VolumeChanges {
     }
   }
 
-  /** ControllerExpandVolume: the size that the volume has now. */
-  long expand(ControllerExpandVolumeRequest request) {
+  /** ControllerExpandVolume: the expanded volume. */
+  VolumeRecord expand(ControllerExpandVolumeRequest request) {
     Requests.requireVolumeId(request.getVolumeId());
     if (!request.hasCapacityRange()) {
       throw Requests.invalid("capacity_range is required");
@@ -71,7 +71,9 @@ public final class VolumeChanges {
       var _ = Uses.require(request.getVolumeCapability());
     }
     Change larger = new Change(Optional.of(request.getCapacityRange()), ParameterChanges.NONE);
-    return change(request.getVolumeId(), larger, OptionalLong.empty()).spec().sizeBytes();
+    VolumeRecord expanded = change(request.getVolumeId(), larger, OptionalLong.empty());
+    new SharedPublishing(work).awaitExpansion(expanded);
+    return expanded;
   }
 
   /** ControllerModifyVolume. Returns before new replicas are in sync. */

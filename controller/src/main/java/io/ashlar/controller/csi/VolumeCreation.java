@@ -7,6 +7,7 @@ import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.Operations.Deleting;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
@@ -83,6 +84,14 @@ public final class VolumeCreation {
   private Wanted wanted(CreateVolumeRequest request, Optional<VolumeSeed> seed) {
     Requests.requireName(request.getName());
     List<VolumeUse> uses = Uses.require(request.getVolumeCapabilitiesList());
+    if (uses.stream().anyMatch(VolumeUse::multiNode)
+        && !work.cluster().volumes().allowsLevel(Share.LEVEL)) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "ReadWriteMany and ReadOnlyMany need cluster feature level %d: upgrade all nodes and"
+              + " controllers, and remove --max-feature-level",
+          Share.LEVEL);
+    }
     Requests.requireSmall("secrets", request.getSecretsMap());
     if (request.hasVolumeContentSource()
         && request.getVolumeContentSource().getTypeCase() == TypeCase.TYPE_NOT_SET) {

@@ -3,6 +3,7 @@ package io.ashlar.controller.csi;
 import io.ashlar.controller.reconcile.RecordRecovery;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
@@ -59,7 +60,8 @@ public final class VolumeDeletion {
     VolumeWork.requireRevision(old.get(), atRevision);
     requireNoSnapshots(old.get().value());
     int era = work.cluster().clock().age().era();
-    VolumeRecord deleting = old.get().value().detached().withEra(era).deleting("");
+    VolumeRecord deleting =
+        old.get().value().detached().withShare(Share.UNUSED).withEra(era).deleting("");
     var _ = work.cluster().volumes().swap(old.get(), deleting);
     delete(volumeId, OptionalLong.empty());
   }
@@ -88,6 +90,13 @@ public final class VolumeDeletion {
   private static VolumeRecord deleting(VolumeRecord record) {
     if (record.operations().deleting().isPresent() || record.snapshots().sourceDeleted()) {
       return record;
+    }
+    if (record.share().isPresent()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "volume %s is published on nodes %s: unpublish it first",
+          record.id(),
+          Share.of(record).nodeNames());
     }
     record
         .membership()

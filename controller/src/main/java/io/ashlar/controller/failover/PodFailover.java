@@ -7,6 +7,7 @@ import io.ashlar.controller.orchestrator.Machines;
 import io.ashlar.controller.orchestrator.Workload;
 import io.ashlar.controller.orchestrator.Workloads;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.share.ShareAccess;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.UnreadableRecordException;
@@ -206,6 +207,9 @@ public final class PodFailover {
                           ? cluster.volumes().swap(volume, volume.value().revoked())
                           : Optional.of(volume))
               .filter(volume -> volume.value().operations().fencing().isEmpty())
+              .filter(
+                  volume ->
+                      !volume.value().shared() || new ShareAccess(cluster).fence(volume, node))
               .isPresent();
     }
     return hold;

@@ -4,6 +4,7 @@ import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.model.VolumeId;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.SecretReference;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +17,8 @@ final class Bindings implements AutoCloseable {
   private final KubernetesClient client;
   private final Projection<Binding> bindings;
 
-  private record Binding(VolumeId volume, ObjectReference claim) {}
+  private record Binding(
+      VolumeId volume, ObjectReference claim, Optional<SecretReference> stageSecret) {}
 
   Bindings(KubernetesClient client) {
     this.client = client;
@@ -28,7 +30,12 @@ final class Bindings implements AutoCloseable {
     return Optional.ofNullable(volume.getSpec().getCsi())
         .filter(csi -> claim != null && csi.getDriver().equals(DRIVER))
         .flatMap(csi -> volumeId(csi.getVolumeHandle()))
-        .map(id -> new Binding(id, claim));
+        .map(
+            id ->
+                new Binding(
+                    id,
+                    claim,
+                    Optional.ofNullable(volume.getSpec().getCsi().getNodeStageSecretRef())));
   }
 
   /** Empty for a handle that Ashlar cannot have issued. */
@@ -65,6 +72,17 @@ final class Bindings implements AutoCloseable {
                             Optional.ofNullable(client.persistentVolumes().withName(name).get())
                                 .flatMap(Bindings::binding)))
         .map(Binding::volume);
+  }
+
+  /** Blocks. */
+  Map<String, String> stageSecrets(VolumeId volume) {
+    return bindings
+        .all()
+        .filter(it -> it.volume().equals(volume))
+        .findFirst()
+        .flatMap(Binding::stageSecret)
+        .map(secret -> NamedSecrets.read(client, secret))
+        .orElse(Map.of());
   }
 
   @Override

@@ -63,6 +63,11 @@ final class KubernetesClaims implements Claims, AutoCloseable {
   }
 
   @Override
+  public Map<String, String> stageSecrets(VolumeId volume) {
+    return bindings.stageSecrets(volume);
+  }
+
+  @Override
   public void close() {
     claims.close();
   }

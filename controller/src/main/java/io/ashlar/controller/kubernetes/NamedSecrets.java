@@ -57,14 +57,14 @@ public final class NamedSecrets {
     return name != null && name.matches("[a-z0-9][a-z0-9.-]*");
   }
 
-  private static Map<String, String> read(KubernetesClient client, SecretReference secret) {
+  static Map<String, String> read(KubernetesClient client, SecretReference secret) {
     try {
       return entries(
           client.secrets().inNamespace(secret.getNamespace()).withName(secret.getName()).get());
     } catch (KubernetesClientException failed) {
       log.warn(
           "cannot read secret={}/{} status={}: a Vault token in it is renewed only by daemons that"
-              + " have used it",
+              + " have used it, and a shared volume that needs it cannot start",
           secret.getNamespace(),
           secret.getName(),
           failed.getCode());

@@ -2,6 +2,7 @@ package io.ashlar.controller.nodes;
 
 import io.ashlar.control.HostPort;
 import io.ashlar.control.MembershipMapping;
+import io.ashlar.control.v1.ApplyShareRequest;
 import io.ashlar.control.v1.CatalogEntries;
 import io.ashlar.control.v1.CatalogEntry;
 import io.ashlar.control.v1.CatalogGrpc;
@@ -23,6 +24,8 @@ import io.ashlar.control.v1.PageCacheGrpc;
 import io.ashlar.control.v1.ReleaseAnswersRequest;
 import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.control.v1.ResizeRequest;
+import io.ashlar.control.v1.ShareAgentGrpc;
+import io.ashlar.control.v1.ShareReport;
 import io.ashlar.control.v1.SyncRequest;
 import io.ashlar.control.v1.TakeSnapshotRequest;
 import io.ashlar.control.v1.VolumeStatusRequest;
@@ -238,6 +241,18 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
       }
       throw failed;
     }
+  }
+
+  @Override
+  public ShareReport applyShare(NodeId node, ApplyShareRequest request) throws AgentException {
+    // Short, because a call to a server that has just died delays its failover.
+    return call(
+        node,
+        "updating a shared volume",
+        stub ->
+            ShareAgentGrpc.newBlockingStub(stub.getChannel())
+                .withDeadlineAfter(3, TimeUnit.SECONDS)
+                .apply(request));
   }
 
   @Override

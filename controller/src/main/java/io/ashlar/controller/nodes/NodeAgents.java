@@ -1,8 +1,10 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.control.v1.ApplyShareRequest;
 import io.ashlar.control.v1.CatalogEntry;
 import io.ashlar.control.v1.ListBlocksReply;
 import io.ashlar.control.v1.ReplicaInfo;
+import io.ashlar.control.v1.ShareReport;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
@@ -105,6 +107,11 @@ public interface NodeAgents {
    */
   boolean takeSnapshot(CoordinatorRef coordinator, VolumeId volume, int number)
       throws AgentException;
+
+  default ShareReport applyShare(NodeId node, ApplyShareRequest request) throws AgentException {
+    throw new AgentException(
+        AgentException.Kind.REFUSED, node, "updating a shared volume", "not supported", null);
+  }
 
   /** Has the node write back its page cache for a volume. */
   default void sync(NodeId node, VolumeId volume, Duration timeout) throws AgentException {

@@ -284,7 +284,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
   /**
    * For nodes revisions never go back: a restored store begins with older ones, but in a new era.
    */
-  private static long revision(Versioned<VolumeRecord> volume) {
+  public static long revision(Versioned<VolumeRecord> volume) {
     return ((long) volume.value().era() << REVISION_BITS) + volume.revision();
   }
 

@@ -12,4 +12,9 @@ public interface Claims {
 
   /** A consistent read. Empty if the claim is no longer bound to the volume. */
   Optional<ClaimState> reread(VolumeId volume, ClaimState claim);
+
+  /** The contents of the volume's node-stage Secret; empty if there is no readable one. Blocks. */
+  default Map<String, String> stageSecrets(VolumeId volume) {
+    return Map.of();
+  }
 }

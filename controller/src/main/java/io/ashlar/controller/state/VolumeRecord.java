@@ -47,7 +47,8 @@ public record VolumeRecord(
     @StoredAs("key") Optional<WrappedKey> key,
     @StoredAs("snapshots") SnapshotBook snapshots,
     @StoredAs("source") Optional<ContentSource> source,
-    @StoredAs("era") Integer era)
+    @StoredAs("era") Integer era,
+    @StoredAs(value = "share", since = Share.LEVEL) Optional<Share> share)
     implements Indexed {
 
   public VolumeRecord {
@@ -55,6 +56,35 @@ public record VolumeRecord(
         Objects.requireNonNullElse(snapshots, SnapshotBook.EMPTY); // older records have none
     source = Objects.requireNonNullElse(source, Optional.empty());
     era = Objects.requireNonNullElse(era, 0);
+    share = Objects.requireNonNullElse(share, Optional.empty());
+  }
+
+  /** With no NFS clients. */
+  public VolumeRecord(
+      VolumeId id,
+      VolumeSpec spec,
+      Membership membership,
+      FormatState format,
+      String fsType,
+      Optional<Publication> publication,
+      Operations operations,
+      Optional<WrappedKey> key,
+      SnapshotBook snapshots,
+      Optional<ContentSource> source,
+      Integer era) {
+    this(
+        id,
+        spec,
+        membership,
+        format,
+        fsType,
+        publication,
+        operations,
+        key,
+        snapshots,
+        source,
+        era,
+        Optional.empty());
   }
 
   /** A volume whose replicas have yet to be made. */
@@ -92,7 +122,8 @@ public record VolumeRecord(
         key,
         snapshots,
         Optional.of(content),
-        era);
+        era,
+        share);
   }
 
   /** Created and not being deleted: what users see. */
@@ -265,7 +296,8 @@ public record VolumeRecord(
         key,
         snapshots,
         source,
-        era);
+        era,
+        share);
   }
 
   /** These replicas have yet to be told; none: everybody was, the coordinator too. */
@@ -277,7 +309,18 @@ public record VolumeRecord(
 
   public VolumeRecord withMembership(Membership next) {
     return new VolumeRecord(
-        id, spec, next, format, fsType, publication, operations, key, snapshots, source, era);
+        id,
+        spec,
+        next,
+        format,
+        fsType,
+        publication,
+        operations,
+        key,
+        snapshots,
+        source,
+        era,
+        share);
   }
 
   public VolumeRecord withFormat(FormatState next, String nextFsType) {
@@ -292,7 +335,8 @@ public record VolumeRecord(
         key,
         snapshots,
         source,
-        era);
+        era,
+        share);
   }
 
   /** The same data key under another wrapping key. */
@@ -309,7 +353,8 @@ public record VolumeRecord(
         Optional.of(next),
         snapshots,
         source,
-        era);
+        era,
+        share);
   }
 
   /** All copies have everything that it was made from. */
@@ -325,7 +370,8 @@ public record VolumeRecord(
         key,
         snapshots,
         source.map(ContentSource::takenOver),
-        era);
+        era,
+        share);
   }
 
   /**
@@ -365,7 +411,18 @@ public record VolumeRecord(
 
   public VolumeRecord withSnapshots(SnapshotBook next) {
     return new VolumeRecord(
-        id, spec, membership, format, fsType, publication, operations, key, next, source, era);
+        id,
+        spec,
+        membership,
+        format,
+        fsType,
+        publication,
+        operations,
+        key,
+        next,
+        source,
+        era,
+        share);
   }
 
   public VolumeRecord withEra(int next) {
@@ -380,16 +437,49 @@ public record VolumeRecord(
         key,
         snapshots,
         source,
-        next);
+        next,
+        share);
+  }
+
+  /** Whether nodes use it over NFS. Fixed at creation. */
+  public boolean shared() {
+    return spec.uses().stream().anyMatch(VolumeUse::multiNode);
+  }
+
+  public VolumeRecord withShare(Share next) {
+    return new VolumeRecord(
+        id,
+        spec,
+        membership,
+        format,
+        fsType,
+        publication,
+        operations,
+        key,
+        snapshots,
+        source,
+        era,
+        Optional.of(next).filter(it -> !it.clients().isEmpty()));
   }
 
   VolumeRecord withPublication(Optional<Publication> next) {
     return new VolumeRecord(
-        id, spec, membership, format, fsType, next, operations, key, snapshots, source, era);
+        id, spec, membership, format, fsType, next, operations, key, snapshots, source, era, share);
   }
 
   VolumeRecord withOperations(Operations next) {
     return new VolumeRecord(
-        id, spec, membership, format, fsType, publication, next, key, snapshots, source, era);
+        id,
+        spec,
+        membership,
+        format,
+        fsType,
+        publication,
+        next,
+        key,
+        snapshots,
+        source,
+        era,
+        share);
   }
 }

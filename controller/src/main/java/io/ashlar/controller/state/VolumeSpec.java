@@ -243,6 +243,12 @@ public record VolumeSpec(
             "Parameter %s has no effect. %s".formatted(ignored.text(), ignored.description()));
       }
     }
+    if (settings.containsKey(VolumeParameter.NFS_SQUASH.key())
+        && uses.stream().noneMatch(VolumeUse::multiNode)) {
+      warnings.add(
+          "Parameter nfs-squash has no effect. It applies only to ReadWriteMany and ReadOnlyMany"
+              + " volumes.");
+    }
     if (VolumeParameter.FIXED_TOPOLOGY.isTrueIn(settings) && allowedTopologies.isEmpty()) {
       warnings.add(
           "Parameter fixed-topology has no effect. No allowedTopologies were recorded when the"

@@ -13,6 +13,14 @@ public record VolumeUse(
     @StoredAs(value = "block", identity = true) boolean block,
     @StoredAs(value = "fsType", identity = true) String fsType,
     @StoredAs(value = "accessMode", identity = true) String accessMode) {
+  public boolean multiNode() {
+    return accessMode.startsWith("MULTI_NODE_");
+  }
+
+  public boolean readerOnly() {
+    return accessMode.endsWith("_READER_ONLY");
+  }
+
   @Override
   public String toString() {
     return accessMode + " " + (block ? "block" : "mount " + fsType);

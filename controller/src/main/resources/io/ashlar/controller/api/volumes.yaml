@@ -89,6 +89,7 @@ components:
         parameters: {$ref: "#/components/schemas/Parameters"}
         fromSnapshot: {type: string, description: Id or name of a snapshot whose content it begins with.}
         fromVolume: {type: string, description: Id or name of a volume whose content it begins with. One of the two at most.}
+        shared: {type: boolean, description: "Several nodes can mount it at once, over NFS. Not inherited from a source."}
     VolumeChange:
       type: object
       additionalProperties: false
@@ -150,6 +151,14 @@ components:
         copiesToWrite: {type: integer, description: "In-sync copies that writes need."}
         faults: {type: array, items: {$ref: "#/components/schemas/Fault"}}
         claim: {$ref: "#/components/schemas/Claim"}
+        share:
+          type: object
+          description: Present for a shared volume, whose NFS server runs on the node that it is attached to.
+          additionalProperties: false
+          required: [clients, serving]
+          properties:
+            clients: {type: array, items: {type: string}, description: The nodes that may mount it.}
+            serving: {type: boolean, description: Whether the server has started.}
         pods: {type: array, items: {type: string}, description: Pods that use the claim; absent if unknown.}
         usedBytes: {type: integer, description: "Written and not trimmed; absent if no in-sync replica reported."}
         storedBytes: {type: integer, description: "What usedBytes take in one replica, after compression."}

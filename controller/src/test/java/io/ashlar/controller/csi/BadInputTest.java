@@ -81,11 +81,12 @@ final class BadInputTest {
             INVALID,
             "ntfs"),
         bad(
-            "many nodes",
+            "raw block on many nodes",
             volumeNamed("x")
                 .clearVolumeCapabilities()
                 .addVolumeCapabilities(
-                    mount("").toBuilder()
+                    VolumeCapability.newBuilder()
+                        .setBlock(VolumeCapability.BlockVolume.getDefaultInstance())
                         .setAccessMode(
                             VolumeCapability.AccessMode.newBuilder()
                                 .setMode(

@@ -1,6 +1,8 @@
 package io.ashlar.controller.reconcile;
 
+import io.ashlar.control.v1.ApplyShareRequest;
 import io.ashlar.control.v1.ReplicaInfo;
+import io.ashlar.control.v1.ShareReport;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents;
 import io.ashlar.controller.nodes.NodeDirectory;
@@ -76,6 +78,8 @@ final class CopyBench implements AutoCloseable {
   long now;
   int featureLevel = FeatureLevel.SUPPORTED;
   boolean leasesExpired;
+  List<VolumeUse> uses = List.of();
+  ShareReport shareReport = ShareReport.getDefaultInstance();
   long resyncedBytes;
   final Map<Integer, Integer> usedPercent = new HashMap<>();
   List<ReplicaInfo> details = List.of();
@@ -161,14 +165,7 @@ final class CopyBench implements AutoCloseable {
   Versioned<VolumeRecord> create(String name, FailureMode mode, List<Member> members) {
     VolumeSpec spec =
         new VolumeSpec(
-            name,
-            SIZE_BYTES,
-            1,
-            mode,
-            Compression.NONE,
-            new TreeMap<>(),
-            new TreeMap<>(),
-            List.of());
+            name, SIZE_BYTES, 1, mode, Compression.NONE, new TreeMap<>(), new TreeMap<>(), uses);
     members.forEach(member -> put(VolumeKeys.newId(name, 1), member));
     VolumeRecord record =
         VolumeRecord.wanted(VolumeKeys.newId(name, 1), spec, 7, members, Optional.empty())
@@ -362,6 +359,11 @@ final class CopyBench implements AutoCloseable {
     @Override
     public List<Resync> resyncs(NodeId node, VolumeId volume) {
       return List.of(new Resync(2, resyncedBytes, 1, 1, 1));
+    }
+
+    @Override
+    public ShareReport applyShare(NodeId node, ApplyShareRequest request) {
+      return shareReport;
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.csi.v1.VolumeCapability;
 import io.ashlar.model.Compression;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -100,6 +101,20 @@ final class ProvisioningTest {
 
   private List<NodeId> placed(CreateVolumeRequest.Builder request) {
     return creation.create(request.build()).replicas().stream().map(Member::node).toList();
+  }
+
+  @Test
+  void sharedVolumesNeedFeatureLevelTwo() {
+    CreateVolumeRequest.Builder request = request();
+    request
+        .getVolumeCapabilitiesBuilder(0)
+        .getAccessModeBuilder()
+        .setMode(VolumeCapability.AccessMode.Mode.MULTI_NODE_MULTI_WRITER);
+    bench.featureLevel = 1;
+    assertThatThrownBy(() -> creation.create(request.build()))
+        .hasMessageContaining("feature level 2");
+    bench.featureLevel = 2;
+    assertThat(creation.create(request.build()).shared()).isTrue();
   }
 
   @ParameterizedTest

@@ -154,6 +154,7 @@ public final class DrainProtection {
             .toList();
     return unreadable(node)
         .or(() -> atRisk.stream().flatMap(record -> immovable(node, record).stream()).findFirst())
+        .or(() -> atRisk.isEmpty() ? nfsServer(node, volumes) : Optional.empty())
         .or(
             () ->
                 atRisk.stream()
@@ -171,6 +172,24 @@ public final class DrainProtection {
                                     record.spec().name(),
                                     record.spec().copiesToWrite(),
                                     override(node)))));
+  }
+
+  private static Optional<Obstacle> nfsServer(NodeId node, List<Versioned<VolumeRecord>> volumes) {
+    return volumes.stream()
+        .map(Versioned::value)
+        .filter(record -> record.shared() && record.attachedTo(node))
+        .findFirst()
+        .map(
+            record ->
+                new Obstacle(
+                    Optional.of(record.id()),
+                    Events.normal(
+                        "DrainWaiting",
+                        "The drain of node %s continues once the NFS server of volume %s has moved."
+                            + " %s",
+                        node,
+                        record.spec().name(),
+                        override(node))));
   }
 
   private Optional<Obstacle> unreadable(NodeId node) {

@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens a coordinator without a front-end while a detached volume needs a resync, an eviction or a
@@ -23,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * coordinator's leases; a pending snapshot skips the wait. Runs on the volume's reconcile thread.
  */
 public final class DetachedRepair {
+  private static final Logger log = LoggerFactory.getLogger(DetachedRepair.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
   private final Cluster cluster;
@@ -116,5 +119,26 @@ public final class DetachedRepair {
     if (node.isPresent()) {
       cluster.agents().closeCoordinator(node.get(), record.id());
     }
+  }
+
+  /**
+   * Before an attachment, has a repairing coordinator elsewhere release its leases. If it cannot,
+   * they expire.
+   */
+  public static void yieldTo(Cluster cluster, VolumeRecord record, NodeId target) {
+    record
+        .membership()
+        .coordinator()
+        .map(CoordinatorRef::node)
+        .filter(node -> !node.equals(target) && cluster.nodes().isReachable(node))
+        .ifPresent(
+            node -> {
+              try {
+                cluster.agents().closeCoordinator(node, record.id());
+              } catch (AgentException failed) {
+                log.info(
+                    "coordinator not closed volume={} error={}", record.id(), failed.getMessage());
+              }
+            });
   }
 }

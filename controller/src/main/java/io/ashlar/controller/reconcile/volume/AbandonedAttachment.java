@@ -46,7 +46,7 @@ public final class AbandonedAttachment {
       return Step.DONE;
     }
     NodeId node = record.membership().attachment().orElseThrow().node();
-    if (record.membership().members().stream().noneMatch(this::hasExpiredLease)) {
+    if (!hasLostLease(record)) {
       return Step.after(RETRY, "node %s is unreachable, but may still use the volume", node);
     }
     if (cluster.volumes().swap(volume, record.revoked()).isPresent()) {
@@ -59,6 +59,10 @@ public final class AbandonedAttachment {
   }
 
   /** A node that is cut off from the controllers alone keeps its leases, and keeps working. */
+  public boolean hasLostLease(VolumeRecord record) {
+    return record.membership().members().stream().anyMatch(this::hasExpiredLease);
+  }
+
   private boolean hasExpiredLease(Member member) {
     try {
       return member.inSync()

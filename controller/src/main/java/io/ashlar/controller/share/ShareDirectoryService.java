@@ -1,0 +1,41 @@
+package io.ashlar.controller.share;
+
+import io.ashlar.control.v1.GetShareRequest;
+import io.ashlar.control.v1.ShareDirectoryGrpc;
+import io.ashlar.control.v1.ShareView;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeKeys;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.VolumeId;
+import io.grpc.stub.StreamObserver;
+
+/** control/v1 ShareDirectory. Nodes poll it, so it reads the cache. */
+public final class ShareDirectoryService extends ShareDirectoryGrpc.ShareDirectoryImplBase {
+  private final Cluster cluster;
+
+  public ShareDirectoryService(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  @Override
+  public void get(GetShareRequest request, StreamObserver<ShareView> observer) {
+    VolumeId id = new VolumeId(request.getVolumeId());
+    Versioned<VolumeRecord> volume =
+        VolumeKeys.ofId(id.value())
+            .flatMap(cluster.volumes().cached()::get)
+            .filter(it -> it.value().id().equals(id))
+            .or(() -> cluster.volume(id))
+            .filter(it -> it.value().shared())
+            .orElseThrow(
+                () -> new RefusedException(Kind.NOT_FOUND, "shared volume %s does not exist", id));
+    if (!cluster.nodes().haveSpoken() || !cluster.isSure(volume.value())) {
+      throw new RefusedException(
+          Kind.UNREACHABLE, "the record of volume %s is not verified yet", id);
+    }
+    observer.onNext(new ShareAccess(cluster).view(volume));
+    observer.onCompleted();
+  }
+}
