@@ -3,7 +3,9 @@ package io.ashlar.sanity.guest;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.DevCluster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -35,7 +37,11 @@ public final class GuestNode implements AutoCloseable {
         Commands.run(
             INSTALL_SECONDS, List.of(top + "/sanity-tests/guest/install", image.architecture()));
     Path home = top.resolve("target/guest").resolve(image.architecture());
-    List<Path> shared = List.of(home, Path.of(System.getProperty("java.home")).toRealPath());
+    List<Path> shared =
+        new ArrayList<>(List.of(home, Path.of(System.getProperty("java.home")).toRealPath()));
+    if (Files.exists(cluster.folder("nfs"))) {
+      shared.add(cluster.folder("nfs").toRealPath().getParent());
+    }
     return new GuestNode(
         cluster, name, home, Guest.boot(cluster, name, image, shared, kernelArguments));
   }
@@ -57,6 +63,19 @@ public final class GuestNode implements AutoCloseable {
     guest.forward(cluster.socket(name));
     startContainer(flags);
     guest.await("[ -e /var/lib/ashlar/node/feature-level ]");
+  }
+
+  /** Starts the NFS gateway. The cluster needs --nfs. */
+  public void startGateway() throws IOException, InterruptedException {
+    guest.run(
+        """
+        hostname $2 # NFS servers tell clients apart by it
+        PATH=$4:$PATH ASHLAR_TIER=1 "$1/launch" nfs-gateway --plain-text --node-id $2 --listen $3:7437 &>/run/gateway.log &
+        """,
+        home,
+        name,
+        guest.address(),
+        cluster.folder("nfs").toRealPath());
   }
 
   /** Stops the daemon gracefully and starts it in new namespaces, as a rollout does. */

@@ -1,0 +1,144 @@
+package io.ashlar.sanity.shared;
+
+import static io.ashlar.sanity.cluster.Report.line;
+import static io.ashlar.sanity.cluster.Report.say;
+
+import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.cluster.DevCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Throughput of a shared volume beside Ganesha on a plain directory. It asserts only the data. */
+@Tag("server")
+final class SharedVolumeBenchmark {
+  private static final int MEBIBYTES = Integer.getInteger("bench.mebibytes", 16);
+  private static final int ROUNDS = Integer.getInteger("bench.rounds", 1);
+  private static final int STREAMS = 4;
+  private static final int REQUEST_BYTES = 512 << 10;
+  private static final List<String> NODES = List.of("node1", "node2");
+
+  @TempDir static Path folder;
+  private static Path top;
+  private static DevCluster cluster;
+  private static String program;
+
+  @BeforeAll
+  static void start() throws Exception {
+    top = Path.of(System.getProperty("ashlar.top", "..")).toRealPath();
+    program = LibNfs.build(top);
+    cluster = DevCluster.up(top, folder.resolve("c"), 2, "--tls", "--nfs", "--disk-size", "8G");
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    try (DevCluster ending = cluster) {
+      ending.keepLogs(top.resolve("target/shared-bench-logs"));
+    }
+  }
+
+  private static LibNfs attach(CsiVolume volume, String node) throws Exception {
+    volume.attach(node);
+    return LibNfs.of(cluster.execCommand(node, List.of(program)), volume.id());
+  }
+
+  @Test
+  void throughput() throws Exception {
+    startPlainServer();
+    say(
+        line(
+            "MiB/s of %d streams of %d MiB, median of %d. The server is on node1; reads hit its"
+                + " page cache.",
+            STREAMS, MEBIBYTES, ROUNDS));
+    say("replicas  fs    client  operation   plain  shared  ratio");
+    for (String replicas : List.of("0", "1")) {
+      for (String fsType : List.of("ext4", "xfs")) {
+        CreateVolumeRequest.Builder request =
+            SharedVolumes.readWriteMany(fsType + replicas, fsType)
+                .putParameters("ashlar.io/replicas", replicas)
+                .putParameters("ashlar.io/hint-primary", "node1");
+        request.getCapacityRangeBuilder().setRequiredBytes(2L << 30);
+        CsiVolume volume = CsiVolume.create(cluster, request);
+        for (String node : NODES) {
+          compare(line("%-9s %-5s %-7s", replicas, fsType, node), attach(volume, node));
+        }
+        volume.detach("");
+        volume.delete();
+      }
+    }
+  }
+
+  private static void startPlainServer() throws Exception {
+    Path home = cluster.folder("node1");
+    Files.writeString(
+        home.resolve("plain.conf"),
+        """
+        NFS_CORE_PARAM { Protocols = 4; Enable_UDP = false; Enable_NLM = false; Enable_RQUOTA = false; Enable_NFS_Stats = false; }
+        NFS_KRB5 { Active_krb5 = false; }
+        NFSV4 { Graceless = true; RecoveryRoot = "%s/recovery"; UseGetpwnam = true; Only_Numeric_Owners = true; }
+        EXPORT { Export_Id = 1; Path = "%s"; Pseudo = /plain; Protocols = 4; Access_Type = RW; Squash = none; FSAL { Name = VFS; } }
+        """
+            .formatted(home, Files.createDirectory(home.resolve("plain"))));
+    cluster.exec(
+        "node1",
+        "bash",
+        "-c",
+        "$0/../nfs/ganesha.nfsd -F -LSTDERR -f$0/plain.conf -p$0/plain.pid &>>$0/gateway.log &",
+        home.toString());
+  }
+
+  private static void compare(String label, LibNfs shared) throws Exception {
+    LibNfs plain = new LibNfs(shared.command(), DevCluster.address("node1") + "/plain", 2049);
+    for (LibNfs client : List.of(plain, shared)) {
+      client.writeEventually("ready", 0, 1);
+      var _ = measure(client, "write"); // warms up, and allocates the files
+    }
+    for (String verb : List.of("write", "verify")) {
+      double[] baseline = new double[ROUNDS];
+      double[] ours = new double[ROUNDS];
+      for (int round = 0; round < ROUNDS; round++) {
+        baseline[round] = measure(plain, verb);
+        ours[round] = measure(shared, verb);
+      }
+      say(
+          line(
+              "%s %-9s %7.0f %7.0f %6.2f",
+              label,
+              verb.replace("verify", "read"),
+              median(baseline),
+              median(ours),
+              median(ours) / median(baseline)));
+    }
+  }
+
+  private static double median(double[] values) {
+    return Arrays.stream(values).sorted().toArray()[values.length / 2];
+  }
+
+  private static double measure(LibNfs client, String verb) throws Exception {
+    int requests = MEBIBYTES * ((1 << 20) / REQUEST_BYTES);
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      double slowest = 0;
+      for (var seconds :
+          IntStream.range(0, STREAMS)
+              .mapToObj(
+                  i ->
+                      threads.submit(
+                          () -> client.run(verb, "stream" + i, REQUEST_BYTES, 0, requests)))
+              .toList()) {
+        slowest = Math.max(slowest, Double.parseDouble(seconds.get()));
+      }
+      return STREAMS * MEBIBYTES / slowest;
+    }
+  }
+}

@@ -1,0 +1,156 @@
+package io.ashlar.sanity.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.csi.v1.VolumeCapability.AccessMode.Mode;
+import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.cluster.DevCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Shared volumes through CSI, with libnfs clients on two nodes and TLS between them. */
+@Tag("server")
+final class SharedVolumeTest {
+  @TempDir static Path folder;
+  private static Path top;
+  private static DevCluster cluster;
+  private static String program;
+
+  @BeforeAll
+  static void start() throws Exception {
+    top = Path.of(System.getProperty("ashlar.top", "..")).toRealPath();
+    program = LibNfs.build(top);
+    cluster = DevCluster.up(top, folder.resolve("c"), 2, "--tls", "--nfs", "--disk-size", "4G");
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    try (DevCluster ending = cluster) {
+      ending.keepLogs(top.resolve("target/shared-logs"));
+    }
+  }
+
+  private static LibNfs attach(CsiVolume volume, String node) throws Exception {
+    volume.attach(node);
+    return LibNfs.of(cluster.execCommand(node, List.of(program)), volume.id());
+  }
+
+  private static String serverProcess(CsiVolume volume) throws IOException {
+    return Files.readString(cluster.folder("node1").resolve("nfs", volume.id() + ".pid"));
+  }
+
+  @Test
+  void theServerOutlivesItsNodeDaemonAndExpandsOnline() throws Exception {
+    CsiVolume volume =
+        CsiVolume.create(
+            cluster,
+            SharedVolumes.readWriteMany("site", "xfs")
+                .putParameters("ashlar.io/compression", "lz4"));
+    LibNfs local = attach(volume, "node1");
+    LibNfs remote = attach(volume, "node2");
+    remote.writeEventually("a", 0, 50);
+    String process = serverProcess(volume);
+    cluster.upgrade("node1", top);
+    remote.write("a", 50, 50);
+    SharedVolumes.expand(cluster, volume, 2 * SharedVolumes.SIZE_BYTES);
+    assertThat(Long.parseLong(remote.run("size", "a"))).isGreaterThan(SharedVolumes.SIZE_BYTES);
+    local.verify("a", 100);
+    assertThat(serverProcess(volume)).isEqualTo(process);
+    assertThat(cluster.cli(top, "volume", "get", "site"))
+        .containsPattern("NFS clients: +node1,node2");
+    assertThatThrownBy(volume::delete).hasMessageContaining("published on nodes");
+
+    volume.detach("node1");
+    assertThatThrownBy(() -> local.verify("a", 1)).hasMessageContaining("mount:");
+    remote.verify("a", 100);
+    volume.detach("node2");
+    assertThat(cluster.exec("node1", "cat", "/proc/self/mounts")).doesNotContain(volume.id());
+    volume.delete();
+  }
+
+  @Test
+  void snapshotsRestoreIntoOtherAccessModes() throws Exception {
+    CsiVolume shared = CsiVolume.create(cluster, SharedVolumes.readWriteMany("source", "ext4"));
+    attach(shared, "node1").writeEventually("model", 0, 20);
+
+    CsiVolume single = restore(shared, "single", Mode.SINGLE_NODE_WRITER);
+    single.attach("node2");
+    single.mount("node2");
+    assertThat(cluster.exec("node2", "ls", "-A", single.target("node2").toString()).lines())
+        .containsOnly("model", "lost+found");
+
+    LibNfs reader = attach(restore(single, "readers", Mode.MULTI_NODE_READER_ONLY), "node1");
+    reader.verify("model", 20);
+    assertThatThrownBy(() -> reader.write("other", 0, 1)).hasMessageContaining("ROFS");
+  }
+
+  private static CsiVolume restore(CsiVolume source, String name, Mode mode) throws Exception {
+    CreateVolumeRequest.Builder request = SharedVolumes.request(name, "ext4", mode);
+    request
+        .getVolumeContentSourceBuilder()
+        .getSnapshotBuilder()
+        .setSnapshotId(source.takeSnapshot(name));
+    return CsiVolume.create(cluster, request);
+  }
+
+  @Test
+  void rootIsSquashedAndUnprivilegedProcessesCannotConnect() throws Exception {
+    CsiVolume volume =
+        CsiVolume.create(
+            cluster,
+            SharedVolumes.readWriteMany("squashed", "ext4")
+                .putParameters("storageos.com/nfs-squash", "root"));
+    LibNfs client = attach(volume, "node2");
+    client.writeEventually("a", 0, 1);
+    assertThat(client.run("owner", "a")).isEqualTo("65534");
+    LibNfs unprivileged =
+        LibNfs.of(
+            cluster.execCommand(
+                "node2", List.of("setpriv", "--bounding-set=-all", "--inh-caps=-all", program)),
+            volume.id());
+    assertThatThrownBy(() -> unprivileged.verify("a", 1)).hasMessageContaining("mount:");
+  }
+
+  @Test
+  void aDeadFileSystemIsMountedAgainAndKeepsItsData() throws Exception {
+    CsiVolume volume = CsiVolume.create(cluster, SharedVolumes.readWriteMany("broken", "ext4"));
+    LibNfs client = attach(volume, "node2");
+    client.writeEventually("a", 0, 10);
+    cluster.exec(
+        "node2",
+        "xfs_io",
+        "-x",
+        "-c",
+        "shutdown",
+        cluster.folder("node2") + "/state/exports/" + volume.id());
+    assertThatThrownBy(() -> client.write("a", 10, 10)).isInstanceOf(IOException.class);
+    SharedVolumes.expand(cluster, volume, 2 * SharedVolumes.SIZE_BYTES);
+    client.writeEventually("a", 10, 10);
+    client.verify("a", 20);
+    assertThat(Long.parseLong(client.run("size", "a"))).isGreaterThan(SharedVolumes.SIZE_BYTES);
+  }
+
+  @Test
+  void theCommandLineManagesClients() throws Exception {
+    String id =
+        cluster
+            .cli(top, "volume", "create", "manual", "--size", "64M", "--shared")
+            .replaceFirst("(?s).*(vol-[-0-9a-f]+).*", "$1");
+    cluster.cli(top, "volume", "attach", "manual", "node1");
+    cluster.cli(top, "volume", "attach", "manual", "node2");
+    assertThatThrownBy(() -> cluster.cli(top, "volume", "detach", "manual"))
+        .hasMessageContaining("--node");
+    cluster.cli(top, "volume", "detach", "manual", "--node", "node1", "--force");
+    LibNfs.of(cluster.execCommand("node2", List.of(program)), id).writeEventually("a", 0, 1);
+    assertThat(cluster.cli(top, "volume", "get", "manual")).containsPattern("NFS clients: +node2");
+  }
+}
