@@ -104,17 +104,14 @@ final class ProvisioningTest {
   }
 
   @Test
-  void sharedVolumesNeedFeatureLevelTwo() {
+  void sharedVolumesAreRefused() {
     CreateVolumeRequest.Builder request = request();
     request
         .getVolumeCapabilitiesBuilder(0)
         .getAccessModeBuilder()
         .setMode(VolumeCapability.AccessMode.Mode.MULTI_NODE_MULTI_WRITER);
-    bench.featureLevel = 1;
     assertThatThrownBy(() -> creation.create(request.build()))
-        .hasMessageContaining("feature level 2");
-    bench.featureLevel = 2;
-    assertThat(creation.create(request.build()).shared()).isTrue();
+        .hasMessageContaining("not available yet");
   }
 
   @ParameterizedTest
