@@ -93,6 +93,7 @@ final class ControlMapping {
         .setMembership(membership(record, address))
         .setFormat(FormatState.valueOf(record.format().name()))
         .setFsType(record.fsType())
+        .setMounted(record.publication().filter(it -> !it.use().block()).isPresent())
         .setRestoring(RestoreChanges.active(record).isPresent())
         .putAllIoLimits(IoLimits.of(record.spec().settings()).rates())
         .setSectorBytes(Integer.parseInt(VolumeParameter.SECTOR_SIZE.in(record.spec().settings())))

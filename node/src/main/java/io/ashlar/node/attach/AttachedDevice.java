@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The device of one attachment generation as its front-ends see it for the whole time: behind it
@@ -22,6 +23,7 @@ final class AttachedDevice implements BlockDevice {
 
   private final boolean readOnly;
   private final int sectorBytes;
+  private final Optional<SpaceWait> spaceWait;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
 
   /** Sessions of the front-ends, and what each is called at the present coordinator. */
@@ -34,10 +36,11 @@ final class AttachedDevice implements BlockDevice {
 
   /** Front-ends offer a {@code readOnly} one as such, and let nothing through that changes it. */
   AttachedDevice(boolean readOnly) {
-    this(readOnly, Blocks.BLOCK_BYTES);
+    this(readOnly, Blocks.BLOCK_BYTES, Optional.empty());
   }
 
-  AttachedDevice(boolean readOnly, int sectorBytes) {
+  AttachedDevice(boolean readOnly, int sectorBytes, Optional<SpaceWait> spaceWait) {
+    this.spaceWait = spaceWait;
     this.sectorBytes = sectorBytes;
     this.readOnly = readOnly;
   }
@@ -55,6 +58,10 @@ final class AttachedDevice implements BlockDevice {
   void serve(BlockDevice device) {
     behind = device;
     inner.replaceAll((session, old) -> device.openSession());
+    resubmit();
+  }
+
+  private void resubmit() {
     List<Waiting> all = List.copyOf(waiting);
     waiting.clear();
     all.forEach(next -> submit(next.session, next.request));
@@ -142,7 +149,7 @@ final class AttachedDevice implements BlockDevice {
         request.fua(),
         request.payload(),
         (status, data) -> {
-          if (status == Status.SHUT_DOWN && !over && inner.containsKey(session)) {
+          if (isRetried(status) && !over && inner.containsKey(session)) {
             waiting.add(new Waiting(session, request));
             return;
           }
@@ -151,6 +158,13 @@ final class AttachedDevice implements BlockDevice {
           }
           request.completion().done(status, data);
         });
+  }
+
+  private boolean isRetried(Status status) {
+    return status == Status.SHUT_DOWN
+        || (status == Status.NO_SPACE
+            && spaceWait.isPresent()
+            && spaceWait.get().defer(this::resubmit));
   }
 
   /**

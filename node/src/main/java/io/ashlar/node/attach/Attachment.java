@@ -111,7 +111,13 @@ final class Attachment {
     this.volume = new VolumeId(view.getVolumeId());
     this.generation = view.getMembership().getGeneration();
     this.sectorBytes = view.getSectorBytes() == 0 ? Blocks.BLOCK_BYTES : view.getSectorBytes();
-    this.device = new AttachedDevice(view.getReadOnly(), sectorBytes);
+    this.device =
+        new AttachedDevice(
+            view.getReadOnly(),
+            sectorBytes,
+            view.getMounted()
+                ? Optional.of(new SpaceWait(context.clock, context.loop))
+                : Optional.empty());
     this.throttled = new ThrottledDevice(device, this::limits, context.clock, context.loop);
     this.key = key;
     this.deviceWaits = deviceWaits;

@@ -9,6 +9,8 @@ import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -187,17 +189,13 @@ final class VolumeBehaviourTest extends VolumeScenario {
     PodVolume ballast = start(create(claim(CsiVolume.BLOCK, 2048 * MIB)), NODE);
     assertThatThrownBy(() -> sh(ballast, "dd if=/dev/zero of=$pod bs=1M oflag=direct"))
         .hasMessageContaining("No space left");
-    for (PodVolume volume : volumes) {
-      assertThatThrownBy(
-              () ->
-                  sh(
-                      volume,
-                      """
-                      cd $pod
-                      dd if=/dev/zero of=large bs=64K oflag=direct || true
-                      for i in {1..200}; do mkdir -p d$i/{1..100}; sync d$i || true; done
-                      """))
-          .hasMessageFindingMatch("Read-only file system|Input/output error");
+    // In parallel, because each waits for space first.
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      for (var writer :
+          volumes.stream().map(it -> threads.submit(() -> writeUntilBroken(it))).toList()) {
+        assertThatThrownBy(writer::get)
+            .hasMessageFindingMatch("Read-only file system|Input/output error");
+      }
     }
     for (PodVolume volume : volumes) {
       try {
@@ -221,6 +219,16 @@ final class VolumeBehaviourTest extends VolumeScenario {
     }
     sh(volumes.getFirst(), "e2fsck -fn $device");
     sh(volumes.getLast(), "umount $device; xfs_repair -n $device");
+  }
+
+  private static String writeUntilBroken(PodVolume volume) throws Exception {
+    return sh(
+        volume,
+        """
+        cd $pod
+        dd if=/dev/zero of=large bs=64K oflag=direct || true
+        for i in {1..200}; do mkdir -p d$i/{1..100}; sync d$i || true; done
+        """);
   }
 
   private static void restartPod(PodVolume volume) throws InterruptedException {

@@ -52,6 +52,7 @@ abstract class VolumeScenario {
   static void startCluster() throws Exception {
     Path tree = Boolean.getBoolean("ashlar.release") ? Release.tree() : Release.checkout();
     cluster = DevCluster.up(Release.checkout(), folder.resolve("c"), 2, "--tree", tree.toString());
+    cluster.cli(tree, "node", "cordon", OTHER); // or replicas would move away from a full pool
   }
 
   @AfterAll
@@ -70,13 +71,8 @@ abstract class VolumeScenario {
   }
 
   static CreateVolumeRequest.Builder claim(String type, long sizeBytes) {
-    var request =
-        PodVolume.request(uniqueName(), type, sizeBytes).putParameters("ashlar.io/replicas", "0");
-    request
-        .getAccessibilityRequirementsBuilder()
-        .addPreferredBuilder()
-        .putSegments("topology.ashlar.io/node", NODE);
-    return request;
+    return PodVolume.request(uniqueName(), type, sizeBytes)
+        .putParameters("ashlar.io/replicas", "0");
   }
 
   PodVolume create(CreateVolumeRequest.Builder claim) throws InterruptedException {
