@@ -10,6 +10,7 @@ import io.ashlar.csi.v1.GroupControllerGrpc;
 import io.ashlar.csi.v1.Snapshot;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiClient;
+import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
 import io.ashlar.sanity.cluster.Leftovers;
 import io.ashlar.sanity.compat.Release;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +65,12 @@ abstract class VolumeScenario {
         new Leftovers(ending, List.of(NODE, OTHER)).requireNone();
       }
     }
+  }
+
+  /** The controller learns with a heartbeat that the previous test has freed the pool. */
+  @BeforeEach
+  void awaitFreeSpace() throws Throwable {
+    eventually(() -> new PodVolume(cluster, claim(CsiVolume.BLOCK, MIB).build()).delete());
   }
 
   @AfterEach
