@@ -31,8 +31,11 @@ import io.ashlar.node.attach.Coordinators;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.seal.DataKey;
 import io.ashlar.seal.VolumeKey;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,6 +44,8 @@ import java.util.function.BiConsumer;
 
 /** What each kind of job does. Every method blocks. */
 public final class DataMover {
+  private static final Duration DELETION_POLL = Duration.ofSeconds(3);
+
   private final Executor loop;
   private final PayloadPool pool;
   private final ReplicaHost replicas;
@@ -141,9 +146,30 @@ public final class DataMover {
       throw BackupException.retryable("volume %s is no longer attached for this job", volume);
     }
     Optional<DataKey> key = view.hasKey() ? Optional.of(unwrap(view, access)) : Optional.empty();
-    try (VolumeWriter writer = new VolumeWriter(loop, pool, coordinators, volume)) {
+    VolumeWriter writer = new VolumeWriter(loop, pool, coordinators, volume);
+    Thread watcher = Thread.ofVirtual().start(() -> abandonWhenDeleted(volume, writer));
+    try (writer) {
       writer.open(access.getGeneration(), key.map(it -> VolumeKey.of(it, volume)));
       action.accept(writer, key);
+    } finally {
+      watcher.interrupt();
+    }
+  }
+
+  /** Deletion does not wait for a fence, so the coordinator would look for its replicas forever. */
+  private void abandonWhenDeleted(VolumeId volume, VolumeWriter writer) {
+    while (true) {
+      try {
+        Thread.sleep(DELETION_POLL);
+        var _ = controller.volume(volume.value());
+      } catch (InterruptedException jobEnded) {
+        return;
+      } catch (StatusRuntimeException failed) {
+        if (failed.getStatus().getCode() == Status.Code.NOT_FOUND) {
+          writer.abandon("the volume was deleted");
+          return;
+        }
+      }
     }
   }
 

@@ -82,6 +82,19 @@ final class VolumeWriter implements VolumeSink, AutoCloseable {
     return BackupException.retryable("cannot write to volume %s: %s", volume, reason);
   }
 
+  /** Fails all requests. Any thread. */
+  void abandon(String reason) {
+    session.completeExceptionally(closed(reason));
+    var _ =
+        session.thenAcceptAsync(
+            open -> {
+              if (!ended.isDone()) {
+                open.coordinator().abandon(reason);
+              }
+            },
+            loop);
+  }
+
   /** Waits until the coordinator ends. */
   BackupException awaitFailure() {
     return closed(BackupException.await(ended));
@@ -165,7 +178,7 @@ final class VolumeWriter implements VolumeSink, AutoCloseable {
             coordinators.find(volume).ifPresent(VolumeCoordinator::close);
           }
         });
-    // If it takes longer, the controller fences it.
     var _ = ended.copy().completeOnTimeout("", CLOSE_SECONDS, TimeUnit.SECONDS).join();
+    abandon("it did not close in time"); // the controller fences it
   }
 }

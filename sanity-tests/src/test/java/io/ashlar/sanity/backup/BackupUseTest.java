@@ -61,7 +61,7 @@ final class BackupUseTest extends BlockScenario {
     site.ashlar("backup restore one standby --standby");
     assertThatThrownBy(() -> mount("standby")).hasMessageContaining("it is a standby");
 
-    site.ashlar("volume resize primary --size 64M");
+    site.ashlar("volume resize primary 64M");
     site.onNode("blkdiscard -f -o 4096 -l 1M %s", volume.target("node1"));
     scribble(volume, 60, 1);
     String expected = checksum(volume);
@@ -167,6 +167,13 @@ final class BackupUseTest extends BlockScenario {
 
     site.assertFails("but expected", "volume import cut - --size 8M <%s/files/a", work);
     assertThatThrownBy(() -> mount("cut")).hasMessageContaining("its data is incomplete");
+    String id = site.field("/volumes/cut", "id");
     site.ashlar("volume delete cut --yes");
+    await(
+        "the import's job ends with its volume",
+        () ->
+            Site.shell(
+                    "cat %s/log %s/log", site.cluster.folder("node1"), site.cluster.folder("node2"))
+                .contains("job_ended job=" + id));
   }
 }

@@ -60,11 +60,12 @@ final class DisasterRecoveryTest {
         "wrapped", "backup restore %s refused --key-secret %s", id(groups.getLast(), "data"), key);
     Files.writeString(key, "encryption-key=" + KEY.get("encryption-key"));
     for (String part : PARTS) {
-      site.ashlar(
-          "backup restore %s restored-%s --key-secret %s", id(groups.getLast(), part), part, key);
-      site.ashlar(
-          "backup restore %s standby-%s --key-secret %s --standby",
-          id(groups.getFirst(), part), part, key);
+      restore("restored-" + part, id(groups.getLast(), part), false, key);
+      restore("standby-" + part, id(groups.getFirst(), part), true, key);
+    }
+    for (String part : PARTS) {
+      site.awaitField("/restores/restored-" + part, "state", "done");
+      site.awaitField("/restores/standby-" + part, "applied", ".+");
     }
     assertThat(site.metrics()).contains("ashlar_standby_age_seconds{");
     new Postgres(site, root, "restored", KEY).assertRecoversWith(committed);
@@ -73,6 +74,12 @@ final class DisasterRecoveryTest {
           .contains(id(groups.getLast(), part));
     }
     new Postgres(site, root, "standby", KEY).assertRecoversWith(committed);
+  }
+
+  private void restore(String name, String backup, boolean standby, Path key) throws Exception {
+    site.post(
+        "/restores",
+        Map.of("name", name, "backup", backup, "standby", standby, "keySecret", key.toString()));
   }
 
   /** Returns how many transactions were committed before the last backup began. */
