@@ -6,6 +6,7 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSummary;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.csi.v1.ControllerPublishVolumeRequest;
 import io.ashlar.csi.v1.ControllerUnpublishVolumeRequest;
 import io.ashlar.model.NodeId;
@@ -69,6 +70,7 @@ final class AttachmentsResource implements Resource {
     Requests.requireOnly(exchange, Set.of("force"));
     VolumeRecord volume = unclaimed(exchange);
     NodeId node = new NodeId(exchange.pathParam("node"));
+    RestoreChanges.requireFinished(volume); // a restore job owns its attachment
     boolean inUse =
         volume.shared()
             ? Share.of(volume).client(node).isPresent()
