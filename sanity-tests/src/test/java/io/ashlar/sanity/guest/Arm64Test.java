@@ -46,7 +46,7 @@ final class Arm64Test {
               """
               uname -srm
               /usr/lib/jvm/java-25-openjdk-arm64/bin/java -ea -Xmx768m -XX:TieredStopAtLevel=1 \
-              -XX:-BytecodeVerificationRemote -Djava.io.tmpdir=/var/lib/ashlar -cp "$1/classes:$1/test-classes:$2/*" \
+              -Djava.io.tmpdir=/var/lib/ashlar -cp "$1/classes:$1/test-classes:$2/*" \
               org.junit.platform.console.ConsoleLauncher execute --disable-ansi-colors --fail-if-no-tests $3
               """,
               classes,
