@@ -29,16 +29,19 @@ function unreachable(status: number, detail: string): ApiError {
   });
 }
 
+/** The API's own message is written for the command line. */
+function invalidToken(): ApiError {
+  return new ApiError({
+    status: 401,
+    code: "bad-token",
+    title: "Not signed in",
+    detail: "The token is invalid or has expired",
+    remedy: "Enter another, or open the address that 'ashlar ui' printed",
+  });
+}
+
 async function request<T>(method: string, url: string, body?: object): Promise<T> {
-  if (/[^ -~]/.test(token.value)) {
-    throw new ApiError({
-      status: 401,
-      code: "bad-token",
-      title: "Invalid token",
-      detail: "It contains characters that no token has",
-      remedy: "Copy it again",
-    });
-  }
+  if (/[^ -~]/.test(token.value)) throw invalidToken(); // not valid in a header
   const response = await fetch(`api/v1${url}`, {
     method,
     headers: {
@@ -51,6 +54,7 @@ async function request<T>(method: string, url: string, body?: object): Promise<T
   }).catch(() => {
     throw unreachable(0, method === "GET" ? "There was no response" : "The change may or may not have been made");
   });
+  if (response.status === 401) throw invalidToken();
   const json = await response.json().catch(() => undefined);
   if (response.ok && (json || method !== "GET")) return json;
   throw json?.title

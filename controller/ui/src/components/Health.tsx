@@ -22,7 +22,9 @@ export function Health({ status }: { status: Status }) {
               <ToneIcon tone={finding.severity === "info" ? "neutral" : finding.severity} />
               <div>
                 <strong>{capitalize(finding.message)}</strong>
-                <p class="muted">{sentence(finding.remedy)}</p>
+                <p class="muted">
+                  {sentence(finding.remedy)} {finding.command && <Command text={finding.command} />}
+                </p>
                 <div class="links">
                   {finding.volumes.slice(0, VOLUMES_SHOWN).map((volume) => (
                     <VolumeLink key={volume.id} {...volume} />
@@ -32,7 +34,6 @@ export function Health({ status }: { status: Status }) {
                   )}
                 </div>
               </div>
-              {finding.command && <Command text={finding.command} />}
             </li>
           ))}
         </ul>

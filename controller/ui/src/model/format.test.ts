@@ -20,5 +20,10 @@ test("ages tolerate clock skew", () => {
 });
 
 test("sentences keep the case of names", () => {
-  expect(["add a disk", "node1 is full.", ""].map(sentence)).toEqual(["Add a disk.", "node1 is full.", ""]);
+  expect(["add a disk", "node1 is full.", "Run:", ""].map(sentence)).toEqual([
+    "Add a disk.",
+    "node1 is full.",
+    "Run:",
+    "",
+  ]);
 });

@@ -32,4 +32,4 @@ export function age(time: string, now: number): string {
 
 /** Capitalizes a message of the API, unless it starts with something that looks like a name. */
 export const capitalize = (text: string) => text.replace(/^[a-z](?=[a-z]*( |$))/, (first) => first.toUpperCase());
-export const sentence = (text: string) => capitalize(text).replace(/[^.!?]$/, "$&.");
+export const sentence = (text: string) => capitalize(text).replace(/[^.:!?]$/, "$&.");
