@@ -7,7 +7,7 @@ import { expect, type Page } from "@playwright/test";
 import { button, navigate, region, screenshot, submit, test } from "./fixtures";
 
 const MARKUP = "<img src=x onerror=alert(1)>";
-const SLOW = { timeout: 120_000 };
+const SLOW = { timeout: 90_000 };
 
 test.use({ baseURL: process.env.ASHLAR_URL, ignoreHTTPSErrors: true });
 

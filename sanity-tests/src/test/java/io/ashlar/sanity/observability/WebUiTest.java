@@ -1,0 +1,121 @@
+package io.ashlar.sanity.observability;
+
+import static io.ashlar.sanity.observability.SampleVolumes.MIB;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.sanity.cluster.Commands;
+import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.cluster.DevCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Sets up a real cluster, on which Chromium runs controller/ui/e2e/cluster.spec.ts. */
+@Tag("server")
+final class WebUiTest {
+  private static final String API = "127.0.0.1:7436";
+  private final String adminToken = UUID.randomUUID().toString();
+  private final String viewerToken = UUID.randomUUID().toString();
+  private final Path top = Path.of(System.getProperty("ashlar.top", "..")).toAbsolutePath();
+
+  @TempDir Path folder;
+
+  @Test
+  void anOperatorRunsTheClusterFromABrowser() throws Exception {
+    try (DevCluster cluster = DevCluster.up(top, folder.resolve("c"), 3, "--zones", "3")) {
+      try {
+        enableHttps(cluster);
+        createVolumes(cluster);
+        assertThat(runBrowser(cluster)).as("exit code of Playwright").isZero();
+      } finally {
+        cluster.keepLogs(top.resolve("target/web-ui-logs"));
+      }
+    }
+  }
+
+  private void enableHttps(DevCluster cluster) throws Exception {
+    Commands.run(
+        60,
+        List.of(
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "rsa:2048",
+            "-nodes",
+            "-subj",
+            "/CN=ashlar",
+            "-addext",
+            "subjectAltName=IP:127.0.0.1",
+            "-keyout",
+            folder + "/tls.key",
+            "-out",
+            folder + "/tls.crt"));
+    Path users =
+        Files.write(
+            folder.resolve("users"),
+            List.of("operator admin " + adminToken, "auditor viewer " + viewerToken));
+    cluster.upgrade(
+        "controller",
+        top,
+        "--api-listen=" + API,
+        "--api-tls-dir=" + folder,
+        "--api-users-file=" + users);
+  }
+
+  private static void createVolumes(DevCluster cluster) throws Exception {
+    SampleVolumes volumes = SampleVolumes.on(cluster);
+    CsiVolume database = volumes.claim("shop", "postgres", 256 * MIB, 2);
+    CsiVolume queue = volumes.claim("payments", "queue", 256 * MIB, 1);
+    volumes.claim("shop", "uploads", 128 * MIB, 1);
+    volumes.claim("ci", "cache", 128 * MIB, 1);
+    CsiVolume.create(cluster, "<img src=x onerror=alert(1)>", 16 * MIB, 1, CsiVolume.BLOCK);
+    volumes.fill(database, "node1", 96 * MIB);
+    volumes.fill(queue, "node2", 48 * MIB);
+    volumes.load(database, "node1", 96 * MIB, 120);
+    volumes.load(queue, "node2", 48 * MIB, 30);
+  }
+
+  /**
+   * The browser shares the controller's network namespace, from which only the cluster is
+   * reachable.
+   */
+  private int runBrowser(DevCluster cluster) throws Exception {
+    ProcessBuilder playwright =
+        new ProcessBuilder(
+            "nsenter",
+            "--net",
+            "--target=" + cluster.daemon("controller"),
+            "node_modules/.bin/playwright",
+            "test",
+            "cluster.spec",
+            "--max-failures=3",
+            "--global-timeout=600000");
+    playwright
+        .environment()
+        .putAll(
+            Map.of(
+                "ASHLAR_URL",
+                "https://" + API,
+                "ASHLAR_DEV_DIR",
+                folder + "/c",
+                "ASHLAR_API",
+                "unix://" + cluster.apiSocket(),
+                "ADMIN_TOKEN",
+                adminToken,
+                "VIEWER_TOKEN",
+                viewerToken));
+    // The node that the test restarts resyncs slowly enough for its progress to be seen.
+    playwright.environment().put("ASHLAR_NODE_FLAGS", "--resync-rate=8M");
+    return playwright
+        .directory(top.resolve("controller/ui").toFile())
+        .inheritIO()
+        .start()
+        .waitFor();
+  }
+}
