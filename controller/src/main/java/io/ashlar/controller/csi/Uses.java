@@ -69,10 +69,10 @@ final class Uses {
       case SINGLE_NODE_WRITER,
           SINGLE_NODE_READER_ONLY,
           SINGLE_NODE_SINGLE_WRITER,
-          SINGLE_NODE_MULTI_WRITER ->
+          SINGLE_NODE_MULTI_WRITER,
+          MULTI_NODE_READER_ONLY,
+          MULTI_NODE_MULTI_WRITER ->
           Optional.empty();
-      case MULTI_NODE_READER_ONLY, MULTI_NODE_MULTI_WRITER ->
-          Optional.of("access mode " + mode + " is not available yet: one node at a time");
       case MULTI_NODE_SINGLE_WRITER ->
           Optional.of("access mode " + mode + " is not supported: use MULTI_NODE_MULTI_WRITER");
       case UNKNOWN, UNRECOGNIZED -> Optional.of("volume_capability needs an access_mode");

@@ -104,14 +104,17 @@ final class ProvisioningTest {
   }
 
   @Test
-  void sharedVolumesAreRefused() {
+  void sharedVolumesNeedFeatureLevelTwo() {
     CreateVolumeRequest.Builder request = request();
     request
         .getVolumeCapabilitiesBuilder(0)
         .getAccessModeBuilder()
         .setMode(VolumeCapability.AccessMode.Mode.MULTI_NODE_MULTI_WRITER);
+    bench.featureLevel = 1;
     assertThatThrownBy(() -> creation.create(request.build()))
-        .hasMessageContaining("not available yet");
+        .hasMessageContaining("feature level 2");
+    bench.featureLevel = 2;
+    assertThat(creation.create(request.build()).shared()).isTrue();
   }
 
   @ParameterizedTest
