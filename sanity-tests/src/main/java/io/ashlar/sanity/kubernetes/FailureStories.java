@@ -106,10 +106,6 @@ final class FailureStories {
     volumes.awaitInSync(writer.volume(), "2/2", 120);
   }
 
-  private String daemon(String node) throws IOException, InterruptedException {
-    return kube.machine("exec", node, "pgrep", "-n", "-f", "java .* io.ashlar.node.NodeMain ");
-  }
-
   /** On all nodes: they share the processors of this machine, which recording takes part of. */
   private void awaitRecorded() throws IOException, InterruptedException {
     for (String node : Kube.NODES) {
@@ -126,7 +122,7 @@ final class FailureStories {
     String node = writer.node();
     awaitRecorded();
     long since = System.currentTimeMillis();
-    kube.machine("exec", node, "kill", "-KILL", daemon(node));
+    kube.machine("exec", node, "kill", "-KILL", kube.daemonPid(node));
     writer.awaitAcksSince(since, 60);
     conclude("when its node daemon was killed", since);
     volumes.awaitInSync(writer.volume(), "2/2", 120);

@@ -147,4 +147,10 @@ final class Kube {
       Thread.sleep(POLL_MILLIS);
     }
   }
+
+  /** The node daemon's pid on its node. The JVM that records the AOT cache has other arguments. */
+  String daemonPid(String node) throws IOException, InterruptedException {
+    return machine(
+        "exec", node, "pgrep", "-o", "-f", "^[^ ]*java .* io.ashlar.node.NodeMain --node-id=");
+  }
 }

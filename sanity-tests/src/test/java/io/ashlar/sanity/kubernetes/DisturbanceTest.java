@@ -19,7 +19,6 @@ final class DisturbanceTest extends KubernetesScenario {
   /** About twice the time after which the pod would fail over from a lost node. */
   private static final Duration FAULT = Duration.ofSeconds(35);
 
-  private static final String DAEMON = "io.ashlar.node.NodeMain";
   private static final String HOLDER = "io.ashlar.node.frontend.fuse.holder.HolderMain";
 
   private Writer writer;
@@ -41,9 +40,8 @@ final class DisturbanceTest extends KubernetesScenario {
     writer.delete();
   }
 
-  /** The oldest match: a second JVM may be recording the AOT cache. */
-  private String pid(String mainClass) throws Exception {
-    return kube.machine("exec", node, "pgrep", "-o", "-f", "^[^ ]*java .* " + mainClass + " ");
+  private String holderPid() throws Exception {
+    return kube.machine("exec", node, "pgrep", "-o", "-f", "^[^ ]*java .* " + HOLDER + " ");
   }
 
   private void assertUndisturbed() throws Exception {
@@ -57,7 +55,7 @@ final class DisturbanceTest extends KubernetesScenario {
   @Order(1)
   void aSlowDaemonRestartEvictsNothing() throws Exception {
     startWriter("slow-restart", 1);
-    String daemon = pid(DAEMON);
+    String daemon = kube.daemonPid(node);
     kube.machine("exec", node, "kill", "-STOP", daemon);
     Thread.sleep(FAULT);
     kube.machine("exec", node, "kill", "-KILL", daemon);
@@ -68,7 +66,7 @@ final class DisturbanceTest extends KubernetesScenario {
   @Order(2)
   void aPodIsRestartedWhenDaemonAndHolderDieTogether() throws Exception {
     startWriter("dead-mount", 1);
-    kube.machine("exec", node, "kill", "-KILL", pid(DAEMON), pid(HOLDER));
+    kube.machine("exec", node, "kill", "-KILL", kube.daemonPid(node), holderPid());
     say(line("  new pod after %.1f s", await("a new pod runs", () -> !writer.pod().equals(pod))));
     verify(writer);
     awaitEvent(writer.name(), "PodRestarted");
@@ -94,7 +92,7 @@ final class DisturbanceTest extends KubernetesScenario {
   @Order(4)
   void anApiOutageEvictsNothing() throws Exception {
     startWriter("api-outage", 1);
-    String daemon = pid(DAEMON);
+    String daemon = kube.daemonPid(node);
     kube.machine("stop-api");
     kube.machine("exec", node, "kill", "-STOP", daemon);
     Thread.sleep(Duration.ofSeconds(25));
