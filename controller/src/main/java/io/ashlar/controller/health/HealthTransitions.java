@@ -29,9 +29,9 @@ final class HealthTransitions {
               "Volume" + now.state().text(),
               count + ": " + now.message()));
     }
-    if (!before.map(HealthReport::resyncing).orElse(List.of()).containsAll(now.resyncing())) {
+    if (!before.map(HealthReport::receiving).orElse(List.of()).containsAll(now.receiving())) {
       notices.add(
-          Events.normal("VolumeResyncing", "Resyncing to %s", HealthReport.names(now.resyncing())));
+          Events.normal("VolumeResyncing", "Resyncing to %s", HealthReport.names(now.receiving())));
     }
     if (now.state() == State.HEALTHY && before.filter(HealthReport::impaired).isPresent()) {
       notices.add(Events.normal("VolumeRecovered", "%s", count));

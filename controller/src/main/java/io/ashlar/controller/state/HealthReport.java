@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * @param copies replicas wanted, the first included
  * @param unreachable nodes that hold a replica or the attachment
  * @param resyncing reachable nodes whose replica is not in sync yet
+ * @param receiving those of them whose resync has started; the others may be about to time out
  * @param faults at most one of each kind
  */
 public record HealthReport(
@@ -27,6 +28,7 @@ public record HealthReport(
     int copies,
     List<NodeId> unreachable,
     List<NodeId> resyncing,
+    List<NodeId> receiving,
     List<VolumeFault> faults) {
 
   public static HealthReport of(
@@ -34,6 +36,7 @@ public record HealthReport(
     int available = 0;
     List<NodeId> unreachable = new ArrayList<>();
     List<NodeId> resyncing = new ArrayList<>();
+    List<NodeId> receiving = new ArrayList<>();
     for (Member member : record.membership().members()) {
       if (!reachable.test(member.node())) {
         unreachable.add(member.node());
@@ -41,6 +44,9 @@ public record HealthReport(
         available++;
       } else if (member.state() != ReplicaState.FAILED && !member.leaving()) {
         resyncing.add(member.node());
+        if (member.state() == ReplicaState.SYNCING) {
+          receiving.add(member.node());
+        }
       }
     }
     VolumeSummary recorded = VolumeSummary.of(record);
@@ -58,6 +64,7 @@ public record HealthReport(
         recorded.copies(),
         unreachable,
         available == 0 ? List.of() : resyncing,
+        available == 0 ? List.of() : receiving,
         faults);
   }
 

@@ -22,6 +22,7 @@ final class VolumeFindingsTest {
             2,
             List.of(),
             List.of(),
+            List.of(),
             Stream.of(faults).map(it -> new VolumeFault(it, "")).toList()),
         true);
   }

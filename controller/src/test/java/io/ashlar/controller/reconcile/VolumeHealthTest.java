@@ -61,7 +61,9 @@ final class VolumeHealthTest {
         .contains("ashlar_volume_copies_in_sync{volume=\"" + VOLUME + "\"} 1.0");
     bench.setState(2, ReplicaState.OUTDATED);
     run(1, 2, 3);
+    assertThat(bench.kube.reasons()).containsExactly("VolumeDegraded");
     bench.setState(2, ReplicaState.SYNCING);
+    run(1, 2, 3);
     bench.setState(2, ReplicaState.IN_SYNC);
     run(1, 2, 3);
     bench
