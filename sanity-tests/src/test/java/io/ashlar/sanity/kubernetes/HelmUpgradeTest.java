@@ -2,9 +2,12 @@ package io.ashlar.sanity.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.sanity.cluster.Commands;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -29,14 +32,25 @@ final class HelmUpgradeTest extends KubernetesScenario {
     assertThat(ashlar("volume", "list")).contains(writer.volume());
     await("no drain guard is left", () -> kube.pods("ashlar.io/drain-guard").isEmpty());
 
-    installation.beginUpgrade("maxFeatureLevel=0");
+    List<Long> pools = poolBytes();
+    installation.beginUpgrade("maxFeatureLevel=0,pool.fileSize=8G");
     installation.awaitRollout();
     await("the level has risen", () -> ashlar("cluster", "get").contains("2 of 2"));
+    await(
+        "every pool has grown by over 1 GiB",
+        () -> Collections.min(poolBytes()) > Collections.max(pools) + (1L << 30));
     verify(writer);
     writer.verifyNoError();
     assertThat(writer.pod()).isEqualTo(pod);
     assertThat(kube.pods("app.kubernetes.io/component=device-holder")).isEqualTo(holders);
     writer.delete();
+  }
+
+  private List<Long> poolBytes() throws Exception {
+    return new ObjectMapper()
+        .readTree(ashlar("node", "list", "-o", "json")).findValues("totalBytes").stream()
+            .map(JsonNode::asLong)
+            .toList();
   }
 
   private Path releaseWithImage() throws Exception {
