@@ -17,7 +17,7 @@ spec:
   containers:
     - name: writer
       image: busybox:stable
-      command: [sh, -c, "while date >>/data/dates; do sync; sleep 1; done"]
+      command: [sh, -c, "while date >>/data/dates; do sync /data/dates; sleep 1; done"]
       volumeMounts:
         - {name: data, mountPath: /data}
   volumes:

@@ -26,7 +26,7 @@ spec:
             - |
               sums() { (cd "$1" && find . -type f -exec sha256sum {} + >"$2"); }
               cp -a /old/. /new/
-              sync
+              sync -f /new
               sums /old /tmp/old
               sums /new /tmp/new
               sort /tmp/old >/tmp/expected

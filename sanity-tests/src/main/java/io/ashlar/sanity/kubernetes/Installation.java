@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The chart, installed and taken out as the README says. */
@@ -31,8 +32,8 @@ final class Installation {
     install(kube.top());
   }
 
-  /** The chart of another source tree. */
-  void install(Path tree) throws IOException, InterruptedException {
+  /** The chart of a source tree, with values as for helm's {@code --set}. */
+  void install(Path tree, String... values) throws IOException, InterruptedException {
     long start = System.nanoTime();
     kube.helm(
         "install",
@@ -41,7 +42,8 @@ final class Installation {
         "--set",
         "node.tag=" + tag + "$(NODE_NAME)",
         "--set",
-        "pool.fileSize=6G");
+        Stream.concat(Stream.of("pool.fileSize=6G"), Stream.of(values))
+            .collect(Collectors.joining(",")));
     awaitReady();
     readySeconds = (System.nanoTime() - start) / 1e9;
     say(line("  ready %.1f s after helm install", readySeconds));

@@ -13,11 +13,10 @@ import org.junit.jupiter.api.Test;
 final class BackupScenarioTest extends KubernetesScenario {
   @Test
   void aMovedClaimIsBackedUpAndRestored() throws Exception {
-    ensureInstalled();
+
     // The nodes of the test cluster all see its directory.
     Path shared = Files.createDirectories(kube.onNode("shared", "/backup"));
-    installation.beginUpgrade("backup.hostPath=" + shared);
-    installation.awaitRollout();
+    installWith("backup.hostPath=" + shared);
     moveClaim();
     kube.kubectl("label", "pvc/new-data", "app=shop");
     kube.apply(
@@ -67,6 +66,15 @@ final class BackupScenarioTest extends KubernetesScenario {
     refuseAnotherNamespace(handle);
     kube.kubectl("delete", "pod/reader", "pvc/restored", "volumesnapshot/saved");
     await("the backup is deleted", () -> !kube.kubectl("get", "ashlarbackups").contains(handle));
+  }
+
+  private void installWith(String value) throws Exception {
+    if (kube.field("daemonset/ashlar-node", ".metadata.name").isEmpty()) {
+      installation.install(kube.top(), value);
+    } else {
+      installation.beginUpgrade(value);
+      installation.awaitRollout();
+    }
   }
 
   private void moveClaim() throws Exception {

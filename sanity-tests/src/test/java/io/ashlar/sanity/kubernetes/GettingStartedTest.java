@@ -18,7 +18,8 @@ final class GettingStartedTest extends KubernetesScenario {
     run("Watch a failover");
     String pod = kube.pods("app=writer").getFirst();
     String node = kube.field("pod/" + pod, ".spec.nodeName");
-    String synced = kube.kubectl("exec", pod, "--", "sh", "-c", "cat /data/dates; sync");
+    String synced =
+        kube.kubectl("exec", pod, "--", "sh", "-c", "cat /data/dates; sync /data/dates");
     kube.machine("poweroff", node);
     await("the node is NotReady", () -> !isReady(node));
     assertThat(run("See the result"))

@@ -3,6 +3,7 @@ package io.ashlar.sanity.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,20 +31,23 @@ final class MetadataLossTest extends KubernetesScenario {
     kube.kubectl("delete", "-f", crds);
 
     kube.kubectl("apply", "-f", crds);
-    kube.kubectl("rollout", "restart", "deployment/ashlar-controller");
-    installation.awaitRollout();
+    restartControllers();
     await(
         "the plan has searched every node",
-        () -> ashlar("cluster", "recover").contains(String.join(",", Kube.NODES)));
+        () ->
+            ashlar("cluster", "recover")
+                .contains("Searched the disks of: " + String.join(",", Kube.NODES)));
     assertThat(ashlar("cluster", "recover", "--yes", "--wait"))
         .contains("default/running", "default/secret", "recovered");
-    assertThat(ashlar("snapshot", "list")).isEqualTo(snapshots);
+
     kube.apply(ashlar("cluster", "recover", "--manifests", "--volume", id));
     kube.kubectl("scale", "deployment/secret", "--replicas=1");
     verify(secret);
     verify(running);
     running.verifyNoError();
     assertThat(secret.volume()).isEqualTo(id);
+    // Last, because the listing names the bound claims.
+    assertThat(ashlar("snapshot", "list")).isEqualTo(snapshots);
   }
 
   /** As with a rebuilt control plane: the volume stays, and its Kubernetes objects are gone. */
@@ -54,5 +58,16 @@ final class MetadataLossTest extends KubernetesScenario {
     kube.kubectl("scale", "deployment/" + writer.name(), "--replicas=0");
     kube.kubectl("delete", "pvc/" + writer.name(), volume, "--wait=false");
     await("the PersistentVolume is gone", () -> kube.field(volume, ".metadata.name").isEmpty());
+  }
+
+  /** A rollout is complete while its old pods still terminate, and one of them may lead. */
+  private void restartControllers() throws Exception {
+    String selector = "app.kubernetes.io/component=controller";
+    List<String> old = kube.pods(selector);
+    kube.kubectl("rollout", "restart", "deployment/ashlar-controller");
+    installation.awaitRollout();
+    await(
+        "the old controllers are gone",
+        () -> kube.pods(selector).stream().noneMatch(old::contains));
   }
 }
