@@ -29,6 +29,11 @@ final class SharedClaimTest extends KubernetesScenario {
   void clientsOnTwoNodesShareDataWhileTheServerMoves() throws Exception {
     program = LibNfs.build(kube.top());
     ensureInstalled();
+    await(
+        "every gateway runs",
+        () ->
+            kube.field("daemonset/ashlar-nfs-gateway", ".status.numberReady")
+                .equals(Integer.toString(Kube.NODES.size())));
     createClaim();
     for (String node : Kube.NODES) {
       startPod(node);
@@ -38,7 +43,10 @@ final class SharedClaimTest extends KubernetesScenario {
       client(node).writeEventually(node, 0, BATCH);
     }
     String server = volumes.node(volume);
-    assertThat(awaitEvent("shared", "NfsServerStarted")).contains(server);
+    assertThat(server).isIn(Kube.NODES);
+    await(
+        "an event names the server's node",
+        () -> events("shared", "NfsServerStarted").contains(server));
     await(
         "the pod runs, or an event says that the kernel lacks NFS",
         () ->
@@ -46,6 +54,7 @@ final class SharedClaimTest extends KubernetesScenario {
                 ? kube.field("pod/web-worker1", ".status.phase").equals("Running")
                 : events("web-worker1", "FailedMount").contains("no NFS 4.1 client"));
     anUnrelatedPodCannotMount(server);
+    volumes.awaitInSync(volume, "2/2", SETTLE.toSeconds());
     powerOff(server);
     kube.machine("start", server);
     cordon(volumes.node(volume));
@@ -112,14 +121,18 @@ final class SharedClaimTest extends KubernetesScenario {
     int blocks = BATCH;
     for (; !stopping; blocks += BATCH) {
       client(node).writeEventually(node, blocks, BATCH);
+      Thread.sleep(200); // every mount leaves a recovery record
     }
     return blocks;
   }
 
   private void cordon(String server) throws Exception {
     kube.kubectl("cordon", server);
-    await("the server has moved", () -> nodesOtherThan(server).contains(volumes.node(volume)));
-    kube.kubectl("uncordon", server);
+    try {
+      await("the server has moved", () -> nodesOtherThan(server).contains(volumes.node(volume)));
+    } finally {
+      kube.kubectl("uncordon", server);
+    }
     client(server).writeEventually("after", 1, 1);
     client(server).verify("after", 2);
   }

@@ -21,6 +21,9 @@ public record LibNfs(List<String> command, String export, int port) {
   private static final int BLOCK_BYTES = 4096;
   private static final long TIMEOUT_SECONDS = 120;
 
+  /** Covers a leader election, a fence and a full grace period on a busy machine. */
+  private static final long FAILOVER_SECONDS = 240;
+
   /** Compiles the client and returns its path. */
   public static String build(Path top) throws IOException, InterruptedException {
     String program = top + "/target/nfs-client";
@@ -65,7 +68,7 @@ public record LibNfs(List<String> command, String export, int port) {
         write(file, first, count);
         return;
       } catch (IOException unavailable) {
-        if (Report.secondsSince(start) > TIMEOUT_SECONDS) {
+        if (Report.secondsSince(start) > FAILOVER_SECONDS) {
           throw unavailable;
         }
         Thread.sleep(500);
