@@ -9,27 +9,45 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.sanity.cluster.CsiVolume;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Reports speed beside rclone, the size of an increment, and the node's memory, for incompressible
- * volumes of each size.
+ * Reports the speed of backup and restore, the size of an increment, and the node's CPU time and
+ * memory, for incompressible volumes of ascending sizes. The first size is compared with rclone.
  */
 @Tag("server")
 final class BackupBenchmark {
   private static final int WARM_UP_MIB = 256;
+  private static final int REPEATS = Integer.getInteger("ashlar.repeats", 1);
+  private static final List<Integer> SIZES =
+      Stream.of(System.getProperty("ashlar.mebibytes", "1024").split(","))
+          .map(Integer::valueOf)
+          .toList();
+
+  /** Random data in which each MiB carries its offset and checksum. */
+  private static final String FILL =
+      "fio --name=fill --rw=write --bs=1M --direct=1 --ioengine=libaio --iodepth=4 --verify=crc32c"
+          + " --verify_state_save=0 --filename=%s --size=%dM";
 
   @TempDir Path work;
   private Site site;
+
+  /** One transfer; CPU time and resident memory are the node daemon's. */
+  private record Sample(double seconds, double cpuSeconds, long beforeMib, long peakMib) {}
+
+  private interface Transfer {
+    void run(int repeat) throws Exception;
+  }
 
   @AfterEach
   void destroy() throws Exception {
@@ -38,109 +56,175 @@ final class BackupBenchmark {
     }
   }
 
-  static Stream<Integer> sizes() {
-    return Stream.of(System.getProperty("ashlar.mebibytes", "1024").split(","))
-        .map(Integer::valueOf);
-  }
-
-  @ParameterizedTest
-  @MethodSource("sizes")
-  void measure(int mebibytes) throws Exception {
-    site = new Site(work, "bench", 1, "--disk-size", (mebibytes * 5 / 4 + 2048) + "M");
+  @Test
+  void measure() throws Exception {
+    int mostMib = Math.max(SIZES.getLast(), SIZES.getFirst() * REPEATS);
+    site = new Site(work, "bench", 1, "--disk-size", (mostMib * 5 / 4 + 2048) + "M");
     site.startS3();
     site.target("bench", "--rate 0");
-    round("warm-up", Math.min(WARM_UP_MIB, mebibytes));
-    round("measured", mebibytes);
+    new Round("warm-up", Math.min(WARM_UP_MIB, SIZES.getFirst()), 1, true).run();
+    for (int i = 0; i < SIZES.size(); i++) {
+      new Round("round-" + (i + 1), SIZES.get(i), i == 0 ? REPEATS : 1, i == 0).run();
+    }
   }
 
-  private void round(String name, int mebibytes) throws Exception {
-    Path file = work.resolve("data");
-    Site.shell("head -c %dM /dev/urandom >%s; sync %s", mebibytes, file, file);
-    String checksum = Site.shell("cksum <%s", file);
-    double upload = seconds(() -> site.s3.rclone("copyto " + file + " s3:rclone/data"));
-    Files.delete(file);
-    double download =
-        seconds(() -> site.s3.rclone("copyto s3:rclone/data " + file + " && sync " + file));
-    site.s3.rclone("purge s3:rclone");
+  /** One volume, from its creation until its restored copies are deleted. */
+  private final class Round {
+    private final String name;
+    private final int mebibytes;
+    private final int repeats;
+    private final boolean withRclone;
+    private final Path file = work.resolve("data");
 
-    CsiVolume.create(site.cluster, name, (long) mebibytes * Site.MIB, 0, CsiVolume.BLOCK);
-    CsiVolume volume = site.mount(name, CsiVolume.BLOCK, Map.of());
-    site.onNode("dd if=%s of=%s bs=1M oflag=direct conv=fsync", file, volume.target("node1"));
-    Files.delete(file);
-    long before = memoryMib("VmRSS");
-    double backup = backUp(name, name);
-    long peak = memoryMib("VmHWM");
-    site.onNode(
-        "fio --name=change --filename=%s --rw=randwrite --bs=4k --direct=1 --refill_buffers"
-            + " --end_fsync=1 --number_ios=%d",
-        volume.target("node1"), mebibytes * 256 / 100);
-    backUp(name, name + "-next");
-    double share =
-        100.0
-            * site.get("/backups/" + name + "-next").path("uploadedBytes").asLong()
-            / Site.MIB
-            / mebibytes;
+    Round(String name, int mebibytes, int repeats, boolean withRclone) {
+      this.name = name;
+      this.mebibytes = mebibytes;
+      this.repeats = repeats;
+      this.withRclone = withRclone;
+    }
+
+    void run() throws Exception {
+      awaitSpace();
+      CsiVolume.create(site.cluster, name, (long) mebibytes * Site.MIB, 0, CsiVolume.BLOCK);
+      CsiVolume source = site.mount(name, CsiVolume.BLOCK, Map.of());
+      site.onNode(FILL + " --do_verify=0 --end_fsync=1", source.target("node1"), mebibytes);
+      if (withRclone) {
+        site.onNode("dd if=%s of=%s bs=1M iflag=direct conv=fsync", source.target("node1"), file);
+      }
+      compare(
+          "full backup",
+          i -> backUp(name + "-" + i, true),
+          i -> site.s3.rclone("copyto %s s3:backups/rclone/%s-%d".formatted(file, name, i)));
+      backUpIncrement(source);
+      delete(source);
+
+      awaitSpace();
+      compare(
+          "restore",
+          i -> job("/restores", Map.of("name", name + "-" + i, "backup", name + "-" + i), "done"),
+          i ->
+              site.s3.rclone(
+                  "copyto s3:backups/rclone/%s-%d %s.copy && sync %3$s.copy"
+                      .formatted(name, i, file)));
+      Files.deleteIfExists(file);
+      for (int i = 0; i < repeats; i++) {
+        CsiVolume copy = site.mount(name + "-" + i, CsiVolume.BLOCK, Map.of());
+        assertThat(site.onNode(FILL + " --verify_only", copy.target("node1"), mebibytes))
+            .contains("err= 0", "issued rwts: total=" + mebibytes + ",");
+        delete(copy);
+      }
+    }
+
+    /** The two alternate, so that a slow minute of the machine affects both. */
+    private void compare(String what, Transfer ashlar, Transfer rclone) throws Exception {
+      List<Sample> ours = new ArrayList<>();
+      List<Sample> theirs = new ArrayList<>();
+      for (int i = 0; i < repeats; i++) {
+        ours.add(sample(ashlar, i));
+        if (withRclone) {
+          theirs.add(sample(rclone, i));
+          Files.deleteIfExists(Path.of(file + ".copy"));
+        }
+      }
+      double rate = mebibytes / median(ours, Sample::seconds);
+      report(
+          line(
+              "%s %.0f MiB/s (median of %d), node CPU %.2f s/GiB, RSS %.0f MiB before, peak %.0f"
+                  + " MiB",
+              what,
+              rate,
+              repeats,
+              median(ours, Sample::cpuSeconds) * 1024 / mebibytes,
+              median(ours, Sample::beforeMib),
+              median(ours, Sample::peakMib)));
+      if (withRclone) {
+        double reference = mebibytes / median(theirs, Sample::seconds);
+        report(line("%s reaches %.2f of rclone's %.0f MiB/s", what, rate / reference, reference));
+      }
+    }
+
+    private void backUpIncrement(CsiVolume source) throws Exception {
+      site.onNode(
+          "fio --name=change --filename=%s --rw=randwrite --bs=4k --direct=1 --refill_buffers"
+              + " --end_fsync=1 --number_ios=%d",
+          source.target("node1"), mebibytes * 256 / 100);
+      double seconds = sample(_ -> backUp(name + "-next", false), 0).seconds();
+      long uploaded = site.get("/backups/" + name + "-next").path("uploadedBytes").asLong();
+      report(
+          line(
+              "a random change of 1 %% uploads %.2f %% in %.1f s",
+              100.0 * uploaded / Site.MIB / mebibytes, seconds));
+    }
+
+    private void backUp(String backup, boolean full) throws Exception {
+      job(
+          "/backups",
+          Map.of("name", backup, "target", "bench", "volumes", List.of(name), "full", full),
+          "ready");
+    }
+
+    private void awaitSpace() throws Exception {
+      await(
+          "the space of deleted volumes is free",
+          () ->
+              site.cluster.metric("node1", "ashlar_pool_free_bytes", "default").orElse(0)
+                  > (double) repeats * mebibytes * Site.MIB);
+    }
+
+    private void report(String figures) {
+      say(line("backup: %s, %d MiB: %s", name, mebibytes, figures));
+    }
+  }
+
+  private static void delete(CsiVolume volume) throws Exception {
     volume.unmount("node1");
     volume.detach("node1");
     volume.delete();
-    await(
-        "the volume's space is free",
-        () ->
-            site.cluster.metric("node1", "ashlar_pool_free_bytes", "default").orElse(0)
-                > (double) mebibytes * Site.MIB);
-
-    double restore = job("/restores", Map.of("name", name + "-copy", "backup", name), "done");
-    say(
-        line(
-            "backup: %s, %d MiB: full %.0f MiB/s (%.2f of rclone), restore %.0f MiB/s (%.2f of"
-                + " rclone), 1 %% changed uploads %.2f %%",
-            name,
-            mebibytes,
-            mebibytes / backup,
-            upload / backup,
-            mebibytes / restore,
-            download / restore,
-            share));
-    say(
-        line(
-            "backup: node RSS %d MiB before, peak %d MiB after the backup, %d MiB after the"
-                + " restore",
-            before, peak, memoryMib("VmHWM")));
-    assertThat(
-            site.onNode(
-                "dd if=%s bs=1M iflag=direct status=none | cksum",
-                site.mount(name + "-copy", CsiVolume.BLOCK, Map.of()).target("node1")))
-        .isEqualTo(checksum);
   }
 
-  private double backUp(String volume, String name) throws Exception {
-    return job(
-        "/backups", Map.of("name", name, "target", "bench", "volumes", List.of(volume)), "ready");
-  }
-
-  private double job(String collection, Map<String, ?> request, String done) throws Exception {
+  private void job(String collection, Map<String, ?> request, String done) throws Exception {
     long start = System.nanoTime();
-    JsonNode response = site.post(collection, request);
-    String state;
+    await(
+        "the request is accepted",
+        () -> {
+          JsonNode response = site.post(collection, request);
+          assertThat(response.path("code").asText()).as("%s", response).isIn("", "in-progress");
+          return !response.has("code");
+        });
+    JsonNode job;
     do {
-      Thread.sleep(200);
-      state = site.field(collection + "/" + request.get("name"), "state");
-    } while (state.matches("pending|running|restoring")
+      Thread.sleep(150);
+      job = site.get(collection + "/" + request.get("name"));
+    } while (job.path("state").asText().matches("pending|running|restoring")
         && System.nanoTime() - start < TimeUnit.MINUTES.toNanos(15));
-    assertThat(state).as("%s", response).isEqualTo(done);
-    return (System.nanoTime() - start) / 1e9;
+    assertThat(job.path("state").asText()).as("%s", job).isEqualTo(done);
   }
 
-  private long memoryMib(String field) throws Exception {
-    return Long.parseLong(
-            Site.shell(
-                "awk '/^%s/ {print $2}' /proc/%d/status", field, site.cluster.daemon("node1")))
+  private Sample sample(Transfer transfer, int repeat) throws Exception {
+    long daemon = site.cluster.daemon("node1");
+    // The server's writeback of one transfer must not slow the next. The 5 resets VmHWM.
+    Site.shell("sync %s/s3/*.dat; echo 5 >/proc/%d/clear_refs", work, daemon);
+    long before = memoryMib(daemon, "VmRSS");
+    Duration cpu = cpu(daemon);
+    long start = System.nanoTime();
+    transfer.run(repeat);
+    return new Sample(
+        (System.nanoTime() - start) / 1e9,
+        cpu(daemon).minus(cpu).toMillis() / 1e3,
+        before,
+        memoryMib(daemon, "VmHWM"));
+  }
+
+  private static Duration cpu(long process) {
+    return ProcessHandle.of(process).flatMap(it -> it.info().totalCpuDuration()).orElseThrow();
+  }
+
+  private static long memoryMib(long process, String field) throws Exception {
+    return Long.parseLong(Site.shell("awk '/^%s/ {print $2}' /proc/%d/status", field, process))
         >> 10;
   }
 
-  private static double seconds(Callable<?> action) throws Exception {
-    long start = System.nanoTime();
-    action.call();
-    return (System.nanoTime() - start) / 1e9;
+  private static double median(List<Sample> samples, ToDoubleFunction<Sample> figure) {
+    return samples.stream().mapToDouble(figure).sorted().toArray()[samples.size() / 2];
   }
 }
