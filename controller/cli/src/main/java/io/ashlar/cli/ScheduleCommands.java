@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code ashlar schedule}. */
 @Command(
@@ -14,12 +13,12 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = "Manages recurring snapshots and backups.",
     subcommands = {
-      ScheduleCommands.Listing.class,
-      ScheduleCommands.Get.class,
+      NamedResource.Listing.class,
+      NamedResource.Get.class,
       ScheduleCommands.Put.class,
       ScheduleCommands.Delete.class
     })
-final class ScheduleCommands {
+final class ScheduleCommands extends NamedResource {
   private static final View VIEW =
       FieldsView.of(
           "NAME=/name",
@@ -30,45 +29,15 @@ final class ScheduleCommands {
           "NEXT=/nextRunAt",
           "MESSAGE=/message");
 
-  private ScheduleCommands() {}
-
-  private static String path(String name) {
-    return "/schedules/" + Api.part(name);
-  }
-
-  @Command(name = "list", mixinStandardHelpOptions = true, description = "Lists schedules.")
-  static final class Listing extends Verb {
-    @Override
-    void run(Api api) throws Failure, InterruptedException {
-      print(api.get("/schedules"), VIEW);
-    }
-  }
-
-  @Command(name = "get", mixinStandardHelpOptions = true, description = "Shows one schedule.")
-  static final class Get extends Verb {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
-    private String name;
-
-    @Override
-    void run(Api api) throws Failure, InterruptedException {
-      print(api.get(path(name)), VIEW);
-    }
+  ScheduleCommands() {
+    super("schedule", "/schedules", VIEW);
   }
 
   @Command(
       name = "delete",
       mixinStandardHelpOptions = true,
       description = "Deletes a schedule. Its snapshots and backups stay.")
-  static final class Delete extends Verb {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
-    private String name;
-
-    @Override
-    void run(Api api) throws Failure, InterruptedException {
-      var _ = api.ask("DELETE", path(name), null);
-      out().println("schedule " + name + " is deleted");
-    }
-  }
+  static final class Delete extends Removal {}
 
   @Command(
       name = "set",
@@ -78,9 +47,7 @@ final class ScheduleCommands {
         "Example: ashlar schedule set nightly --cron '30 2 * * *' --namespace shop --target offsite"
             + " --keep 14"
       })
-  static final class Put extends Verb {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
-    private String name;
+  static final class Put extends ObjectVerb {
 
     @Option(
         names = "--cron",
@@ -139,7 +106,7 @@ final class ScheduleCommands {
               .put("keep", keep)
               .put("suspend", suspend);
       volumes.forEach(spec.putArray("volumes")::add);
-      print(api.ask("PUT", path(name), spec), VIEW);
+      print(api.ask("PUT", resource.path(name), spec), VIEW);
     }
   }
 }

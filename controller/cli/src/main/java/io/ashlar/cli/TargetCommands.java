@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
 
 /** {@code ashlar backup target}. */
 @Command(
@@ -16,13 +17,13 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = "Manages the buckets and directories that hold backups.",
     subcommands = {
-      TargetCommands.Listing.class,
-      TargetCommands.Get.class,
+      NamedResource.Listing.class,
+      NamedResource.Get.class,
       TargetCommands.Put.class,
       TargetCommands.Sync.class,
       TargetCommands.Delete.class
     })
-final class TargetCommands {
+final class TargetCommands extends NamedResource {
   private static final View VIEW =
       FieldsView.of(
           "NAME=/name",
@@ -31,49 +32,25 @@ final class TargetCommands {
           "STATE=/state",
           "MESSAGE=/message");
 
-  private TargetCommands() {}
-
-  private static String path(String name) {
-    return "/backup-targets/" + Api.part(name);
-  }
-
-  @Command(name = "list", mixinStandardHelpOptions = true, description = "Lists targets.")
-  static final class Listing extends Verb {
-    @Override
-    void run(Api api) throws Failure, InterruptedException {
-      print(api.get("/backup-targets"), VIEW);
-    }
-  }
-
-  @Command(name = "get", mixinStandardHelpOptions = true, description = "Shows one target.")
-  static final class Get extends Verb {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
-    private String name;
-
-    @Override
-    void run(Api api) throws Failure, InterruptedException {
-      print(api.get(path(name)), VIEW);
-    }
+  TargetCommands() {
+    super("target", "/backup-targets", VIEW);
   }
 
   @Command(
       name = "delete",
       mixinStandardHelpOptions = true,
       description = "Deletes a target. Its backups stay in the bucket or directory.")
-  static final class Delete extends Verb {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
-    private String name;
-
-    @Override
-    void run(Api api) throws Failure, InterruptedException {
-      var _ = api.ask("DELETE", path(name), null);
-      out().println("target " + name + " is deleted");
-    }
-  }
+  static final class Delete extends Removal {}
 
   abstract static class TargetVerb extends JobVerb {
-    final void await(Api api, String name) throws Failure, InterruptedException {
-      JsonNode target = follow(api, path(name), "listing", it -> is(it, "state", "pending"));
+    @ParentCommand NamedResource resource;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
+    String name;
+
+    final void await(Api api) throws Failure, InterruptedException {
+      JsonNode target =
+          follow(api, resource.path(name), "listing", it -> is(it, "state", "pending"));
       if (is(target, "state", "unavailable")) {
         throw failure(
             "target " + name + " is saved, but unavailable",
@@ -93,8 +70,6 @@ final class TargetCommands {
             + " ashlar-backup"
       })
   static final class Put extends TargetVerb {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
-    private String name;
 
     @Parameters(
         index = "1",
@@ -175,8 +150,8 @@ final class TargetCommands {
             "cannot read " + ca + ": " + unreadable,
             "Give --endpoint-ca a PEM file.");
       }
-      var _ = api.ask("PUT", path(name), spec);
-      await(api, name);
+      var _ = api.ask("PUT", resource.path(name), spec);
+      await(api);
     }
   }
 
@@ -185,13 +160,11 @@ final class TargetCommands {
       mixinStandardHelpOptions = true,
       description = "Checks a target and rereads its list of backups now.")
   static final class Sync extends TargetVerb {
-    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
-    private String name;
 
     @Override
     void run(Api api) throws Failure, InterruptedException {
-      var _ = api.ask("POST", path(name) + "/sync", null);
-      await(api, name);
+      var _ = api.ask("POST", resource.path(name) + "/sync", null);
+      await(api);
     }
   }
 }
