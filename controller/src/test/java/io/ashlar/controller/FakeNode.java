@@ -157,7 +157,8 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
             : call -> {};
   }
 
-  private void register() {
+  /** Synchronized, so that a heartbeat cannot register an outdated feature level last. */
+  private synchronized void register() {
     RegisterRequest request =
         RegisterRequest.newBuilder()
             .setNodeId(id)
