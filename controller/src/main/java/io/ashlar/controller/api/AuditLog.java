@@ -45,7 +45,12 @@ record AuditLog(EventLog events) {
           "now",
           "force",
           "cron",
-          "keep");
+          "keep",
+          "suspend",
+          "namespace",
+          "selector",
+          "allowCrossNamespaceRestore",
+          "lostNodes");
 
   static void noteBody(Context exchange, ObjectNode body) {
     exchange.attribute(BODY, " " + body.retain(FIELDS));

@@ -23,7 +23,8 @@ import java.util.regex.Pattern;
 
 /** Takes the snapshots that backups read, and deletes them once no backup or standby needs them. */
 final class BackupSnapshots {
-  private static final Pattern OURS = Pattern.compile("backup-[0-9a-f]{16}(@vol-.*)?");
+  private static final Pattern OURS =
+      Pattern.compile(BackupRecord.SNAPSHOT_PREFIX + "[0-9a-f]{16}(@vol-.*)?");
   private static final Duration GROUP_TIMEOUT = Duration.ofMinutes(2);
 
   private final BackupContext context;

@@ -57,7 +57,7 @@ public record Backups(BackupContext context) {
               request,
               volume,
               created.isEmpty()
-                  ? "backup-" + context.randomId()
+                  ? BackupRecord.SNAPSHOT_PREFIX + context.randomId()
                   : created.getFirst().manifest().group()));
     }
     return created;
@@ -163,6 +163,17 @@ public record Backups(BackupContext context) {
                   ? now
                   : now.with(Verification.RUNNING).withProgress(0, 0);
             });
+  }
+
+  void verifyUnlessDamaged(String id) {
+    context
+        .catalog()
+        .update(
+            id,
+            now ->
+                now.good() && !now.busy()
+                    ? now.with(Verification.RUNNING).withProgress(0, 0)
+                    : now);
   }
 
   static void requireReady(BackupRecord backup) {

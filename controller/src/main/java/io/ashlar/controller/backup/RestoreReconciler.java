@@ -81,6 +81,11 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
                         new Restores(context)
                             .job(volume, context.secret(restore.source().keySecret())));
     Restore.Applying was = restore.applying().orElseThrow();
+    if (status.getState() == JobStatus.State.DAMAGED
+        && !restore.attempt().message().contains(status.getMessage())) {
+      // Once for each finding. Otherwise later backups would inherit the damage.
+      new Backups(context).verifyUnlessDamaged(was.backup());
+    }
     Restore further =
         restore.with(
             new Restore.Applying(

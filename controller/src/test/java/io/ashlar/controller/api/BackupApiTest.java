@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.backup.Manifest;
+import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.JobStatus.State;
 import io.ashlar.controller.FakeMover;
 import io.ashlar.controller.TestCluster;
@@ -117,6 +118,9 @@ final class BackupApiTest {
         .contains("incomplete");
     assertThat(ask("POST", "/restores/a-copy/promote", "{'force':true}").text("detail"))
         .contains("incomplete");
+    // The request of 'volume unmount'.
+    assertThat(ask("DELETE", "/volumes/a-copy/attachments/node-1?force=true", "").text("detail"))
+        .contains("incomplete");
     assertThat(mover.manifests).containsKey(backup);
 
     letJobsSucceed();
@@ -158,6 +162,33 @@ final class BackupApiTest {
   }
 
   @Test
+  void damageThatARestoreFindsIsNotInherited() throws Exception {
+    volume("e");
+    backUp("e1", "e");
+    mover.outcome = job -> job.hasBackup() ? State.DONE : State.DAMAGED;
+    ok("POST", "/restores", "{'name':'e-copy','backup':'e1'}");
+    awaitField("/backups/e1", "verification", "damaged");
+    assertThat(ask("DELETE", "/volumes/e-copy", "").status()).isNotEqualTo(404);
+    awaitField("/volumes/e-copy", "code", "not-found");
+    backUp("e2", "e");
+    assertThat(mover.started)
+        .filteredOn(JobSpec::hasBackup)
+        .last()
+        .matches(job -> job.getBackup().getParent().isEmpty());
+  }
+
+  @Test
+  void aUsersSnapshotNamedAfterATimestampIsKept() throws Exception {
+    String name = "backup-1767225600000000";
+    volume("f");
+    ok("POST", "/snapshots", "{'name':'%s','volume':'f'}".formatted(name));
+    backUp("f1", "f");
+    ok("DELETE", "/backups/f1", "");
+    await(() -> snapshots("f").stream().allMatch(name::equals));
+    assertThat(snapshots("f")).containsExactly(name);
+  }
+
+  @Test
   void aSnapshotScheduleExpiresOnlyItsOwn() throws Exception {
     volume("d");
     ok("POST", "/snapshots", "{'name':'often-manual','volume':'d'}");
@@ -167,6 +198,14 @@ final class BackupApiTest {
     await(() -> !snapshots("d").contains(first));
     assertThat(snapshots("d")).hasSizeGreaterThan(1).contains("often-manual");
     ok("DELETE", "/schedules/often", "");
+  }
+
+  @Test
+  void liftingNamespaceIsolationIsAudited() throws Exception {
+    ok("PUT", "/backup-targets/nfs", "{'url':'file:///backup','allowCrossNamespaceRestore':true}");
+    awaitField("/backup-targets/nfs", "state", "available");
+    assertThat(api.get("/events").body().findValuesAsText("message"))
+        .anyMatch(it -> it.contains("\"allowCrossNamespaceRestore\":true"));
   }
 
   @ParameterizedTest

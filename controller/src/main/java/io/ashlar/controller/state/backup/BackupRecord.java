@@ -24,6 +24,10 @@ public record BackupRecord(
     @StoredAs("doneBytes") long doneBytes,
     @StoredAs("totalBytes") long totalBytes)
     implements Indexed {
+
+  /** With 16 hex digits, names a snapshot that is deleted once no backup or standby needs it. */
+  public static final String SNAPSHOT_PREFIX = "ashlar-backup-";
+
   /** PENDING lasts until the snapshot is taken. */
   public enum Phase {
     PENDING,

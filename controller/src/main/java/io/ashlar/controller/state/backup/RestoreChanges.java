@@ -127,7 +127,10 @@ public final class RestoreChanges {
   public static Optional<String> fallbackName(VolumeRecord volume) {
     return unfinished(volume)
         .flatMap(Restore::applied)
-        .map(it -> "backup-" + Sha256.hex(volume.id() + it.backup()).substring(0, 16));
+        .map(
+            it ->
+                BackupRecord.SNAPSHOT_PREFIX
+                    + Sha256.hex(volume.id() + it.backup()).substring(0, 16));
   }
 
   /** Gives up a half-applied backup. Without a fallback snapshot, the volume holds no backup. */
