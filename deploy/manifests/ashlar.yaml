@@ -341,7 +341,7 @@ metadata:
   name: ashlarvolumes.ashlar.io
   annotations:
     # Raise with every change: the controllers apply a definition only if it is newer.
-    ashlar.io/definition-revision: "3"
+    ashlar.io/definition-revision: "4"
 spec:
   group: ashlar.io
   scope: Cluster
@@ -364,6 +364,8 @@ spec:
         - {name: State, type: string, jsonPath: .status.state}
         - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
         - {name: Claim, type: string, jsonPath: .status.claim}
+        - {name: Used, type: string, jsonPath: .status.used}
+        - {name: Stored, type: string, jsonPath: .status.stored}
         - {name: Id, type: string, jsonPath: .status.id, priority: 1}
         - {name: Mode, type: string, jsonPath: .spec.failureMode.kind, priority: 1}
         - {name: Compression, type: string, jsonPath: .spec.compression, priority: 1}
@@ -401,6 +403,10 @@ spec:
               properties:
                 id: {type: string, description: CSI volume id}
                 size: {type: string}
+                used: {type: string}
+                stored: {type: string}
+                usedBytes: {type: integer, format: int64, description: written data; refreshed when it has changed by 5 %}
+                storedBytes: {type: integer, format: int64, description: the same in one replica after compression}
                 claim: {type: string, description: namespace/name of its current or last PersistentVolumeClaim}
                 copies: {type: string, description: copies in sync of those wanted}
                 node: {type: string, description: where it is attached}

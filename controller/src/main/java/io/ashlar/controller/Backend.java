@@ -12,12 +12,14 @@ import io.ashlar.controller.nodes.VolumeHealthView;
 import io.ashlar.controller.orchestrator.ClaimUsers;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.VolumeUsage;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.LeaderElection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /** Where a controller keeps what it shares with others, and what it can ask there. */
 interface Backend extends AutoCloseable {
@@ -42,6 +44,9 @@ interface Backend extends AutoCloseable {
   default BiConsumer<String, HealthReport> showHealth(VolumeHealthView health) {
     return (_, _) -> {};
   }
+
+  /** For a store that users read directly: refreshes the space usage that it shows, by key. */
+  default void showUsage(Supplier<Map<String, VolumeUsage>> samples) {}
 
   /** Empty where the key could only be kept beside the records that it protects. */
   default Optional<ClusterKeyStore> clusterKeyStore(String name) {

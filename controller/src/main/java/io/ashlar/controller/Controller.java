@@ -149,7 +149,8 @@ public final class Controller implements AutoCloseable {
     Periodic periodic = part(new Periodic());
     periodic.every(TICK, "caches", metadata::reloadStaleCaches);
     periodic.every(TICK.multipliedBy(2), "feature-level", negotiation::step);
-    Supervision supervision = new Supervision(cluster, backend, config.automation(), clock);
+    NodeStats stats = new NodeStats(agents::channelTo);
+    Supervision supervision = new Supervision(cluster, backend, stats, config.automation(), clock);
     supervision.observe(periodic);
     Supplier<List<String>> controllers = controllers(config, metadata);
     NodesService nodesService =
@@ -219,7 +220,7 @@ public final class Controller implements AutoCloseable {
             trust,
             () -> status(features, negotiation, metadata),
             agents::channelTo,
-            new NodeStats(agents::channelTo),
+            stats,
             reports,
             backend.orchestrator().map(Orchestrator::claims),
             backend.claimUsers(),

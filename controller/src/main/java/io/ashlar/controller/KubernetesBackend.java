@@ -21,6 +21,7 @@ import io.ashlar.controller.nodes.VolumeHealthView;
 import io.ashlar.controller.orchestrator.ClaimUsers;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.VolumeUsage;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.LeaderElection;
 import io.ashlar.controller.store.kubernetes.CrdInstaller;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /** Controllers in a Kubernetes cluster: its API. */
 final class KubernetesBackend implements Backend {
@@ -84,6 +86,11 @@ final class KubernetesBackend implements Backend {
   public BiConsumer<String, HealthReport> showHealth(VolumeHealthView health) {
     store.judgeHealthBy(health::of);
     return store::refreshStatus;
+  }
+
+  @Override
+  public void showUsage(Supplier<Map<String, VolumeUsage>> samples) {
+    store.refreshUsage(samples.get());
   }
 
   @Override

@@ -19,6 +19,7 @@ import io.ashlar.controller.share.ServerLoss;
 import io.ashlar.controller.share.ShareReconciler;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.telemetry.EventLog;
+import io.ashlar.controller.telemetry.NodeStats;
 import io.ashlar.env.Clock;
 import java.time.Duration;
 import java.util.Map;
@@ -35,6 +36,7 @@ final class Supervision {
   private final EventLog eventLog;
   private final Events events;
   private final BiConsumer<String, HealthReport> status;
+  private final Runnable usage;
   private final RolloutGate rollouts;
   private final boolean rebalance;
 
@@ -42,13 +44,18 @@ final class Supervision {
   private final Optional<NodeLossDetector> detector;
 
   Supervision(
-      Cluster cluster, Backend backend, ControllerConfig.Automation automation, Clock clock) {
+      Cluster cluster,
+      Backend backend,
+      NodeStats stats,
+      ControllerConfig.Automation automation,
+      Clock clock) {
     this.cluster = cluster;
     this.clock = clock;
     orchestrator = backend.orchestrator();
     eventLog = new EventLog(orchestrator.map(Orchestrator::events));
     events = new Events(Optional.of(eventLog));
     status = backend.showHealth(cluster.health());
+    usage = () -> backend.showUsage(() -> stats.usageOf(cluster.volumes().cached().all()));
     rollouts = new RolloutGate(cluster, clock);
     rebalance = automation.rebalance();
     detector =
@@ -79,6 +86,7 @@ final class Supervision {
         TICK.multipliedBy(5), "rebalance", new Rebalancer(cluster, events, clock, rebalance)::step);
     term.every(
         TICK.multipliedBy(5), "parameter-warnings", new ParameterWarnings(cluster, events)::step);
+    term.every(TICK.multipliedBy(30), "usage", usage);
     term.every(TICK, "pool-warnings", new PoolWarnings(cluster.nodes(), events, clock)::step);
     term.every(TICK, "recovery-catalog", new CatalogPublisher(cluster, events)::step);
     leadShares(term);

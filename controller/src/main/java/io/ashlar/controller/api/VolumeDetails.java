@@ -7,13 +7,12 @@ import io.ashlar.controller.nodes.NodeAgents;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
-import io.ashlar.model.Member;
+import io.ashlar.controller.telemetry.NodeStats;
 import io.ashlar.model.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** What records do not say about some volumes, gathered once for one response. */
 final class VolumeDetails {
@@ -61,13 +60,8 @@ final class VolumeDetails {
         .or(() -> Optional.ofNullable(peerProblems.get().get(key)));
   }
 
-  /** Of the first in-sync replica whose node responded. */
   Optional<ReplicaUsage> usage(VolumeRecord volume) {
-    return volume.membership().members().stream()
-        .filter(Member::inSync)
-        .flatMap(member -> Stream.ofNullable(stats.get(member.node())))
-        .flatMap(node -> Stream.ofNullable(node.getReplicasMap().get(volume.id().value())))
-        .findFirst();
+    return NodeStats.usage(volume, stats);
   }
 
   List<NodeAgents.Resync> resyncs(VolumeRecord volume) {

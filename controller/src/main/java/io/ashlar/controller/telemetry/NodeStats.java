@@ -3,12 +3,19 @@ package io.ashlar.controller.telemetry;
 import io.ashlar.control.v1.NodeStatsGrpc;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.control.v1.NodeStatsRequest;
+import io.ashlar.control.v1.ReplicaUsage;
 import io.ashlar.controller.nodes.NodeChannels;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeUsage;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.grpc.StatusRuntimeException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +33,34 @@ public final class NodeStats {
   /** Omits nodes that are unreachable, slow, or run the first release. */
   public Map<NodeId, NodeStatsReply> of(List<NodeId> nodes) {
     return samples.get(nodes);
+  }
+
+  /** Of the first in-sync replica whose node responded. */
+  public static Optional<ReplicaUsage> usage(
+      VolumeRecord volume, Map<NodeId, NodeStatsReply> stats) {
+    return volume.membership().members().stream()
+        .filter(Member::inSync)
+        .flatMap(member -> Stream.ofNullable(stats.get(member.node())))
+        .flatMap(node -> Stream.ofNullable(node.getReplicasMap().get(volume.id().value())))
+        .findFirst();
+  }
+
+  /** By key, with one request to each node. */
+  public Map<String, VolumeUsage> usageOf(List<Versioned<VolumeRecord>> volumes) {
+    Map<NodeId, NodeStatsReply> stats =
+        of(
+            volumes.stream()
+                .flatMap(it -> it.value().membership().members().stream())
+                .map(Member::node)
+                .distinct()
+                .toList());
+    Map<String, VolumeUsage> all = new HashMap<>();
+    for (Versioned<VolumeRecord> volume : volumes) {
+      usage(volume.value(), stats)
+          .ifPresent(
+              it -> all.put(volume.key(), new VolumeUsage(it.getUsedBytes(), it.getStoredBytes())));
+    }
+    return all;
   }
 
   public void invalidate(NodeId node) {

@@ -59,6 +59,8 @@ final class BackupScenarioTest extends KubernetesScenario {
             "volumesnapshotcontent/"
                 + kube.field("volumesnapshot/saved", ".status.boundVolumeSnapshotContentName"),
             ".status.snapshotHandle");
+    String source = kube.field("pvc/new-data", ".spec.volumeName");
+    await("kubectl shows the usage", () -> !volumes.field(source, ".status.used").isEmpty());
     kube.kubectl("delete", "pvc/new-data");
     kube.makeClass("at-once", "ext4");
     restore(kube.field("volumesnapshot/saved", ".metadata.namespace"));

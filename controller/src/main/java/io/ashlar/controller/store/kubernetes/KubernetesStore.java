@@ -5,6 +5,7 @@ import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeUsage;
 import io.ashlar.controller.store.ClusterStore;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceList;
@@ -179,10 +180,21 @@ public final class KubernetesStore implements ClusterStore {
   /** Rewrites a mirrored volume unchanged if its status shows another health. */
   public void refreshStatus(String key, HealthReport health) {
     if (volumeText.isOutdated(key, health)) {
-      get(Collection.VOLUMES, key)
-          .ifPresent(
-              entry -> compareAndSet(Collection.VOLUMES, key, entry.revision(), entry.value()));
+      rewriteVolume(key);
     }
+  }
+
+  /**
+   * Rewrites a few mirrored volumes unchanged, if their status is far from these samples, by key.
+   */
+  public void refreshUsage(Map<String, VolumeUsage> samples) {
+    volumeText.usage.refresh(samples, this::rewriteVolume);
+  }
+
+  private void rewriteVolume(String key) {
+    get(Collection.VOLUMES, key)
+        .ifPresent(
+            entry -> compareAndSet(Collection.VOLUMES, key, entry.revision(), entry.value()));
   }
 
   /** A change that the API server refuses because of the revision has certainly not happened. */

@@ -2,6 +2,7 @@ package io.ashlar.controller.store.kubernetes;
 
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.RecordCodec;
+import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSummary;
 import io.ashlar.controller.state.VolumeSummary.State;
@@ -21,6 +22,8 @@ final class VolumeText implements StatusText {
   /** What each resource shows now, by key. */
   private final Map<String, Shown> shown = new ConcurrentHashMap<>();
 
+  final UsageText usage = new UsageText();
+
   private volatile Function<VolumeRecord, HealthReport> health =
       record -> HealthReport.of(record, _ -> true, List.of());
 
@@ -32,11 +35,13 @@ final class VolumeText implements StatusText {
   }
 
   void seen(String key, GenericKubernetesResource resource) {
+    usage.seen(key, resource);
     shown.put(key, new Shown(resource.get("status", "copies"), resource.get("status", "message")));
   }
 
   void forget(String key) {
     shown.remove(key);
+    usage.forget(key);
   }
 
   /** Each state has its own message, so the message stands for both. */
@@ -57,6 +62,7 @@ final class VolumeText implements StatusText {
     Map<String, Object> text = new LinkedHashMap<>();
     text.put("id", record.id().value());
     text.put("size", quantity(record.spec().sizeBytes()));
+    text.putAll(usage.of(VolumeKeys.ofName(record.spec().name())));
     text.put("copies", copies(report));
     text.put("node", summary.node().map(NodeId::value).orElse(""));
     record.key().ifPresent(key -> text.put("key", key.wrappedBy()));

@@ -6,6 +6,7 @@ import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.VolumeUsage;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.ClusterStore.Collection;
@@ -71,7 +72,7 @@ public final class KubernetesStoreTest extends SharedStoreContract {
 
   @Test
   void aVolumeTellsPeopleWhatItIs() {
-    ClusterStore told = new KubernetesStore(server.client());
+    KubernetesStore told = new KubernetesStore(server.client());
     VolumeSpec spec =
         new VolumeSpec(
             "pvc-1",
@@ -90,6 +91,7 @@ public final class KubernetesStoreTest extends SharedStoreContract {
     RecordCodec<VolumeRecord> codec = new RecordCodec<>(VolumeRecord.class);
     String key = VolumeKeys.ofName("pvc-1");
     told.create(Collection.VOLUMES, key, codec.write(record));
+    told.refreshUsage(Map.of(key, new VolumeUsage(2L << 30, 5L << 20)));
 
     assertThat(codec.read(told.get(Collection.VOLUMES, key).orElseThrow().value()))
         .isEqualTo(record);
@@ -101,6 +103,8 @@ public final class KubernetesStoreTest extends SharedStoreContract {
             .get();
     assertThat(resource.<String>get("spec", "compression")).isEqualTo("ZSTD");
     assertThat(resource.<String>get("status", "size")).isEqualTo("3Gi");
+    assertThat(resource.<String>get("status", "used")).isEqualTo("2Gi");
+    assertThat(resource.<String>get("status", "stored")).isEqualTo("5Mi");
     assertThat(resource.<String>get("status", "copies")).isEqualTo("1/2");
     assertThat(resource.<String>get("status", "state")).isEqualTo("Degraded");
     assertThat(resource.<String>get("status", "conditions", 0, "status")).isEqualTo("True");
