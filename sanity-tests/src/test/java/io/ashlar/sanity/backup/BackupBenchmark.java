@@ -34,7 +34,7 @@ final class BackupBenchmark {
           .map(Integer::valueOf)
           .toList();
 
-  /** Random data in which each MiB carries its offset and checksum. */
+  /** Nearly incompressible data in which each MiB carries its offset and checksum. */
   private static final String FILL =
       "fio --name=fill --rw=write --bs=1M --direct=1 --ioengine=libaio --iodepth=4 --verify=crc32c"
           + " --verify_state_save=0 --filename=%s --size=%dM";
@@ -163,12 +163,14 @@ final class BackupBenchmark {
           "ready");
     }
 
+    /** As the controller sees it, which places the next volume. */
     private void awaitSpace() throws Exception {
       await(
           "the space of deleted volumes is free",
           () ->
-              site.cluster.metric("node1", "ashlar_pool_free_bytes", "default").orElse(0)
-                  > (double) repeats * mebibytes * Site.MIB);
+              site.get("/snapshots").path("items").isEmpty()
+                  && site.get("/status").at("/capacity/freeBytes").asLong()
+                      > (long) repeats * mebibytes * Site.MIB);
     }
 
     private void report(String figures) {
@@ -193,7 +195,7 @@ final class BackupBenchmark {
         });
     JsonNode job;
     do {
-      Thread.sleep(150);
+      Thread.sleep(100);
       job = site.get(collection + "/" + request.get("name"));
     } while (job.path("state").asText().matches("pending|running|restoring")
         && System.nanoTime() - start < TimeUnit.MINUTES.toNanos(15));
