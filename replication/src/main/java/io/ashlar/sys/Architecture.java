@@ -5,8 +5,8 @@ package io.ashlar.sys;
  * LP64, and share every struct layout, ioctl number and errno that this package uses.
  */
 enum Architecture {
-  AMD64(0x4000, 206, 207, 208, 209),
-  ARM64(0x10000, 0, 1, 4, 2);
+  AMD64(0x4000, 206, 207, 208, 209, 0, 20, 72),
+  ARM64(0x10000, 0, 1, 4, 2, 63, 66, 25);
 
   static final Architecture CURRENT = named(System.getProperty("os.arch"));
 
@@ -17,13 +17,27 @@ enum Architecture {
   final long ioDestroy;
   final long ioGetEvents;
   final long ioSubmit;
+  final long read;
+  final long writev;
+  final long fcntl;
 
-  Architecture(int openDirect, long ioSetup, long ioDestroy, long ioGetEvents, long ioSubmit) {
+  Architecture(
+      int openDirect,
+      long ioSetup,
+      long ioDestroy,
+      long ioGetEvents,
+      long ioSubmit,
+      long read,
+      long writev,
+      long fcntl) {
     this.openDirect = openDirect;
     this.ioSetup = ioSetup;
     this.ioDestroy = ioDestroy;
     this.ioGetEvents = ioGetEvents;
     this.ioSubmit = ioSubmit;
+    this.read = read;
+    this.writev = writev;
+    this.fcntl = fcntl;
   }
 
   static Architecture named(String osArch) {

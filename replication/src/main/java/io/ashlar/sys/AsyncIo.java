@@ -1,6 +1,5 @@
 package io.ashlar.sys;
 
-import com.sun.jna.Native;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
@@ -65,13 +64,13 @@ public final class AsyncIo implements AutoCloseable {
   /** Makes a queue; empty if this kernel, or what it allows this process, has none. */
   public static Optional<AsyncIo> open() {
     ByteBuffer context = memory(Long.BYTES);
-    long made = AioNative.syscall(CALLS.ioSetup, DEPTH, DirectMemory.addressOf(context), 0, 0, 0);
+    long made = Syscalls.call(CALLS.ioSetup, DEPTH, DirectMemory.addressOf(context), 0, 0, 0);
     if (made != 0) {
       return Optional.empty();
     }
-    int eventFd = AioNative.eventfd(0, EVENTFD_CLOEXEC_NONBLOCK);
+    int eventFd = LibC.eventfd(0, EVENTFD_CLOEXEC_NONBLOCK);
     if (eventFd < 0) {
-      AioNative.syscall(CALLS.ioDestroy, context.getLong(0), 0, 0, 0, 0);
+      Syscalls.call(CALLS.ioDestroy, context.getLong(0), 0, 0, 0, 0);
       return Optional.empty();
     }
     return Optional.of(new AsyncIo(context.getLong(0), eventFd));
@@ -136,15 +135,8 @@ public final class AsyncIo implements AutoCloseable {
    * first that was not is refused as it is, those behind it are to be handed over again.
    */
   public int submit(int from) {
-    while (true) {
-      long taken =
-          AioNative.syscall(
-              CALLS.ioSubmit, context, prepared - from, pointersAddress + from * 8L, 0, 0);
-      int errno = Native.getLastError();
-      if (taken >= 0 || errno != Errno.EINTR) {
-        return (int) Math.max(taken, 0);
-      }
-    }
+    long first = pointersAddress + (long) from * Long.BYTES;
+    return (int) Math.max(0, Syscalls.call(CALLS.ioSubmit, context, prepared - from, first, 0, 0));
   }
 
   public int prepared() {
@@ -158,14 +150,9 @@ public final class AsyncIo implements AutoCloseable {
 
   /** Fetches results without waiting; returns their number. */
   public int fetch() {
-    while (true) {
-      long count =
-          AioNative.syscall(CALLS.ioGetEvents, context, 0, AT_ONCE, eventsAddress, noTimeAddress);
-      int errno = Native.getLastError();
-      if (count >= 0 || errno != Errno.EINTR) {
-        return (int) Math.max(count, 0);
-      }
-    }
+    long count =
+        Syscalls.call(CALLS.ioGetEvents, context, 0, AT_ONCE, eventsAddress, noTimeAddress);
+    return (int) Math.max(0, count);
   }
 
   public long data(int index) {
@@ -180,7 +167,7 @@ public final class AsyncIo implements AutoCloseable {
   /** Waits for what is under way; its results are lost. */
   @Override
   public void close() {
-    AioNative.syscall(CALLS.ioDestroy, context, 0, 0, 0, 0);
+    Syscalls.call(CALLS.ioDestroy, context, 0, 0, 0, 0);
     LibC.close(eventFd);
   }
 }

@@ -11,9 +11,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
 /**
- * CLOCK_BOOTTIME of clock_gettime(2): monotonic, and goes on while the machine is suspended. By
- * java.lang.foreign (JEP 454) and not JNA, unlike every other call of ours: it is the only one that
- * every request makes several times, and the kernel is not even entered for it (vdso(7)).
+ * CLOCK_BOOTTIME of clock_gettime(2): monotonic, and advances while the machine is suspended.
+ * Called through java.lang.foreign, because every request reads it several times (vdso(7)).
  */
 public final class BootClock {
   private static final int CLOCK_BOOTTIME = 7;

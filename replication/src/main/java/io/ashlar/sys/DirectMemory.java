@@ -1,7 +1,6 @@
 package io.ashlar.sys;
 
-import com.sun.jna.Native;
-import com.sun.jna.Pointer;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -13,7 +12,10 @@ public final class DirectMemory {
 
   /** Address of the buffer's index 0, whatever its position is. */
   public static long addressOf(ByteBuffer direct) {
-    return Pointer.nativeValue(Native.getDirectBufferPointer(direct));
+    if (!direct.isDirect()) {
+      throw new IllegalArgumentException("A heap buffer has no address");
+    }
+    return MemorySegment.ofBuffer(direct).address() - direct.position();
   }
 
   /**

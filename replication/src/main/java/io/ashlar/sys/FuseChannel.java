@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * then fail. Closing a clone aborts the requests that were read from it.
  */
 public final class FuseChannel implements AutoCloseable {
-  /** What {@link #read} answers when nothing was read, and reading goes on. */
+  /** What a non-blocking {@link #read} returns when no request is queued. */
   public static final int RETRY = 0;
 
   /** What {@link #read} answers when the file system was unmounted or aborted. */
@@ -24,6 +24,8 @@ public final class FuseChannel implements AutoCloseable {
 
   private static final String DEVICE = "/dev/fuse";
   private static final int O_RDWR = 2;
+  private static final int O_NONBLOCK = 04000;
+  private static final int F_SETFL = 4;
   private static final int O_CLOEXEC = 02000000;
   private static final int ENOENT = 2;
   private static final int ENODEV = 19;
@@ -91,8 +93,17 @@ public final class FuseChannel implements AutoCloseable {
     }
   }
 
+  /** Sets whether {@link #read} waits. The mode is shared by every process with this descriptor. */
+  public void setBlocking(boolean blocking) throws IOException {
+    long result =
+        Syscalls.call(Architecture.CURRENT.fcntl, fd, F_SETFL, blocking ? 0 : O_NONBLOCK, 0, 0);
+    if (result < 0) {
+      throw new SyscallException("fcntl", DEVICE, (int) -result);
+    }
+  }
+
   /**
-   * Reads one request; blocks until there is one.
+   * Reads one request. In blocking mode, waits until there is one.
    *
    * @return its length, {@link #RETRY} or {@link #UNMOUNTED}
    * @throws IOException for any other failure, which is final
@@ -101,13 +112,17 @@ public final class FuseChannel implements AutoCloseable {
     if (closed.get()) {
       return UNMOUNTED;
     }
-    long count = FuseNative.read(fd, address, capacityBytes);
+    long count;
+    do {
+      count = Syscalls.call(Architecture.CURRENT.read, fd, address, capacityBytes, 0, 0);
+    } while (count == -ENOENT); // that request was interrupted, but others may be queued
+
     if (count >= 0) {
       return (int) count;
     }
-    int errno = Native.getLastError();
+    int errno = (int) -count;
     return switch (errno) {
-      case Errno.EINTR, Errno.EAGAIN, ENOENT -> RETRY;
+      case Errno.EAGAIN -> RETRY;
       case ENODEV, ENOTCONN -> UNMOUNTED;
       default -> throw new SyscallException("read", DEVICE, errno);
     };
@@ -121,17 +136,15 @@ public final class FuseChannel implements AutoCloseable {
    * @throws IOException for any other failure
    */
   public boolean write(IoVectors vectors) throws IOException {
-    while (!closed.get() && FuseNative.writev(fd, vectors.address(), vectors.count()) < 0) {
-      int errno = Native.getLastError();
-      switch (errno) {
-        case Errno.EINTR -> {}
-        case ENOENT, ENODEV, ENOTCONN -> {
-          return false;
-        }
-        default -> throw new SyscallException("write", DEVICE, errno);
-      }
+    if (closed.get()) {
+      return false;
     }
-    return !closed.get();
+    long count =
+        Syscalls.call(Architecture.CURRENT.writev, fd, vectors.address(), vectors.count(), 0, 0);
+    if (count < 0 && count != -ENOENT && count != -ENODEV && count != -ENOTCONN) {
+      throw new SyscallException("write", DEVICE, (int) -count);
+    }
+    return count >= 0;
   }
 
   /** Once: a later call does nothing. */

@@ -10,10 +10,6 @@ final class FuseNative {
 
   private FuseNative() {}
 
-  static native long read(int fd, long address, long count);
-
-  static native long writev(int fd, long iovecs, int count);
-
   static native int mount(String source, String target, String type, long flags, String data);
 
   static native int mknod(String path, int mode, long device);

@@ -39,6 +39,14 @@ final class LibC {
 
   static native int memfd_create(String name, int flags);
 
+  static native int eventfd(int initial, int flags);
+
+  static native int epoll_create1(int flags);
+
+  static native int epoll_ctl(int epoll, int operation, int fd, int[] event);
+
+  static native int epoll_wait(int epoll, int[] events, int eventsMax, int timeoutMillis);
+
   static native String strerror(int errno);
 
   static native int capget(long header, long data);

@@ -23,7 +23,7 @@ public final class SecretMemory {
 
   /** Puts a secret, a page at most, into new memory; the caller closes the descriptor. */
   public static int hold(byte[] secret) throws SyscallException {
-    int fd = (int) AioNative.syscall(MEMFD_SECRET, O_CLOEXEC, 0, 0, 0, 0);
+    int fd = (int) LibC.syscall(MEMFD_SECRET, O_CLOEXEC, 0, 0, 0, 0, 0);
     if (fd < 0) {
       fd = LibC.memfd_create("ashlar", MFD_CLOEXEC);
     }

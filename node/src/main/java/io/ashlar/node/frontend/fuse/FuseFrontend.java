@@ -16,7 +16,6 @@ import io.ashlar.sys.FuseChannel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,7 +72,6 @@ public final class FuseFrontend implements FrontEnd {
   }
 
   private static final Logger log = LoggerFactory.getLogger(FuseFrontend.class);
-  private static final long READERS_END_MILLIS = 10_000;
 
   /** Of the node's direct memory, which also holds what copies and logs have in flight. */
   private static final long REQUEST_BYTES_MAX = 128L << 20;
@@ -264,7 +262,7 @@ public final class FuseFrontend implements FrontEnd {
     Files.createDirectories(mountPoint);
     Files.createDirectories(options.deviceDir());
     FuseFile file = new FuseFile(fileName(key), exposure.sizeBytes());
-    List<FuseChannel> channels = openChannels(key, mountPoint);
+    List<FuseChannel> channels = List.of(mount(key, mountPoint));
     FuseVolume created = assembled(exposure, key, file, channels);
     try {
 
@@ -296,19 +294,13 @@ public final class FuseFrontend implements FrontEnd {
     return created;
   }
 
-  /** The mounted channel first, then its clones. */
-  private List<FuseChannel> openChannels(HeldKey key, Path mountPoint) throws IOException {
-    List<FuseChannel> channels = new ArrayList<>();
+  private FuseChannel mount(HeldKey key, Path mountPoint) throws IOException {
+    FuseChannel channel = FuseChannel.open();
     try {
-      FuseChannel mounted = FuseChannel.open();
-      channels.add(mounted);
-      mounted.mount("ashlar:" + key.volume(), mountPoint, FuseInit.TRANSFER_BYTES_MAX);
-      for (int i = 1; i < options.readers(); i++) {
-        channels.add(mounted.cloneChannel());
-      }
-      return channels;
+      channel.mount("ashlar:" + key.volume(), mountPoint, FuseInit.TRANSFER_BYTES_MAX);
+      return channel;
     } catch (IOException failed) {
-      channels.forEach(FuseChannel::close);
+      channel.close();
       teardown.clearVolume(key.volume());
       throw failed;
     }
@@ -419,15 +411,10 @@ public final class FuseFrontend implements FrontEnd {
     }
   }
 
-  /** The file system is unmounted: the readers end by themselves. */
+  /** The file system is already unmounted. */
   private void finish(FuseVolume volume) throws IOException {
     try {
-      if (!volume.server().end(READERS_END_MILLIS)) {
-        log.error("fuse readers still run volume={}", volume.volume());
-      }
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted while a device was taken down", interrupted);
+      volume.server().end();
     } finally {
       keeper.drop(volume.key());
     }

@@ -1,146 +1,151 @@
 package io.ashlar.node.frontend.fuse;
 
+import io.ashlar.block.AlignedPool;
 import io.ashlar.block.Payload;
-import java.util.ArrayDeque;
+import io.ashlar.block.PayloadPool;
+import io.ashlar.sys.DirectMemory;
 import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Memory for the requests of all volumes. What the engine holds of them is bounded, for each volume
- * and for all together: beyond that no more requests are read, and the kernel holds the writers
- * back. A little always gets through, so that volumes that stand still do not stop the others.
- *
- * <p>Any thread. The last frame that came back is the next one taken, so that a light load uses
- * little memory.
+ * Request buffers and backpressure for all volumes. The memory in flight is bounded per volume and
+ * in total; beyond that, requests stay in the kernel. Each volume has a guaranteed minimum, so that
+ * stalled volumes do not stop the others. Lock-free.
  */
 final class FuseMemory {
-  /** The data of a smaller WRITE is copied: a frame has room for the largest one. */
+  /** A WRITE up to this size is copied; a larger one keeps the frame that it was read into. */
   static final int SMALL_BYTES = 64 << 10;
 
-  /** That a volume can have there whatever others have. */
-  private static final int ALWAYS_BYTES = 1 << 20;
+  private static final int GUARANTEED_BYTES = 1 << 20;
+  private static final int FRAME_BYTES = FuseInit.TRANSFER_BYTES_MAX;
+
+  /** Per size class: a loop device's full queue of the largest small writes. */
+  private static final long POOLED_BYTES_MAX = 128L * SMALL_BYTES;
+
+  /** Shared by the volumes of one loop. */
+  private static final class LoopBuffers {
+    final PayloadPool small = new AlignedPool(POOLED_BYTES_MAX);
+    FuseFrame frame;
+  }
 
   private final long bytesMax;
   private final long volumeBytesMax;
-  private final Deque<FuseFrame> small = new ArrayDeque<>();
-  private final Deque<FuseFrame> large = new ArrayDeque<>();
-  private long heldBytes;
-  private long freeBytes;
+  private final AtomicLong heldBytes = new AtomicLong();
+  private final AtomicLong freeBytes = new AtomicLong();
+  private final Deque<FuseFrame> freeFrames = new ConcurrentLinkedDeque<>();
 
-  /**
-   * @param bytesMax that the engine may hold of all volumes
-   * @param volumeBytesMax and of one
-   */
+  @SuppressWarnings("ThreadLocalUsage") // a daemon has one instance
+  private final ThreadLocal<LoopBuffers> loopBuffers = ThreadLocal.withInitial(LoopBuffers::new);
+
   FuseMemory(long bytesMax, long volumeBytesMax) {
     this.bytesMax = bytesMax;
     this.volumeBytesMax = volumeBytesMax;
   }
 
-  /** What the engine holds of one volume. */
+  /** One volume's memory in flight. It and its payloads belong to the volume's loop. */
   final class Share {
+    private final Runnable resume;
     private long bytes;
-    private boolean over;
+    private boolean paused;
 
-    /**
-     * Waits until the engine may hold so much more; {@link #give} ends that.
-     *
-     * @throws InterruptedException also when the device is taken down meanwhile
-     */
-    void take(int more) throws InterruptedException {
-      synchronized (FuseMemory.this) {
-        while (!over && !fits(more)) {
-          FuseMemory.this.wait();
-        }
-        if (over) {
-          throw new InterruptedException("the device is taken down");
-        }
-        bytes += more;
-        heldBytes += more;
-      }
+    private Share(Runnable resume) {
+      this.resume = resume;
     }
 
-    private boolean fits(int more) {
-      return bytes + more <= ALWAYS_BYTES
-          || bytes == 0
-          || (bytes + more <= volumeBytesMax && heldBytes + more <= bytesMax);
+    /**
+     * Whether another request may be read, which can exceed the bound. A volume that is refused has
+     * requests in flight, so its own completions resume it, and loops never wake each other.
+     */
+    boolean admit() {
+      paused = !isBelowBound();
+      return !paused;
+    }
+
+    private boolean isBelowBound() {
+      return bytes < GUARANTEED_BYTES || (bytes < volumeBytesMax && heldBytes.get() < bytesMax);
+    }
+
+    void take(int more) {
+      bytes += more;
+      heldBytes.addAndGet(more);
     }
 
     void give(int less) {
-      synchronized (FuseMemory.this) {
-        bytes -= less;
-        heldBytes -= less;
-        FuseMemory.this.notifyAll();
+      bytes -= less;
+      heldBytes.addAndGet(-less);
+      if (paused && isBelowBound()) {
+        paused = false;
+        resume.run();
       }
     }
 
-    /** Nobody waits any more, or gets anything. */
+    /** The volume reads no more requests, so it is not resumed. */
     void end() {
-      synchronized (FuseMemory.this) {
-        over = true;
-        FuseMemory.this.notifyAll();
+      paused = false;
+    }
+
+    /** The data of the WRITE in {@link FuseMemory#frame}. It counts until its last release. */
+    Payload payload(int lengthBytes) {
+      LoopBuffers buffers = loopBuffers.get();
+      FuseFrame frame = buffers.frame;
+      if (lengthBytes > SMALL_BYTES) {
+        buffers.frame = null;
+        take(FRAME_BYTES);
+        return Payload.of(
+            frame.data(),
+            lengthBytes,
+            _ -> {
+              give(FRAME_BYTES);
+              recycle(frame);
+            });
       }
-    }
-
-    /**
-     * A copy of the data of a WRITE, for the engine; waits for room. The memory comes back with the
-     * last count of the payload.
-     */
-    Payload copyOf(FuseFrame frame, int lengthBytes) throws InterruptedException {
-      take(SMALL_BYTES);
-      FuseFrame copy = frame(small, SMALL_BYTES);
-      copy.data().put(0, frame.data(), 0, lengthBytes);
-      return payload(copy, lengthBytes, small, SMALL_BYTES);
-    }
-
-    /** The same without a copy: the frame is the engine's now, and its reader needs another one. */
-    Payload dataOf(FuseFrame frame, int lengthBytes) throws InterruptedException {
-      take(FuseInit.TRANSFER_BYTES_MAX);
-      return payload(frame, lengthBytes, large, FuseInit.TRANSFER_BYTES_MAX);
-    }
-
-    private Payload payload(FuseFrame frame, int lengthBytes, Deque<FuseFrame> home, int bytes) {
+      Payload copy = buffers.small.lease(Math.max(lengthBytes, DirectMemory.PAGE_BYTES));
+      take(copy.lengthBytes());
       return Payload.of(
-          frame.data(),
+          copy.view().put(0, frame.data(), 0, lengthBytes),
           lengthBytes,
-          ignored -> {
-            give(bytes);
-            putBack(frame, home, bytes);
+          _ -> {
+            give(copy.lengthBytes());
+            copy.release();
           });
     }
   }
 
-  Share share() {
-    return new Share();
+  /**
+   * @param resume run once when a volume that {@link Share#admit} refused may read again
+   */
+  Share share(Runnable resume) {
+    return new Share(resume);
   }
 
-  /** For a reader, who has one all the time; not counted. */
+  /** Where the calling loop reads its next request, for whichever volume. */
   FuseFrame frame() {
-    return frame(large, FuseInit.TRANSFER_BYTES_MAX);
-  }
-
-  void putBack(FuseFrame frame) {
-    putBack(frame, large, FuseInit.TRANSFER_BYTES_MAX);
-  }
-
-  private FuseFrame frame(Deque<FuseFrame> home, int bytes) {
-    synchronized (this) {
-      if (!home.isEmpty()) {
-        freeBytes -= bytes;
-        return home.pop();
-      }
+    LoopBuffers buffers = loopBuffers.get();
+    if (buffers.frame == null) {
+      buffers.frame = leaseFrame();
     }
-    return new FuseFrame(bytes);
+    return buffers.frame;
   }
 
-  /** Kept for the next request, unless a load of another kind has left enough. */
-  private synchronized void putBack(FuseFrame frame, Deque<FuseFrame> home, int bytes) {
-    if (heldBytes + freeBytes + bytes <= bytesMax) {
-      home.push(frame);
-      freeBytes += bytes;
+  private FuseFrame leaseFrame() {
+    FuseFrame free = freeFrames.poll();
+    if (free == null) {
+      return new FuseFrame(FRAME_BYTES);
+    }
+    freeBytes.addAndGet(-FRAME_BYTES);
+    return free;
+  }
+
+  private void recycle(FuseFrame frame) {
+    if (freeBytes.get() < bytesMax) {
+      freeBytes.addAndGet(FRAME_BYTES);
+      freeFrames.push(frame);
     }
   }
 
-  /** Of frames that wait for their next use. */
-  synchronized long freeBytes() {
-    return freeBytes;
+  /** The size of the idle frames. */
+  long freeBytes() {
+    return freeBytes.get();
   }
 }

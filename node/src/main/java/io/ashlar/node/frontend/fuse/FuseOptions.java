@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * @param tag of the cluster and node: every file name carries it, so that clean-up finds its own
  * @param runDir where the file systems are mounted, one folder each; on no volume of ours
  * @param deviceDir where the device nodes appear, {@code deviceDir/volume}; allows devices
- * @param readers threads and queues of a volume
+ * @param readers has no effect: the volume's loop reads the requests
  */
 public record FuseOptions(String tag, Path runDir, Path deviceDir, int readers) {
   public static final int READERS = 2;

@@ -4,8 +4,7 @@
  * process (fuse file, loop device, umount): a thread that waited there when the daemon is killed
  * would wait for the next daemon.
  *
- * <p>Threads: each connection has reader threads of its own (platform threads, blocked in read(2));
- * they hand requests to the volume's loop, and the loop writes the answers. The rest blocks and
- * runs on platform threads of the caller.
+ * <p>Threads: the volume's loop reads the requests and writes the replies. The rest blocks, and
+ * runs on the caller's platform thread.
  */
 package io.ashlar.node.frontend.fuse;

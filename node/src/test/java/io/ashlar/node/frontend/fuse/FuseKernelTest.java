@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -30,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real kernel device over a device in memory; needs root, FUSE and loop devices. */
 @Tag("kernel")
@@ -224,18 +225,71 @@ final class FuseKernelTest {
     require("dd", "if=" + path, "of=/dev/null", "bs=4k", "count=1", "iflag=direct");
   }
 
-  /** As when the daemon is told to end: its loop takes nothing any more, the readers still read. */
-  private static List<CompletableFuture<ChildProcess.Result>> endReaders(
+  /** Stops the loop with one read in flight, and starts another that stays in the kernel. */
+  private static List<CompletableFuture<ChildProcess.Result>> stopServing(
       MemoryDevice ending, String path) throws InterruptedException {
-    ending.loop.shutdown();
-    List<CompletableFuture<ChildProcess.Result>> users = new ArrayList<>();
-    for (int reader = 0; reader < FuseOptions.READERS; reader++) {
-      List<String> read =
-          List.of("dd", "if=" + path, "of=/dev/null", "bs=4k", "count=1", "iflag=direct");
-      users.add(CompletableFuture.supplyAsync(() -> run(read), THREADS));
-      Thread.sleep(500); // so that each takes one
+    List<String> read =
+        List.of("dd", "if=" + path, "of=/dev/null", "bs=4k", "count=1", "iflag=direct");
+    ending.hang();
+    var inFlight = CompletableFuture.supplyAsync(() -> run(read), THREADS);
+    while (ending.dropped.get() == 0 && !inFlight.isDone()) {
+      Thread.sleep(10);
     }
-    return users;
+    ending.close();
+    var queued = CompletableFuture.supplyAsync(() -> run(read), THREADS);
+    Thread.sleep(500);
+    return List.of(inFlight, queued);
+  }
+
+  /** An older release reads from a clone too, and needs its descriptors in blocking mode. */
+  @Test
+  void takesOverARequestReadFromACloneAndLeavesTheDescriptorBlocking() throws Exception {
+    try (MemoryDevice ending = memory(64 * MIB);
+        MemoryDevice next = memory(64 * MIB)) {
+      FuseVolume old = attach(ending, 1, 64 * MIB);
+      FuseChannel mounted = old.channels().getFirst();
+      var users = stopServing(ending, old.devicePath().toString());
+      assertThat(Files.readString(Path.of("/proc/self/fdinfo/" + mounted.descriptor())))
+          .as("O_NONBLOCK, octal 4000, is clear")
+          .containsPattern("flags:\\s+\\d*0002\\n");
+      try (FuseChannel clone = mounted.cloneChannel()) {
+        FuseFrame frame = new FuseFrame(FuseInit.TRANSFER_BYTES_MAX);
+        assertThat(clone.read(frame.address(), FuseFrame.CAPACITY_BYTES)).isPositive();
+        assertThat(FuseWire.opcode(frame.memory())).isEqualTo(FuseWire.READ);
+        client.hold(client.list().getFirst(), List.of(mounted.descriptor(), clone.descriptor()));
+
+        FuseFrontend after = new FuseFrontend(options(), client);
+        after.attach(new Exposure(VOLUME, 1, 64 * MIB, false, next, next.loop));
+        for (CompletableFuture<ChildProcess.Result> user : users) {
+          assertThat(user.get(20, TimeUnit.SECONDS).isOk()).isTrue();
+        }
+        after.detach(VOLUME);
+      }
+    }
+  }
+
+  /** The queue holds more than a batch, and more than the volume's memory bound. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aDeepQueueIsDrainedUnderBackpressure(boolean loopHasEpoll) throws IOException {
+    try (MemoryDevice slow = new MemoryDevice(folder.resolve("disk.img"), 64 * MIB, 100_000)) {
+      Executor loop = loopHasEpoll ? slow.loop : task -> slow.loop.execute(task);
+      FuseVolume volume = frontend.attach(new Exposure(VOLUME, 1, 64 * MIB, false, slow, loop));
+      require(
+          "fio",
+          "--name=v",
+          "--filename=" + volume.devicePath(),
+          "--direct=1",
+          "--rw=randwrite",
+          "--bs=128k",
+          "--io_size=16M",
+          "--iodepth=128",
+          "--ioengine=libaio",
+          "--verify=crc32c",
+          "--verify_state_save=0");
+      assertThat(slow.writes.get()).isGreaterThan(32);
+      frontend.detach(VOLUME);
+    }
   }
 
   @Test
@@ -243,7 +297,7 @@ final class FuseKernelTest {
     try (MemoryDevice ending = memory(64 * MIB);
         MemoryDevice next = memory(64 * MIB)) {
       String path = attach(ending, 1, 64 * MIB).devicePath().toString();
-      List<CompletableFuture<ChildProcess.Result>> users = endReaders(ending, path);
+      List<CompletableFuture<ChildProcess.Result>> users = stopServing(ending, path);
       assertThat(users).noneMatch(CompletableFuture::isDone);
 
       FuseFrontend after = new FuseFrontend(options(), client);
@@ -330,24 +384,18 @@ final class FuseKernelTest {
     }
   }
 
-  private static long readers() {
-    return Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> thread.getName().startsWith("fuse-" + VOLUME))
-        .count();
-  }
-
   /** Each try made one more server, which had the kernel send again what the others worked at. */
   @Test
   void aDeviceThatCannotGrowYetIsTakenOverOnce() throws Exception {
     try (MemoryDevice ending = memory(64 * MIB);
         MemoryDevice next = memory(64 * MIB).bad(63 * MIB, 64 * MIB, false)) {
       String path = attach(ending, 1, 32 * MIB).devicePath().toString();
-      var _ = endReaders(ending, path);
+      var _ = stopServing(ending, path);
       FuseFrontend after = new FuseFrontend(options(), client);
       for (int tries = 0; tries < 2; tries++) {
         after.attach(new Exposure(VOLUME, 1, 64 * MIB, false, next, next.loop));
       }
-      assertThat(readers()).isEqualTo(FuseOptions.READERS);
+      assertThat(next.sessions).hasValue(1);
       next.bad(Long.MAX_VALUE, Long.MAX_VALUE, false);
       after.resize(VOLUME, 64 * MIB);
       assertThat(require("blockdev", "--getsize64", path).output().strip())

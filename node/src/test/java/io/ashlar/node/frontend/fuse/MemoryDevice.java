@@ -5,6 +5,7 @@ import io.ashlar.block.BlockRequest;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.DeviceGeometry;
 import io.ashlar.block.Payload;
+import io.ashlar.net.DataLoop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
@@ -12,8 +13,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -22,9 +21,12 @@ import java.util.concurrent.atomic.AtomicLong;
  * thread of its own. Can answer late and can answer errors for a range.
  */
 final class MemoryDevice implements BlockDevice, AutoCloseable {
-  final ScheduledExecutorService loop =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> Thread.ofPlatform().daemon().name("loop").unstarted(task));
+  final DataLoop loop = new DataLoop("loop");
+  final AtomicLong sessions = new AtomicLong();
+
+  /** Requests that were dropped after {@link #hang}. */
+  final AtomicLong dropped = new AtomicLong();
+
   final AtomicLong writes = new AtomicLong();
   final AtomicLong flushes = new AtomicLong();
   final AtomicLong trimmedBytes = new AtomicLong();
@@ -33,6 +35,7 @@ final class MemoryDevice implements BlockDevice, AutoCloseable {
   private volatile long badFrom = Long.MAX_VALUE;
   private volatile long badTo = Long.MAX_VALUE;
   private volatile boolean failWrites;
+  private volatile boolean hung;
 
   MemoryDevice(Path file, long sizeBytes, long delayMicros) throws IOException {
     try (FileChannel channel =
@@ -51,6 +54,11 @@ final class MemoryDevice implements BlockDevice, AutoCloseable {
     return this;
   }
 
+  /** No further request completes. */
+  void hang() {
+    hung = true;
+  }
+
   @Override
   public DeviceGeometry geometry() {
     return new DeviceGeometry(memory.capacity(), 4096, 1 << 20);
@@ -58,7 +66,7 @@ final class MemoryDevice implements BlockDevice, AutoCloseable {
 
   @Override
   public long openSession() {
-    return 1;
+    return sessions.incrementAndGet();
   }
 
   @Override
@@ -66,10 +74,10 @@ final class MemoryDevice implements BlockDevice, AutoCloseable {
 
   @Override
   public void submit(long session, BlockRequest request) {
-    if (delayMicros == 0) {
-      loop.execute(() -> execute(request));
+    if (hung) {
+      dropped.incrementAndGet();
     } else {
-      var _ = loop.schedule(() -> execute(request), delayMicros, TimeUnit.MICROSECONDS);
+      loop.after(TimeUnit.MICROSECONDS.toNanos(delayMicros), () -> execute(request));
     }
   }
 
@@ -123,6 +131,6 @@ final class MemoryDevice implements BlockDevice, AutoCloseable {
 
   @Override
   public void close() {
-    loop.shutdown();
+    loop.close();
   }
 }

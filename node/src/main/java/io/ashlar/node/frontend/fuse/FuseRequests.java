@@ -1,0 +1,132 @@
+package io.ashlar.node.frontend.fuse;
+
+import io.ashlar.block.BlockRequest;
+import io.ashlar.block.BlockRequest.Kind;
+import io.ashlar.block.BlockRequest.Status;
+import io.ashlar.block.Payload;
+import io.ashlar.sys.FuseChannel;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+
+/** Translates one connection's FUSE requests into block requests, and replies. Loop thread only. */
+final class FuseRequests {
+  private final FuseChannel channel;
+  private final FuseFile file;
+  private final FuseMemory.Share share;
+  private final Consumer<BlockRequest> device;
+  private final FuseAnswers answers = new FuseAnswers();
+
+  FuseRequests(
+      FuseChannel channel, FuseFile file, FuseMemory.Share share, Consumer<BlockRequest> device) {
+    this.channel = channel;
+    this.file = file;
+    this.share = share;
+    this.device = device;
+  }
+
+  /** Handles the request in the loop's current frame. */
+  void handle(ByteBuffer request) {
+    long unique = FuseWire.unique(request);
+    int result = file.answer(request, answers.out(), FuseAnswers.bodyIndex());
+    if (result == FuseFile.NOT_MINE) {
+      submit(request, unique);
+    } else if (result >= 0) {
+      answers.body(channel, unique, result);
+    } else if (result != FuseFile.NO_ANSWER) {
+      answers.error(channel, unique, -result);
+    }
+  }
+
+  private void submit(ByteBuffer request, long unique) {
+    BlockRequest translated =
+        switch (FuseWire.opcode(request)) {
+          case FuseWire.READ -> read(request, unique);
+          case FuseWire.WRITE -> write(request, unique);
+          case FuseWire.FSYNC -> withoutData(unique, Kind.FLUSH, 0, 0);
+          case FuseWire.FALLOCATE -> fallocate(request, unique);
+          default -> null;
+        };
+    if (translated == null) {
+      answers.error(channel, unique, FuseWire.EOPNOTSUPP);
+    } else {
+      device.accept(translated);
+    }
+  }
+
+  /** Null for an unsupported mode. */
+  private BlockRequest fallocate(ByteBuffer request, long unique) {
+    long offset = FuseWire.offsetBytes(request);
+    long length = FuseWire.fallocateLengthBytes(request);
+    return switch (FuseWire.fallocateMode(request)) {
+      case FuseWire.FALLOCATE_KEEP_SIZE | FuseWire.FALLOCATE_PUNCH_HOLE ->
+          withoutData(unique, Kind.TRIM, offset, length);
+      case FuseWire.FALLOCATE_KEEP_SIZE | FuseWire.FALLOCATE_ZERO_RANGE ->
+          withoutData(unique, Kind.ZERO, offset, length);
+      default -> null;
+    };
+  }
+
+  private BlockRequest withoutData(long unique, Kind kind, long offset, long length) {
+    return new BlockRequest(
+        kind, offset, length, false, null, (status, data) -> complete(unique, status, data));
+  }
+
+  private BlockRequest read(ByteBuffer request, long unique) {
+    int size = FuseWire.sizeBytes(request);
+    share.take(size);
+    return new BlockRequest(
+        Kind.READ,
+        FuseWire.offsetBytes(request),
+        size,
+        false,
+        null,
+        (status, data) -> {
+          complete(unique, status, data);
+          share.give(size);
+        });
+  }
+
+  private BlockRequest write(ByteBuffer request, long unique) {
+    int size = FuseWire.sizeBytes(request);
+    if (size < 0 || size > FuseWire.lengthBytes(request) - FuseWire.LEAD_BYTES) {
+      throw new IllegalStateException("WRITE of " + size + " bytes with less data");
+    }
+    boolean fua = (FuseWire.writeOpenFlags(request) & FuseWire.O_DSYNC) != 0;
+    return new BlockRequest(
+        Kind.WRITE,
+        FuseWire.offsetBytes(request),
+        size,
+        fua,
+        share.payload(size),
+        (status, data) -> {
+          if (status == Status.OK) {
+            answers.written(channel, unique, size);
+          } else {
+            complete(unique, status, data);
+          }
+        });
+  }
+
+  /** Takes the data over. */
+  private void complete(long unique, Status status, Payload data) {
+    try {
+      if (status == Status.OK && data != null) {
+        answers.data(channel, unique, data.view());
+      } else {
+        answers.error(channel, unique, errno(status));
+      }
+    } finally {
+      if (data != null) {
+        data.release();
+      }
+    }
+  }
+
+  private static int errno(Status status) {
+    return switch (status) {
+      case OK -> 0;
+      case NO_SPACE -> FuseWire.ENOSPC;
+      case IO_ERROR, INVALID, SHUT_DOWN -> FuseWire.EIO;
+    };
+  }
+}
