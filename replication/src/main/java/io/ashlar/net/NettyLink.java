@@ -9,7 +9,7 @@ import io.ashlar.wire.FrameException;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.MessageCodec;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
@@ -33,10 +33,15 @@ final class NettyLink extends ChannelInboundHandlerAdapter implements Link<Messa
   /** Such a payload leaves at once, so that the other side has begun when the next one comes. */
   private static final int LARGE_BYTES = 128 << 10;
 
+  /** Netty's default shrinks to the size of a heartbeat, and a write then takes several reads. */
+  private static final AdaptiveRecvByteBufAllocator TLS_READS =
+      new AdaptiveRecvByteBufAllocator(16 << 10, 16 << 10, 256 << 10);
+
   private final Link.Handler<Message> handler;
   private final FrameReader reader;
   private final MessageCodec.Encoder encoder = new MessageCodec.Encoder();
   private ChannelHandlerContext context;
+  private FrameWriter writer;
   private boolean flushDue;
   private boolean closed;
   private final Runnable introduced;
@@ -73,20 +78,11 @@ final class NettyLink extends ChannelInboundHandlerAdapter implements Link<Messa
     }
     MessageCodec.Frame frame = encoder.encode(message);
     Payload payload = frame.payload();
-    ByteBuf head = context.alloc().ioBuffer(frame.head().remaining()).writeBytes(frame.head());
-    if (payload == null) {
-      var _ = context.write(head, context.voidPromise());
-    } else {
-      var _ = context.write(head, context.voidPromise());
-      var _ =
-          context
-              .write(Unpooled.wrappedBuffer(payload.view()))
-              .addListener(done -> payload.release());
-    }
+    writer.write(frame);
     if (context.channel().unsafe().outboundBuffer().totalPendingWriteBytes() > UNSENT_BYTES_MAX) {
       fail("the other side does not read");
     } else if (payload != null && payload.lengthBytes() >= LARGE_BYTES) {
-      context.flush();
+      writer.flush();
     } else if (!flushDue) {
       flushDue = true;
       context.executor().execute(this::flush);
@@ -95,14 +91,14 @@ final class NettyLink extends ChannelInboundHandlerAdapter implements Link<Messa
 
   private void flush() {
     flushDue = false;
-    context.flush();
+    writer.flush();
   }
 
   @Override
   public void close() {
     if (!closed) {
       closed = true;
-      context.flush();
+      writer.flush();
       var _ = context.close();
     }
   }
@@ -110,6 +106,7 @@ final class NettyLink extends ChannelInboundHandlerAdapter implements Link<Messa
   private void fail(String reason) {
     if (!closed) {
       closed = true;
+      writer.discard();
       var _ = context.close();
       context.executor().execute(Bugs.guarded("link", () -> handler.closed(this, reason)));
     }
@@ -138,7 +135,11 @@ final class NettyLink extends ChannelInboundHandlerAdapter implements Link<Messa
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
     context = ctx;
-    if (ctx.pipeline().get(SslHandler.class) == null) {
+    boolean tls = ctx.pipeline().get(SslHandler.class) != null;
+    writer = new FrameWriter(ctx, tls);
+    if (tls) {
+      ctx.channel().config().setRecvByteBufAllocator(TLS_READS);
+    } else {
       reader.readFrom(ctx.channel());
     }
   }

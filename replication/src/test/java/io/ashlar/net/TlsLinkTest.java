@@ -30,8 +30,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -145,17 +147,17 @@ final class TlsLinkTest {
   private static final int LARGE_MESSAGES = 16;
 
   /** No two blocks are the same, and each has its checksum, which whoever reads it compares. */
-  private Message large(int number) {
-    Payload payload = pool.lease(LARGE_BLOCKS * BLOCK_BYTES);
+  private Message write(int number, int blocks) {
+    Payload payload = pool.lease(blocks * BLOCK_BYTES);
     ByteBuffer bytes = payload.view();
     while (bytes.hasRemaining()) {
       bytes.putLong((long) number << Integer.SIZE | bytes.position());
     }
-    BlockKind[] kinds = new BlockKind[LARGE_BLOCKS];
+    BlockKind[] kinds = new BlockKind[blocks];
     Arrays.fill(kinds, BlockKind.DATA);
-    long[] versions = LongStream.rangeClosed(1, LARGE_BLOCKS).toArray();
-    int[] crcs = new int[LARGE_BLOCKS];
-    for (int i = 0; i < LARGE_BLOCKS; i++) {
+    long[] versions = LongStream.rangeClosed(1, blocks).toArray();
+    int[] crcs = new int[blocks];
+    for (int i = 0; i < blocks; i++) {
       CRC32C crc = new CRC32C();
       crc.update(payload.view(i * BLOCK_BYTES, BLOCK_BYTES));
       crcs[i] = (int) crc.getValue();
@@ -168,6 +170,17 @@ final class TlsLinkTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void largePayloadsArriveAsTheyWere(boolean encrypted) throws Exception {
+    assertArriveInOrder(encrypted, Collections.nCopies(LARGE_MESSAGES, LARGE_BLOCKS));
+  }
+
+  /** Packed frames straddle TLS records, between payloads that bypass the packing. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void mixedSizesArriveInOrder(boolean encrypted) throws Exception {
+    assertArriveInOrder(encrypted, new Random(1).ints(300, 1, 7).boxed().toList());
+  }
+
+  private void assertArriveInOrder(boolean encrypted, List<Integer> blocks) throws Exception {
     Optional<Tls> tls =
         encrypted
             ? Optional.of(new Tls(identity(AUTHORITY, TlsNames.node("n1"))))
@@ -189,8 +202,8 @@ final class TlsLinkTest {
           @Override
           public void opened(Link<Message> link) {
             super.opened(link);
-            for (int i = 0; i < LARGE_MESSAGES; i++) {
-              link.send(large(i));
+            for (int i = 0; i < blocks.size(); i++) {
+              link.send(write(i, blocks.get(i)));
             }
           }
         };
@@ -201,7 +214,7 @@ final class TlsLinkTest {
           transport.connect(N1, client);
         });
 
-    for (int i = 0; i < LARGE_MESSAGES; i++) {
+    for (int i = 0; i < blocks.size(); i++) {
       assertThat(arrived.poll(10, TimeUnit.SECONDS)).isEqualTo(i);
     }
   }
