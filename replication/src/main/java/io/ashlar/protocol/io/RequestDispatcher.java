@@ -207,7 +207,7 @@ public final class RequestDispatcher {
     int length = Math.toIntExact(client.request.lengthBytes());
     long first = offset / BLOCK_BYTES;
     long end = (offset + length + BLOCK_BYTES - 1) / BLOCK_BYTES;
-    Assembly assembly = new Assembly(client, offset, pool.lease(length));
+    Assembly assembly = new Assembly(client, offset, length);
     int parts = (int) ((end - first + PART_BLOCKS_MAX - 1) / PART_BLOCKS_MAX);
     client.partsAdded(parts);
     for (long from = first; from < end; from += PART_BLOCKS_MAX) {
@@ -220,17 +220,20 @@ public final class RequestDispatcher {
   private final class Assembly implements ReadPath.Callback {
     private final ClientRequest client;
     private final long offset;
-    private final Payload buffer;
+    private final int length;
+    private Payload buffer;
 
-    Assembly(ClientRequest client, long offset, Payload buffer) {
+    Assembly(ClientRequest client, long offset, int length) {
       this.client = client;
       this.offset = offset;
-      this.buffer = buffer;
+      this.length = length;
     }
 
     @Override
     public void done(Status status, BlockRun run) {
-      if (run != null) {
+      if (run != null && isExactly(run)) {
+        buffer = run.payload();
+      } else if (run != null) {
         copy(run);
         run.release();
       }
@@ -238,13 +241,26 @@ public final class RequestDispatcher {
         if (client.status() == Status.OK) {
           complete(client, Status.OK, buffer);
         } else {
-          buffer.release();
+          if (buffer != null) {
+            buffer.release();
+          }
           complete(client, client.status(), null);
         }
       }
     }
 
+    /** Whether the run covers just the requested range, without holes, and so needs no copy. */
+    private boolean isExactly(BlockRun run) {
+      return run.firstBlock() * BLOCK_BYTES == offset
+          && run.count() * BLOCK_BYTES == length
+          && run.payload() != null
+          && run.payload().lengthBytes() == length;
+    }
+
     private void copy(BlockRun run) {
+      if (buffer == null) {
+        buffer = pool.lease(length);
+      }
       ByteBuffer out = buffer.view();
       int data = 0;
       for (int i = 0; i < run.count(); i++) {
