@@ -120,7 +120,7 @@ public final class DataMover {
     BackupReader reader = new BackupReader(repository, Manifest.parse(job.getManifest()), meter);
     BackupReader.Start start =
         new BackupReader.Start(job.getBlank(), job.getApplied(), job.getNextSection());
-    write(job.getVolume(), (writer, key) -> reader.restore(start, key, writer));
+    write(job.getVolume(), (writer, key) -> reader.restore(start, key, writer.sink()));
   }
 
   private void serveImport(String job, VolumeWriter writer) {

@@ -3,10 +3,8 @@ package io.ashlar.node.backup;
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 
 import io.ashlar.backup.BackupException;
-import io.ashlar.backup.Pack;
 import io.ashlar.backup.VolumeSink;
 import io.ashlar.block.BlockRequest;
-import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
@@ -14,37 +12,33 @@ import io.ashlar.node.attach.Coordinators;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.seal.VolumeKey;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Writes to a volume through a coordinator without a device, for one thread at a time. The
  * coordinator is never reopened: if it ends, unflushed writes may be lost, so the job fails.
  */
-final class VolumeWriter implements VolumeSink, AutoCloseable {
-  private static final int IN_FLIGHT_MAX = 16;
+final class VolumeWriter implements AutoCloseable {
+
   private static final int CLOSE_SECONDS = 30;
   private static final int OPEN_SECONDS = 100;
   private static final ByteBuffer ZEROS = ByteBuffer.allocate(BLOCK_BYTES).asReadOnlyBuffer();
 
   private final Executor loop;
-  private final PayloadPool pool;
+  private final BatchingSink sink;
   private final Coordinators coordinators;
   private final VolumeId volume;
   private final CompletableFuture<Session> session = new CompletableFuture<>();
   private final CompletableFuture<String> ended = new CompletableFuture<>();
-  private final Deque<Future<BlockRequest.Status>> inFlight = new ArrayDeque<>();
 
   private record Session(VolumeCoordinator coordinator, long id) {}
 
   VolumeWriter(Executor loop, PayloadPool pool, Coordinators coordinators, VolumeId volume) {
     this.loop = loop;
-    this.pool = pool;
+    this.sink = new BatchingSink(loop, pool, this::submit, this::failure);
     this.coordinators = coordinators;
     this.volume = volume;
   }
@@ -100,12 +94,9 @@ final class VolumeWriter implements VolumeSink, AutoCloseable {
     return closed(BackupException.await(ended));
   }
 
-  @Override
-  public void write(long firstBlock, ByteBuffer blocks) {
-    int bytes = blocks.remaining();
-    Payload payload = CompletableFuture.supplyAsync(() -> pool.lease(bytes), loop).join();
-    payload.view().put(blocks);
-    submit(BlockRequest.Kind.WRITE, firstBlock, bytes, payload);
+  /** Usable once the volume is open. */
+  VolumeSink sink() {
+    return sink;
   }
 
   /** Durably writes the blocks that are not all zeros. Any thread. */
@@ -115,58 +106,25 @@ final class VolumeWriter implements VolumeSink, AutoCloseable {
     for (int block = 0; block <= count; block++) {
       if (block == count || data.slice(block * BLOCK_BYTES, BLOCK_BYTES).equals(ZEROS)) {
         if (block > from) {
-          write(firstBlock + from, data.slice(from * BLOCK_BYTES, (block - from) * BLOCK_BYTES));
+          sink.write(
+              firstBlock + from, data.slice(from * BLOCK_BYTES, (block - from) * BLOCK_BYTES));
         }
         from = block + 1;
       }
     }
-    flush();
+    sink.flush();
   }
 
-  @Override
-  public void zero(long firstBlock, long blocks) {
-    for (long done = 0; done < blocks; done += Pack.SECTION_BLOCKS) {
-      submit(
-          BlockRequest.Kind.TRIM,
-          firstBlock + done,
-          Math.min(Pack.SECTION_BLOCKS, blocks - done) * BLOCK_BYTES,
-          null);
-    }
+  private void submit(BlockRequest request) {
+    Session open = session.resultNow();
+    open.coordinator().submit(open.id(), request);
   }
 
-  @Override
-  public void flush() {
-    awaitAllBut(0);
-    submit(BlockRequest.Kind.FLUSH, 0, 0, null);
-    awaitAllBut(0);
-  }
-
-  private void submit(BlockRequest.Kind kind, long firstBlock, long bytes, Payload payload) {
-    Session open = session.join();
-    CompletableFuture<BlockRequest.Status> done = new CompletableFuture<>();
-    BlockRequest request =
-        new BlockRequest(
-            kind,
-            firstBlock * BLOCK_BYTES,
-            bytes,
-            false,
-            payload,
-            (status, _) -> done.complete(status));
-    loop.execute(() -> open.coordinator().submit(open.id(), request));
-    inFlight.add(done);
-    awaitAllBut(IN_FLIGHT_MAX);
-  }
-
-  private void awaitAllBut(int left) {
-    while (inFlight.size() > left) {
-      BlockRequest.Status status = BackupException.await(inFlight.remove());
-      if (status != BlockRequest.Status.OK) {
-        throw closed(
-            status == BlockRequest.Status.NO_SPACE
-                ? "a pool is full; free space or add a disk"
-                : ended.getNow(status.name()));
-      }
-    }
+  private BackupException failure(BlockRequest.Status status) {
+    return closed(
+        status == BlockRequest.Status.NO_SPACE
+            ? "a pool is full; free space or add a disk"
+            : ended.getNow(status.name()));
   }
 
   @Override
@@ -180,5 +138,6 @@ final class VolumeWriter implements VolumeSink, AutoCloseable {
         });
     var _ = ended.copy().completeOnTimeout("", CLOSE_SECONDS, TimeUnit.SECONDS).join();
     abandon("it did not close in time"); // the controller fences it
+    sink.close();
   }
 }
