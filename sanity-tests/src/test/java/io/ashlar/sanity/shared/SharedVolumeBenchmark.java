@@ -6,9 +6,10 @@ import static io.ashlar.sanity.cluster.Report.say;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
+import io.ashlar.sanity.cluster.Report;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -24,6 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class SharedVolumeBenchmark {
   private static final int MEBIBYTES = Integer.getInteger("bench.mebibytes", 16);
   private static final int ROUNDS = Integer.getInteger("bench.rounds", 1);
+
+  /** A row starts no further round after this, which bounds the run on a slow machine. */
+  private static final int ROW_SECONDS = 6;
+
   private static final int STREAMS = 4;
   private static final int REQUEST_BYTES = 512 << 10;
   private static final List<String> NODES = List.of("node1", "node2");
@@ -57,10 +62,13 @@ final class SharedVolumeBenchmark {
     startPlainServer();
     say(
         line(
-            "MiB/s of %d streams of %d MiB, median of %d. The server is on node1; reads hit its"
-                + " page cache.",
-            STREAMS, MEBIBYTES, ROUNDS));
-    say("replicas  fs    client  operation   plain  shared  ratio");
+            "Median MiB/s of %d streams of %d MiB. The server is on node1; reads hit its page"
+                + " cache.",
+            STREAMS, MEBIBYTES));
+    say("The CPU seconds of the gateways and node daemons, and the flushes, are per GiB.");
+    say(
+        "replicas  fs    client  operation   plain  shared  ratio  gateways  daemons  flushes "
+            + " rounds");
     for (String replicas : List.of("0", "1")) {
       for (String fsType : List.of("ext4", "xfs")) {
         CreateVolumeRequest.Builder request =
@@ -103,26 +111,38 @@ final class SharedVolumeBenchmark {
       client.writeEventually("ready", 0, 1);
       var _ = measure(client, "write"); // warms up, and allocates the files
     }
-    for (String verb : List.of("write", "verify")) {
-      double[] baseline = new double[ROUNDS];
-      double[] ours = new double[ROUNDS];
-      for (int round = 0; round < ROUNDS; round++) {
-        baseline[round] = measure(plain, verb);
-        ours[round] = measure(shared, verb);
-      }
-      say(
-          line(
-              "%s %-9s %7.0f %7.0f %6.2f",
-              label,
-              verb.replace("verify", "read"),
-              median(baseline),
-              median(ours),
-              median(ours) / median(baseline)));
-    }
+    row(label, "write", plain, shared);
+    row(label, "verify", plain, shared);
   }
 
-  private static double median(double[] values) {
-    return Arrays.stream(values).sorted().toArray()[values.length / 2];
+  private static void row(String label, String verb, LibNfs plain, LibNfs shared) throws Exception {
+    List<Double> baseline = new ArrayList<>();
+    List<Double> ours = new ArrayList<>();
+    ShareCost before = ShareCost.soFar(cluster);
+    long start = System.nanoTime();
+    do {
+      baseline.add(measure(plain, verb));
+      ours.add(measure(shared, verb));
+    } while (ours.size() < ROUNDS && Report.secondsSince(start) < ROW_SECONDS);
+    ShareCost cost = ShareCost.soFar(cluster).minus(before);
+    double gibibytes = ours.size() * STREAMS * MEBIBYTES / 1024.0;
+    say(
+        line(
+            "%s %-9s %7.0f %7.0f %6.2f %9.2f %8.2f %8.0f %7d",
+            label,
+            verb.replace("verify", "read"),
+            median(baseline),
+            median(ours),
+            median(ours) / median(baseline),
+            cost.gatewaySeconds() / gibibytes,
+            cost.daemonSeconds() / gibibytes,
+            cost.flushes() / gibibytes,
+            ours.size()));
+  }
+
+  private static double median(List<Double> values) {
+    List<Double> sorted = values.stream().sorted().toList();
+    return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
   }
 
   private static double measure(LibNfs client, String verb) throws Exception {
