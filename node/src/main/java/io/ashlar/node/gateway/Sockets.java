@@ -2,6 +2,7 @@ package io.ashlar.node.gateway;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -73,6 +74,8 @@ final class Sockets {
     channel
         .config()
         .setAutoRead(false)
+        // The default allocator keeps allocating and zeroing chunks for buffers this large.
+        .setAllocator(PooledByteBufAllocator.DEFAULT)
         .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(1024, 16 << 10, READ_BYTES_MAX))
         .setOption(ChannelOption.SO_KEEPALIVE, true);
   }
