@@ -1,6 +1,7 @@
 // Scale, themes, accessibility and failures, against a fake API. No request leaves the browser.
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
+import { volume } from "../src/testing/builders";
 import { problem, serveFakeApi } from "./fakeApi";
 import { button, navigate, region, screenshot, submit, test } from "./fixtures";
 
@@ -78,6 +79,15 @@ test("the keyboard alone finds a volume and takes a slow snapshot", async ({ pag
   await expect(button(page, "Take snapshot")).toBeFocused();
   await page.goBack();
   await expect(page.getByRole("searchbox")).toHaveValue("postgres-1999");
+});
+
+test("a shared volume shows its server and clients", async ({ page }) => {
+  await serveFakeApi(page, 1);
+  const share = { clients: ["worker-1", "worker-2"], serving: true };
+  const json = volume("pvc-0", ["worker-0"], { node: "worker-0", share });
+  await page.route("**/api/v1/volumes/vol-pvc-0*", (route) => route.fulfill({ json }));
+  await page.goto("/#/volumes/vol-pvc-0");
+  await expect(region(page, "Details")).toContainText(/NFS server\s*worker-0\s*NFS clients\s*worker-1, worker-2/);
 });
 
 test("an outage marks data as stale, and an expired token asks for a new one", async ({ page }) => {

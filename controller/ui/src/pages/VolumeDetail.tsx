@@ -25,7 +25,10 @@ function Details({ volume }: { volume: Volume }) {
     "Stored per replica": size(volume.storedBytes),
     "Held by snapshots": size(volume.snapshotBytes),
     "File system": volume.fileSystem === "none" ? "Raw block" : volume.fileSystem,
-    ...(volume.share && { "NFS clients": volume.share.clients.join(", ") || "None" }),
+    ...(volume.share && {
+      "NFS server": volume.share.serving ? volume.node : "Not running",
+      "NFS clients": volume.share.clients.join(", ") || "None",
+    }),
     "Failure mode": volume.failureMode,
     Compression: volume.compression,
     Encrypted: volume.encrypted ? "Yes" : "No",
