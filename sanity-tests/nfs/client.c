@@ -1,4 +1,5 @@
-// An NFS client that needs no kernel support: client write|verify URL BLOCK_BYTES FIRST COUNT, or client size|owner URL.
+// An NFS client that needs no kernel support: client write|verify URL BLOCK_BYTES FIRST COUNT,
+// client truncate URL BYTES, or client size|owner|length URL.
 // A block's content follows from its file's name and its offset. "write" ends with an fsync. Both print their seconds.
 #include <errno.h>
 #include <fcntl.h>
@@ -64,7 +65,7 @@ static void transfer(const char *name, int writing, long bytes, long first, long
 
 int main(int count, char **arguments) {
   nfs = nfs_init_context();
-  require(count == 3 || count == 6, "usage");
+  require(count == 3 || count == 4 || count == 6, "usage");
   struct nfs_url *url = nfs_parse_url_full(nfs, arguments[2]);
   require(url != NULL, "URL");
   // The default name has the process id, which repeats across PID namespaces.
@@ -74,6 +75,11 @@ int main(int count, char **arguments) {
   require(nfs_mount(nfs, url->server, url->path) == 0, "mount");
   if (count == 6) {
     transfer(url->file, !strcmp(arguments[1], "write"), atol(arguments[3]), atol(arguments[4]), atol(arguments[5]));
+  } else if (count == 4) {
+    // Like Linux, it sends no COMMIT for this. A close would.
+    struct nfsfh *file;
+    require(nfs_open(nfs, url->file, O_WRONLY, &file) == 0, "open");
+    require(nfs_ftruncate(nfs, file, atol(arguments[3])) == 0, "truncate");
   } else if (!strcmp(arguments[1], "size")) {
     struct statvfs usage;
     require(nfs_statvfs(nfs, url->file, &usage) == 0, "statvfs");
@@ -81,7 +87,7 @@ int main(int count, char **arguments) {
   } else {
     struct nfs_stat_64 status;
     require(nfs_stat64(nfs, url->file, &status) == 0, "stat");
-    printf("%lu\n", status.nfs_uid);
+    printf("%lu\n", !strcmp(arguments[1], "owner") ? status.nfs_uid : status.nfs_size);
   }
   return 0;
 }

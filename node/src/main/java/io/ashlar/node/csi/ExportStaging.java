@@ -55,11 +55,12 @@ record ExportStaging(
 
   /**
    * NFS clients take an acknowledged create, rename or truncate as durable, and send nothing for a
-   * later fsync. Ganesha syncs only file data, so the file system has to do the rest.
+   * later fsync. Ganesha syncs only file data. ext4 has no wsync, so the gateway commits its
+   * attribute changes; data_err turns lost writeback into a remount, after which clients resend.
    */
   private static List<String> options(String fsType) {
     return List.of(
-        "nodev", "nosuid", "noatime", "dirsync", fsType.equals("xfs") ? "wsync" : "sync,commit=1");
+        "nodev", "nosuid", "noatime", "dirsync", fsType.equals("xfs") ? "wsync" : "data_err=abort");
   }
 
   @Override

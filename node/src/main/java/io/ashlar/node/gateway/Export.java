@@ -57,6 +57,7 @@ final class Export {
         .thenApplyAsync(
             socket -> {
               Channel channel = Sockets.adopt(loop, socket);
+              channel.pipeline().addLast(serving.get().newGate());
               connections.keepWhile(channel, () -> admitted(plan, hello).equals(client));
               return channel;
             },

@@ -3,6 +3,7 @@ package io.ashlar.node.gateway;
 import io.ashlar.control.v1.ShareClient;
 import io.ashlar.control.v1.ShareView;
 import io.ashlar.model.VolumeId;
+import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.node.mount.ShareLayout;
 import io.ashlar.sys.NetworkNamespace;
 import java.io.IOException;
@@ -41,14 +42,15 @@ final class Ganesha {
   private final Path mountPoint;
   private final Supplier<ShareView> share;
   private final GatewayFiles files;
+  private final JournalCommitter journal;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("ganesha").daemon().factory());
 
   // Confined to the thread.
-  private Optional<Process> process = Optional.empty();
   private long nextStartNanos = System.nanoTime();
 
+  private volatile Optional<Process> process = Optional.empty();
   private volatile boolean stopping;
   private volatile boolean serving;
   private volatile String problem = "";
@@ -58,6 +60,7 @@ final class Ganesha {
     this.mountPoint = mountPoint;
     this.share = share;
     this.files = files;
+    this.journal = new JournalCommitter(ShareLayout.export(mountPoint).getParent());
     var _ = thread.scheduleWithFixedDelay(this::supervise, 0, 200, TimeUnit.MILLISECONDS);
   }
 
@@ -66,7 +69,7 @@ final class Ganesha {
   }
 
   boolean hasEnded() {
-    return thread.isTerminated();
+    return thread.isTerminated() && journal.hasEnded();
   }
 
   String problem() {
@@ -75,6 +78,24 @@ final class Ganesha {
 
   void stop() {
     stopping = true;
+    journal.stop();
+  }
+
+  /** For one connection's replies. */
+  ReplyGate newGate() {
+    boolean syncsAttributes = share.get().getFsType().equals(FileSystemKind.XFS.type()); // by wsync
+    return new ReplyGate(
+        syncsAttributes ? () -> CompletableFuture.completedFuture(null) : journal::commit,
+        this::resetVerifier);
+  }
+
+  /**
+   * The kernel reports a writeback error once, so the COMMIT of the file's next writer would
+   * succeed without its data. A new write verifier makes it resend, and only a restart gives one.
+   */
+  private void resetVerifier() {
+    log.warn("event=nfs_commit_failed volume={} action=restart", volume);
+    process.ifPresent(Process::destroyForcibly);
   }
 
   /** A connection that the server attributes to this client. */

@@ -7,6 +7,7 @@ import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,12 +94,39 @@ final class SharedVolumeTest {
     assertThatThrownBy(() -> reader.write("other", 0, 1)).hasMessageContaining("ROFS");
   }
 
+  @Test
+  void aBackupTakenInUseRestoresAsSharedAndAsSingleNode() throws Exception {
+    CsiVolume shared = CsiVolume.create(cluster, SharedVolumes.readWriteMany("saved", "ext4"));
+    attach(shared, "node1").writeEventually("page", 0, 20);
+    cluster.cli(
+        top,
+        "backup",
+        "target",
+        "set",
+        "dir",
+        "file://" + Files.createDirectory(folder.resolve("backups")));
+    String backup = SharedVolumes.backUp(cluster, shared, "dir");
+    shared.detach("node1");
+    shared.delete();
+
+    LibNfs client = attach(restore(backup, "again", Mode.MULTI_NODE_MULTI_WRITER), "node2");
+    client.writeEventually("page", 20, 5);
+    client.verify("page", 25);
+
+    CsiVolume single = restore(backup, "alone", Mode.SINGLE_NODE_WRITER);
+    single.attach("node1");
+    single.mount("node1");
+    assertThat(cluster.exec("node1", "stat", "-c%s", single.target("node1") + "/page"))
+        .isEqualTo("81920");
+  }
+
   private static CsiVolume restore(CsiVolume source, String name, Mode mode) throws Exception {
+    return restore(source.takeSnapshot(name), name, mode);
+  }
+
+  private static CsiVolume restore(String snapshot, String name, Mode mode) throws Exception {
     CreateVolumeRequest.Builder request = SharedVolumes.request(name, "ext4", mode);
-    request
-        .getVolumeContentSourceBuilder()
-        .getSnapshotBuilder()
-        .setSnapshotId(source.takeSnapshot(name));
+    request.getVolumeContentSourceBuilder().getSnapshotBuilder().setSnapshotId(snapshot);
     return CsiVolume.create(cluster, request);
   }
 
@@ -125,6 +153,10 @@ final class SharedVolumeTest {
     CsiVolume volume = CsiVolume.create(cluster, SharedVolumes.readWriteMany("broken", "ext4"));
     LibNfs client = attach(volume, "node2");
     client.writeEventually("a", 0, 10);
+    client.write("truncated", 0, 10);
+    client.run("truncate", "truncated", 5000);
+    // Like a power loss, this discards what the journal has not committed.
+
     cluster.exec(
         "node2",
         "xfs_io",
@@ -136,6 +168,7 @@ final class SharedVolumeTest {
     SharedVolumes.expand(cluster, volume, 2 * SharedVolumes.SIZE_BYTES);
     client.writeEventually("a", 10, 10);
     client.verify("a", 20);
+    assertThat(client.run("length", "truncated")).isEqualTo("5000");
     assertThat(Long.parseLong(client.run("size", "a"))).isGreaterThan(SharedVolumes.SIZE_BYTES);
   }
 
@@ -152,5 +185,23 @@ final class SharedVolumeTest {
     cluster.cli(top, "volume", "detach", "manual", "--node", "node1", "--force");
     LibNfs.of(cluster.execCommand("node2", List.of(program)), id).writeEventually("a", 0, 1);
     assertThat(cluster.cli(top, "volume", "get", "manual")).containsPattern("NFS clients: +node2");
+  }
+
+  @Test
+  void stagingMountsTheVolumeOrSaysThatTheKernelLacksNfs() throws Exception {
+    CsiVolume volume = CsiVolume.create(cluster, SharedVolumes.readWriteMany("staged", "ext4"));
+    volume.attach("node1");
+    try {
+      volume.mount("node1");
+      assertThat(cluster.exec("node1", "findmnt", volume.target("node1").toString()))
+          .contains("nfs4");
+    } catch (StatusRuntimeException refused) {
+      assertThat(Files.readString(Path.of("/proc/filesystems")))
+          .as(refused.getMessage())
+          .doesNotContain("nfs4");
+      assertThat(refused).hasMessageContainingAll("FAILED_PRECONDITION", "no NFS 4.1 client");
+    }
+    volume.unmount("node1");
+    volume.detach("node1");
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.csi.v1.ControllerExpandVolumeRequest;
 import io.ashlar.csi.v1.ControllerGrpc;
+import io.ashlar.csi.v1.CreateSnapshotRequest;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.ashlar.sanity.cluster.CsiClient;
@@ -40,5 +41,26 @@ final class SharedVolumes {
                 .call(ControllerGrpc.getControllerExpandVolumeMethod(), request.build())
                 .getNodeExpansionRequired())
         .isFalse();
+  }
+
+  /** Returns the snapshot handle once the upload has finished. */
+  static String backUp(DevCluster cluster, CsiVolume volume, String target)
+      throws InterruptedException {
+    CreateSnapshotRequest request =
+        CreateSnapshotRequest.newBuilder()
+            .setName("of-" + volume.id())
+            .setSourceVolumeId(volume.id())
+            .putParameters("ashlar.io/backup-target", target)
+            .build();
+    CsiClient controller = new CsiClient(cluster.socket("controller"));
+    for (int poll = 0; poll < 240; poll++) {
+      var snapshot =
+          controller.call(ControllerGrpc.getCreateSnapshotMethod(), request).getSnapshot();
+      if (snapshot.getReadyToUse()) {
+        return snapshot.getSnapshotId();
+      }
+      Thread.sleep(500);
+    }
+    throw new AssertionError("the backup of " + volume.id() + " has not finished");
   }
 }

@@ -1,0 +1,140 @@
+package io.ashlar.node.gateway;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Holds each reply that acknowledges an attribute change until that change is durable. Other
+ * replies overtake it, as RPC allows, and only their first bytes are copied.
+ */
+final class ReplyGate extends ChannelInboundHandlerAdapter {
+  private static final int HEAD_BYTES = 1024;
+
+  private final Supplier<CompletableFuture<Void>> commitAttributes;
+  private final Runnable commitFailed;
+
+  /** Committed replies that wait for the end of the record being relayed. */
+  private final Queue<ByteBuf> released = new ArrayDeque<>();
+
+  /** What has not been passed on of the current record. */
+  private final ByteBuf pending = Unpooled.buffer(HEAD_BYTES);
+
+  private enum State {
+    INSPECTING,
+    PASSING,
+    HOLDING
+  }
+
+  private State state = State.INSPECTING;
+
+  /** Of the current fragment: its length, and the sign bit if it ends the record. */
+  private int marker;
+
+  private int markerBytesLeft = Integer.BYTES;
+  private int bodyBytesLeft;
+
+  ReplyGate(Supplier<CompletableFuture<Void>> commitAttributes, Runnable commitFailed) {
+    this.commitAttributes = commitAttributes;
+    this.commitFailed = commitFailed;
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    ByteBuf in = (ByteBuf) message;
+    try {
+      while (in.isReadable()) {
+        advance(context, nextPiece(in));
+      }
+    } finally {
+      in.release();
+    }
+  }
+
+  private ByteBuf nextPiece(ByteBuf in) {
+    if (markerBytesLeft > 0) {
+      marker = marker << 8 | in.getUnsignedByte(in.readerIndex());
+      markerBytesLeft--;
+      bodyBytesLeft = marker & Integer.MAX_VALUE;
+      return in.readSlice(1);
+    }
+    int length = Math.min(bodyBytesLeft, in.readableBytes());
+    if (state == State.INSPECTING) {
+      length = Math.min(length, HEAD_BYTES - pending.readableBytes());
+    }
+    bodyBytesLeft -= length;
+    return in.readSlice(length);
+  }
+
+  private void advance(ChannelHandlerContext context, ByteBuf piece) {
+    if (state == State.PASSING) {
+      context.fireChannelRead(piece.retain());
+    } else {
+      pending.writeBytes(piece);
+    }
+    boolean fragmentEnds = markerBytesLeft == 0 && bodyBytesLeft == 0;
+    if (state == State.INSPECTING && (fragmentEnds || pending.readableBytes() == HEAD_BYTES)) {
+      inspect(context);
+    }
+    if (fragmentEnds) {
+      markerBytesLeft = Integer.BYTES;
+      if (marker < 0) {
+        endRecord(context);
+      }
+    }
+  }
+
+  private void inspect(ChannelHandlerContext context) {
+    NfsReply.Kind kind = NfsReply.classify(pending.slice().skipBytes(Integer.BYTES));
+    if (kind == NfsReply.Kind.COMMIT_FAILED) {
+      commitFailed.run();
+    }
+    state = kind == NfsReply.Kind.SETS_ATTRIBUTES ? State.HOLDING : State.PASSING;
+    if (state == State.PASSING) {
+      context.fireChannelRead(takePending());
+    }
+  }
+
+  private void endRecord(ChannelHandlerContext context) {
+    if (state == State.HOLDING) {
+      hold(context, takePending());
+    }
+    state = State.INSPECTING;
+    passReleased(context);
+  }
+
+  private void hold(ChannelHandlerContext context, ByteBuf reply) {
+    var _ =
+        commitAttributes
+            .get()
+            .whenCompleteAsync(
+                (_, failure) -> {
+                  if (failure == null) {
+                    released.add(reply);
+                    passReleased(context);
+                    context.fireChannelReadComplete();
+                  } else {
+                    Sockets.close(context.channel()); // the client repeats its call
+                  }
+                },
+                context.executor());
+  }
+
+  private void passReleased(ChannelHandlerContext context) {
+    while (state != State.PASSING && !released.isEmpty()) {
+      context.fireChannelRead(released.remove());
+    }
+  }
+
+  /** On the heap, so a closed connection has nothing to release. */
+  private ByteBuf takePending() {
+    ByteBuf taken = pending.copy();
+    pending.clear();
+    return taken;
+  }
+}
