@@ -27,7 +27,12 @@ final class SharedVolumeBenchmark {
   private static final int ROUNDS = Integer.getInteger("bench.rounds", 1);
 
   /** A row starts no further round after this, which bounds the run on a slow machine. */
-  private static final int ROW_SECONDS = 6;
+  private static final int ROW_SECONDS = 5;
+
+  /**
+   * For each client. Until their code is compiled, the JVMs need several times the CPU per byte.
+   */
+  private static final int WARM_UP_SECONDS = Integer.getInteger("bench.warmUpSeconds", 0);
 
   private static final int STREAMS = 4;
   private static final int REQUEST_BYTES = 512 << 10;
@@ -69,7 +74,8 @@ final class SharedVolumeBenchmark {
     say(
         "replicas  fs    client  operation   plain  shared  ratio  gateways  daemons  flushes "
             + " rounds");
-    for (String replicas : List.of("0", "1")) {
+    int warmUpSeconds = WARM_UP_SECONDS;
+    for (String replicas : List.of("1", "0")) {
       for (String fsType : List.of("ext4", "xfs")) {
         CreateVolumeRequest.Builder request =
             SharedVolumes.readWriteMany(fsType + replicas, fsType)
@@ -78,8 +84,10 @@ final class SharedVolumeBenchmark {
         request.getCapacityRangeBuilder().setRequiredBytes(2L << 30);
         CsiVolume volume = CsiVolume.create(cluster, request);
         for (String node : NODES) {
-          compare(line("%-9s %-5s %-7s", replicas, fsType, node), attach(volume, node));
+          compare(
+              line("%-9s %-5s %-7s", replicas, fsType, node), attach(volume, node), warmUpSeconds);
         }
+        warmUpSeconds = 0;
         volume.detach("");
         volume.delete();
       }
@@ -105,11 +113,16 @@ final class SharedVolumeBenchmark {
         home.toString());
   }
 
-  private static void compare(String label, LibNfs shared) throws Exception {
+  private static void compare(String label, LibNfs shared, int warmUpSeconds) throws Exception {
     LibNfs plain = new LibNfs(shared.command(), DevCluster.address("node1") + "/plain", 2049);
     for (LibNfs client : List.of(plain, shared)) {
       client.writeEventually("ready", 0, 1);
-      var _ = measure(client, "write"); // warms up, and allocates the files
+      var _ = measure(client, "write"); // allocates the files
+    }
+    long start = System.nanoTime();
+    while (Report.secondsSince(start) < warmUpSeconds) {
+      var _ = measure(shared, "write");
+      var _ = measure(shared, "verify");
     }
     row(label, "write", plain, shared);
     row(label, "verify", plain, shared);
