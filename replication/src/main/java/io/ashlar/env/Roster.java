@@ -41,6 +41,11 @@ public interface Roster {
   /** What was kept last; empty if nothing ever was, or it was lost with the node's state. */
   Optional<Known> known();
 
+  /** Whether an operator has given up the listed disks, so that stale ones may replace them. */
+  default boolean acceptsStaleDisks() {
+    return false;
+  }
+
   /** Keeps it durably; blocking. */
   void keepNow(Known next) throws IOException;
 

@@ -14,6 +14,12 @@ final class SimRoster {
   /** As one process sees it: it takes a while to keep something. */
   Roster of(SimNode node, long life, SimEvents events, SimRng rng) {
     return new Roster() {
+      // Overrides the refusal, to test what the pool then does with stale disks.
+      @Override
+      public boolean acceptsStaleDisks() {
+        return true;
+      }
+
       @Override
       public Optional<Known> known() {
         return known;
@@ -44,6 +50,12 @@ final class SimRoster {
     SimRoster copy = new SimRoster();
     copy.known = known;
     return new Roster() {
+      // Overrides the refusal, to test what the pool then does with stale disks.
+      @Override
+      public boolean acceptsStaleDisks() {
+        return true;
+      }
+
       @Override
       public Optional<Known> known() {
         return copy.known;

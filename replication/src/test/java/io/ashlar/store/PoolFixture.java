@@ -262,6 +262,12 @@ final class PoolFixture {
       return known;
     }
 
+    /** Overrides the refusal, to test what the pool then does with stale disks. */
+    @Override
+    public boolean acceptsStaleDisks() {
+      return true;
+    }
+
     @Override
     public void keepNow(Known next) {
       known = Optional.of(next);

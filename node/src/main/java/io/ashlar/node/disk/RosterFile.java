@@ -21,6 +21,9 @@ public final class RosterFile implements Roster, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RosterFile.class);
   private static final long CLOSE_SECONDS = 10;
 
+  /** An operator creates this file beside the roster. */
+  private static final String ACCEPT_STALE = "accept-stale-disks";
+
   private final Path file;
   private final Optional<Known> known;
   private final Executor loop;
@@ -57,6 +60,16 @@ public final class RosterFile implements Roster, AutoCloseable {
   @Override
   public Optional<Known> known() {
     return known;
+  }
+
+  @Override
+  public boolean acceptsStaleDisks() {
+    return Files.exists(file.resolveSibling(ACCEPT_STALE));
+  }
+
+  /** Call once the pool is open: the operator's consent covers one start. */
+  public void resetStaleConsent() throws IOException {
+    Files.deleteIfExists(file.resolveSibling(ACCEPT_STALE));
   }
 
   @Override

@@ -120,6 +120,7 @@ public final class DiskOpening {
       List<NodeDisk> disks = opened.stream().map(Ready::disk).toList();
       List<LogStore> stores = disks.stream().map(NodeDisk::store).toList();
       DiskPool pool = DiskPool.open(stores, payloads, timers, roster, PoolOptions.DEFAULT);
+      roster.resetStaleConsent();
       opened.forEach(each -> each.timers().release());
       timers.release();
       return new NodeDisks(pool, disks, leftOut, roster, orders, new NewDiskOpener(opener), loop);

@@ -8,7 +8,11 @@ import io.ashlar.disk.DiskInUseException;
 import io.ashlar.disk.DiskRefusedException;
 import io.ashlar.disk.FileDisk;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.ReplicaMeta;
+import io.ashlar.model.View;
+import io.ashlar.model.VolumeId;
 import io.ashlar.net.DataLoop;
+import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.StoreOpenException;
 import io.ashlar.store.StoreOptions;
 import java.io.IOException;
@@ -148,5 +152,28 @@ final class DiskOpeningTest {
     Path copy = Files.copy(Path.of(disk), folder.resolve("copy"));
     assertThatThrownBy(() -> use(disk, copy.toString())).isInstanceOf(StoreOpenException.class);
     assertThat(use(disk)).hasSize(1);
+  }
+
+  @Test
+  void staleDisksAloneNeedConsentForEachStart() throws Exception {
+    String stale = file("stale");
+    String current = file("current");
+    try (NodeDisks opened = open(stale, current)) {
+      ReplicaMeta meta =
+          ReplicaMeta.created(new VolumeId("v"), 1, 1, 1 << 20, new View(1, List.of(1L), 1, 0));
+      CompletableFuture<ReplicaStore.Result> created = new CompletableFuture<>();
+      loop.execute(() -> opened.pool().create(meta, created::complete));
+      assertThat(created.get()).isEqualTo(ReplicaStore.Result.OK);
+      CompletableFuture.runAsync(opened::stop, loop).join();
+    }
+    String currentId = NodeDisk.name(use(current).getFirst());
+
+    assertThatThrownBy(() -> use(stale)).hasMessageContainingAll(currentId, "accept-stale-disks");
+    assertThatThrownBy(() -> use(stale, file("blank"))).hasMessageContaining("only stale");
+    assertThat(use(current)).hasSize(1);
+
+    Path consent = Files.createFile(folder.resolve("accept-stale-disks"));
+    assertThat(use(stale)).hasSize(1);
+    assertThat(consent).doesNotExist();
   }
 }

@@ -59,6 +59,18 @@ final class OpeningChecks {
     }
   }
 
+  /** Serving from stale disks would revert every volume that has no other replica. */
+  static void refuseStaleReplacement(Known known) throws StoreOpenException {
+    if (!known.disks().isEmpty()) {
+      throw new StoreOpenException(
+          "this node's current disks %s are missing, and only stale ones were found. Reattach"
+              + " the current disks. If they are lost for good, create the file"
+              + " \"accept-stale-disks\" in the state directory; volumes without another replica"
+              + " then revert to older data",
+          names(known.disks()));
+    }
+  }
+
   private static String names(List<Long> ids) {
     return ids.stream().map("%016x"::formatted).collect(Collectors.joining(", "));
   }

@@ -45,6 +45,9 @@ final class RosterWriter {
     if (stayed.isEmpty() && found.isEmpty() && known.isPresent()) {
       OpeningChecks.refuseBlankReplacement(known.get());
     }
+    if (stayed.isEmpty() && !found.isEmpty() && !roster.acceptsStaleDisks()) {
+      OpeningChecks.refuseStaleReplacement(known.orElseThrow());
+    }
     int epoch = Math.max(known.map(Known::epoch).orElse(0), OpeningChecks.highestEpoch(found));
     Known before = known.orElse(new Known(0, List.of()));
     current = new Known(epoch, before.disks(), before.failed());
