@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.block.BlockKind;
 import io.ashlar.model.Address;
 import io.ashlar.model.Snapshot;
+import io.ashlar.runtime.SnapshotBlocks;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Of blocks that are lost no snapshot may say that there was nothing. */
@@ -35,5 +38,33 @@ final class LostInSnapshotsTest {
 
   private static BlockKind kindIn(StoreFixture fixture, ReplicaStore replica, Snapshot snapshot) {
     return fixture.read(replica, Address.of(snapshot.number(), 5), 1).kinds()[0];
+  }
+
+  /** Otherwise an incremental backup would silently keep the older content. */
+  @Test
+  void aBlockThatIsLostInBothSnapshotsCountsAsChanged() {
+    StoreFixture fixture = new StoreFixture(1, 60).format().open();
+    ReplicaStore replica = fixture.create("v");
+    fixture.keepSnapshots(replica, List.of(OLDER));
+    fixture.write(replica, 5, 150);
+    fixture.keepSnapshots(replica, List.of(OLDER, NEWER));
+    fixture.store.checkpoint();
+    fixture.settle();
+    long leaf = StoreProbe.leafOffset(replica, 5).orElseThrow();
+    fixture.reopen();
+    fixture.medium.flipBit(leaf + 40, 0);
+    replica = fixture.replica("v");
+    assertThat(kindIn(fixture, replica, OLDER)).isEqualTo(BlockKind.CORRUPT);
+    assertThat(kindIn(fixture, replica, NEWER)).isEqualTo(BlockKind.CORRUPT);
+
+    List<SnapshotBlocks.Range> changed = new ArrayList<>();
+    SnapshotBlocks.list(
+        replica,
+        NEWER.number(),
+        Optional.of(OLDER),
+        0,
+        page -> changed.addAll(page.orElseThrow().ranges()));
+    fixture.settle();
+    assertThat(changed).containsExactly(new SnapshotBlocks.Range(0, 64));
   }
 }
