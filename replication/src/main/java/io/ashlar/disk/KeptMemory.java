@@ -126,21 +126,30 @@ public final class KeptMemory implements AutoCloseable {
     Part mine =
         find(part -> part.disk.equals(OptionalLong.of(disk)))
             .or(() -> findFree(OptionalLong.of(disk)))
-            .or(() -> findFree(OptionalLong.empty()))
+            .or(() -> findLastUsedBy(OptionalLong.of(disk)))
+            .or(() -> findLastUsedBy(OptionalLong.empty()))
             .orElse(null);
     if (mine == null) {
       try {
         mine = add();
       } catch (IOException noRoom) {
-        LOG.warn(
-            "event=no_write_back disk={} reason=\"{}\": writes wait for it",
-            "%016x".formatted(disk),
-            noRoom.getMessage());
-        return Optional.empty();
+        // Last resort: this erases the tail marks of a disk that may yet be opened.
+        mine = findFree(OptionalLong.empty()).orElse(null);
+        if (mine == null) {
+          LOG.warn(
+              "event=no_write_back disk={} reason=\"{}\": writes wait for it",
+              "%016x".formatted(disk),
+              noRoom.getMessage());
+          return Optional.empty();
+        }
       }
     }
     mine.disk = OptionalLong.of(disk);
     return Optional.of(mine.memory);
+  }
+
+  private Optional<Part> findLastUsedBy(OptionalLong disk) {
+    return find(part -> part.disk.isEmpty() && WriteBackDisk.lastUsedBy(part.memory).equals(disk));
   }
 
   private Optional<Part> find(Predicate<Part> wanted) {

@@ -15,6 +15,7 @@ import io.ashlar.store.engine.LogIo;
 import io.ashlar.store.engine.ReplicaTable;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.log.Append;
+import io.ashlar.store.log.TailMarks;
 import io.ashlar.store.map.MapCache;
 import io.ashlar.store.recovery.Recovery;
 import io.ashlar.store.replica.OpenReplica;
@@ -80,7 +81,9 @@ public final class LogStore implements StoreEngine {
    */
   public static LogStore open(Disk disk, PayloadPool pool, Timers timers, StoreOptions options)
       throws IOException {
-    Recovery found = Recovery.run(disk, pool, options.mapCacheBytes());
+    TailMarks marks =
+        disk instanceof WriteBackDisk cached ? cached.tailMarks() : TailMarks.unshared();
+    Recovery found = Recovery.run(disk, pool, options.mapCacheBytes(), marks);
     return new LogStore(disk, pool, timers, found, options);
   }
 
@@ -260,6 +263,7 @@ public final class LogStore implements StoreEngine {
   private void fail(String what) {
     if (status.isRunning()) {
       status.fail(what);
+      engine.tailMarks.clear(); // a failed disk may lose its cache; the roster covers that
       timers.after(0, whenFailed);
       engine.stop();
       engine.cache.fail();

@@ -4,6 +4,7 @@ import static io.ashlar.store.format.Format.PAGE_BYTES;
 import static io.ashlar.store.format.Format.PAGE_SHIFT;
 
 import io.ashlar.store.format.Format;
+import io.ashlar.store.log.TailMarks;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -20,6 +21,8 @@ import java.util.List;
  * <pre>
  *   0    8 "ASHLARW2"       16    4 checksum of the disk's newest superblock
  *   8    8 disk id          20    4 of the one before it
+ *                           24    4 copy of the newest checksum, if the tail marks are valid
+ *                           32   32 {@link TailMarks}
  *                           64   16 each write: offset on the disk (8), page of the ring (4), pages (4)
  * </pre>
  *
@@ -30,6 +33,11 @@ final class WriteBackBuffer {
   private static final int DISK_ID = 8;
   private static final int NEWEST = 16;
   private static final int BEFORE = 20;
+
+  /** Release 0.1.0 changes NEWEST without this copy, which invalidates the marks it ignored. */
+  private static final int MARKS_VALID_FOR = 24;
+
+  private static final int MARKS = 32;
   private static final int LIST = 64;
   private static final int LISTED_BYTES = 16;
   private static final int PAGES_OF = 12;
@@ -103,6 +111,14 @@ final class WriteBackBuffer {
         && (superblock == memory.getInt(NEWEST) || superblock == memory.getInt(BEFORE));
   }
 
+  boolean isBlank() {
+    return memory.getLong(0) != MAGIC;
+  }
+
+  TailMarks tailMarks() {
+    return new TailMarks(Format.littleEndian(memory.slice(MARKS, TailMarks.BYTES)));
+  }
+
   /** Undefined for blank memory. */
   long diskId() {
     return memory.getLong(DISK_ID);
@@ -124,8 +140,11 @@ final class WriteBackBuffer {
     return all;
   }
 
-  /** Clears the buffer and binds it to a disk. */
+  /** Clears the buffer and binds it to a disk. That disk's own tail marks stay. */
   void reset(long disk, int superblock) {
+    if (!belongsTo(disk, superblock) || memory.getInt(MARKS_VALID_FOR) != memory.getInt(NEWEST)) {
+      tailMarks().clear();
+    }
     memory.putLong(0, 0);
     VarHandle.releaseFence();
     for (int at = LIST; at < PAGE_BYTES; at++) {
@@ -134,6 +153,7 @@ final class WriteBackBuffer {
     memory.putLong(DISK_ID, disk);
     memory.putInt(NEWEST, superblock);
     memory.putInt(BEFORE, superblock);
+    memory.putInt(MARKS_VALID_FOR, superblock);
     VarHandle.releaseFence();
     memory.putLong(0, MAGIC);
   }
@@ -143,6 +163,7 @@ final class WriteBackBuffer {
     memory.putInt(BEFORE, memory.getInt(NEWEST));
     VarHandle.releaseFence();
     memory.putInt(NEWEST, next);
+    memory.putInt(MARKS_VALID_FOR, next);
     VarHandle.releaseFence();
   }
 

@@ -10,6 +10,7 @@ import io.ashlar.store.WriteBackBuffer.Unflushed;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.Superblock;
 import io.ashlar.store.format.SuperblockPair;
+import io.ashlar.store.log.TailMarks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -84,6 +85,12 @@ public final class WriteBackDisk implements Disk {
     return buffer.unflushed().isEmpty() ? OptionalLong.empty() : OptionalLong.of(buffer.diskId());
   }
 
+  /** The id of the disk that last used this memory, if any. */
+  public static OptionalLong lastUsedBy(ByteBuffer memory) {
+    WriteBackBuffer buffer = new WriteBackBuffer(memory);
+    return buffer.isBlank() ? OptionalLong.empty() : OptionalLong.of(buffer.diskId());
+  }
+
   /**
    * Replays the previous process's buffered writes if they belong to this disk. Blocking. Takes
    * ownership of the memory.
@@ -103,6 +110,10 @@ public final class WriteBackDisk implements Disk {
     }
     buffer.reset(diskId, superblocks.checksum());
     return new WriteBackDisk(disk, buffer, timers);
+  }
+
+  TailMarks tailMarks() {
+    return buffer.tailMarks();
   }
 
   @Override

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ashlar.store.WriteBackDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -80,5 +83,24 @@ final class KeptMemoryTest {
     assertThatThrownBy(() -> KeptMemory.open(disk.resolve("m"), () -> 5))
         .hasMessageContaining("not on a tmpfs");
     assertThat(disk).isEmptyDirectory();
+  }
+
+  @Test
+  void aDiskGetsItsPartBackInAnyOpeningOrder() throws IOException {
+    try (KeptMemory memory = open(5)) {
+      for (long disk = 1; disk <= 2; disk++) {
+        memory
+            .partOf(disk)
+            .orElseThrow()
+            .order(ByteOrder.LITTLE_ENDIAN)
+            .put(0, "ASHLARW2".getBytes(StandardCharsets.US_ASCII))
+            .putLong(8, disk);
+      }
+    }
+    try (KeptMemory memory = open(5)) {
+      assertThat(WriteBackDisk.lastUsedBy(memory.partOf(3).orElseThrow())).isEmpty();
+      assertThat(WriteBackDisk.lastUsedBy(memory.partOf(2).orElseThrow())).hasValue(2);
+      assertThat(WriteBackDisk.lastUsedBy(memory.partOf(1).orElseThrow())).hasValue(1);
+    }
   }
 }

@@ -29,8 +29,9 @@ final class EndingFaults {
    * A member's process dies, and the newest bytes of its log rot before it is back. It may come
    * back without writes that it has acknowledged, and believe that it is clean; the others notice
    * it if all of the copy is on one disk. Of several disks each has to know by itself, which it
-   * does once it has been at rest for a while (docs/internals/store.md#torn-or-corrupt). In half of
-   * the cases the coordinator dies as well, so that nobody remembers.
+   * does from its tail marks, or else once it has been at rest for a while
+   * (docs/internals/store.md#torn-or-corrupt). In half of the cases the coordinator dies as well,
+   * so that nobody remembers.
    */
   void rottenEnd(SimRng end) {
     Membership membership = cluster.records().view().membership();
@@ -46,7 +47,7 @@ final class EndingFaults {
     SimNode victim = others.get(end.nextInt(others.size()));
     long blocks = cluster.options().blocks();
     List<Long> disks = StoreProbe.diskIds(storeOf(victim), blocks);
-    boolean atRest = disks.size() > 1;
+    boolean atRest = disks.size() > 1 && !cluster.options().writeBack();
     if (atRest) {
       cluster.events().runUntil(cluster.events().now() + 2 * Timing.DEFAULT.selfSync());
     }
@@ -60,6 +61,7 @@ final class EndingFaults {
     cluster.note("rotten end at " + victim.id());
     OptionalLong offset = StoreProbe.offset(storeOf(victim), block);
     SimMedium medium = victim.diskOf(block).medium();
+    long version = StoreProbe.version(storeOf(victim), block);
     victim.kill();
     medium.flipBit(offset.orElseThrow(), 0);
     if (end.oneIn(2)) {
@@ -67,6 +69,9 @@ final class EndingFaults {
       cluster.node(consumer).start();
     }
     victim.start();
+    if (cluster.options().writeBack() && StoreProbe.version(storeOf(victim), block) != version) {
+      throw new SimFailure("block " + block + " was discarded as torn despite its tail mark");
+    }
     if (StoreProbe.offset(storeOf(victim), block).equals(offset)) {
       medium.flipBit(offset.orElseThrow(), 0); // a later batch vouches for it: the damage is known
       cluster.summary().vouchedEnds += settled ? 0 : 1;

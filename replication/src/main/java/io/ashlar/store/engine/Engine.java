@@ -11,6 +11,7 @@ import io.ashlar.store.checkpoint.CheckpointRecord.ReplicaRecord;
 import io.ashlar.store.checkpoint.CheckpointRecord.SegmentTable;
 import io.ashlar.store.checkpoint.Checkpointer;
 import io.ashlar.store.checkpoint.DiskGrowth;
+import io.ashlar.store.format.EntryKind;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.format.Superblock;
 import io.ashlar.store.gc.GcScheduler;
@@ -23,6 +24,7 @@ import io.ashlar.store.log.IoFailureHandler;
 import io.ashlar.store.log.LogSequence;
 import io.ashlar.store.log.LogStream;
 import io.ashlar.store.log.SegmentWriter;
+import io.ashlar.store.log.TailMarks;
 import io.ashlar.store.map.DeadNode;
 import io.ashlar.store.map.FrozenMaps;
 import io.ashlar.store.map.LostNode;
@@ -49,6 +51,7 @@ public final class Engine {
 
   public final Segments segments;
   public final MapCache cache;
+  public final TailMarks tailMarks;
   public final StoreCounters counters = new StoreCounters();
   final GroupCommit groupCommit;
   final LogStream foreground;
@@ -78,6 +81,7 @@ public final class Engine {
     this.segments = found.segments();
     this.sequence = found.sequence();
     this.cache = found.cache();
+    this.tailMarks = found.tailMarks();
     Superblock superblock = found.superblock();
     long diskId = superblock.identity().diskId();
     this.groupCommit = new GroupCommit(disk, new GroupCommitHost());
@@ -235,6 +239,10 @@ public final class Engine {
 
     @Override
     public void applied(Append append, int index, long place) {
+      // Losing only a witness batch is harmless, and must not cost the disk.
+      if (isForeground && append.entries[index].kind() != EntryKind.PROGRESS) {
+        tailMarks.advance(foreground.writer().mark());
+      }
       replicas.applied(append, index, place);
     }
 

@@ -19,6 +19,7 @@ import io.ashlar.store.format.SegmentSummary;
 import io.ashlar.store.format.Superblock;
 import io.ashlar.store.format.SuperblockPair;
 import io.ashlar.store.log.LogSequence;
+import io.ashlar.store.log.TailMarks;
 import io.ashlar.store.map.DeadNode;
 import io.ashlar.store.map.LostNode;
 import io.ashlar.store.map.MapCache;
@@ -34,9 +35,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Crash recovery: loads the last checkpoint, closes segments that were left open, and replays the
@@ -68,6 +71,7 @@ public final class Recovery {
   private final Segments segments;
   private final IndexPageIo nodeIo;
   private final MapCache cache;
+  private final TailMarks tailMarks;
   private final TreeMap<Integer, ReplicaContent> contents = new TreeMap<>();
   private final TreeMap<Integer, Replayed> lastMetas = new TreeMap<>();
   private final List<DeadNode> deadNodes = new ArrayList<>();
@@ -91,7 +95,9 @@ public final class Recovery {
    */
   public record Stats(int segments, int entries) {}
 
-  private Recovery(Disk disk, PayloadPool pool, Superblock superblock, long mapCacheBytes) {
+  private Recovery(
+      Disk disk, PayloadPool pool, Superblock superblock, long mapCacheBytes, TailMarks tailMarks) {
+    this.tailMarks = tailMarks;
     this.disk = disk;
     this.pool = pool;
     this.superblock = superblock;
@@ -116,9 +122,14 @@ public final class Recovery {
   }
 
   public static Recovery run(Disk disk, PayloadPool pool, long mapCacheBytes) throws IOException {
+    return run(disk, pool, mapCacheBytes, TailMarks.unshared());
+  }
+
+  public static Recovery run(Disk disk, PayloadPool pool, long mapCacheBytes, TailMarks tailMarks)
+      throws IOException {
     SuperblockPair pair = SuperblockPair.read(disk, pool);
     Recovery recovery =
-        new Recovery(disk, pool, pair.current().withNextGeneration(), mapCacheBytes);
+        new Recovery(disk, pool, pair.current().withNextGeneration(), mapCacheBytes, tailMarks);
     recovery.replay();
     pair.write(recovery.superblock);
     disk.syncNow();
@@ -141,6 +152,10 @@ public final class Recovery {
 
   public IndexPageIo nodeIo() {
     return nodeIo;
+  }
+
+  public TailMarks tailMarks() {
+    return tailMarks;
   }
 
   public MapCache cache() {
@@ -275,6 +290,7 @@ public final class Recovery {
     List<LogSegment> all = scanCandidates(window);
     List<LogSegment> found = all.stream().filter(one -> !isOrphan(one, all)).toList();
     checkSequences(found);
+    checkTail(found);
     for (LogSegment one : found) {
       if (segments.state(one.segment) == Segments.State.FREE) {
         segments.restoreUsed(one.segment, one.sequence, 0, record.lsn());
@@ -333,7 +349,7 @@ public final class Recovery {
     }
     SegmentScanner scanner =
         new SegmentScanner(window, superblock, segment, lowest, highest, record.lsn());
-    SegmentScanner.Scan scan = scanner.scan();
+    SegmentScanner.Scan scan = scanner.scan(tailMarks.endPages());
     return scan.entries().isEmpty()
         ? null
         : new LogSegment(segment, scan.sequence(), scan.generation(), scan.entries(), scan);
@@ -366,6 +382,34 @@ public final class Recovery {
             sorted.get(i - 1).segment, sorted.get(i).segment, sorted.get(i).sequence);
       }
     }
+  }
+
+  /** A corrupt header ends a scan early, and hides which acknowledged writes are lost. */
+  private void checkTail(List<LogSegment> found) throws StoreOpenException {
+    for (Map.Entry<Long, Integer> mark : tailMarks.endPages().entrySet()) {
+      long marked = mark.getKey();
+      boolean reached =
+          found.stream()
+              .filter(one -> one.sequence == marked)
+              .anyMatch(one -> one.scan == null || one.scan.endPage() >= mark.getValue());
+      if (!reached && needsReplay(marked)) {
+        throw new StoreOpenException(
+            "acknowledged writes are missing from the end of the log (segment sequence %s). If the"
+                + " disk was unplugged, reboot the node to recover as from a power loss; otherwise"
+                + " the disk's replicas must be rebuilt from other nodes",
+            marked);
+      }
+    }
+  }
+
+  private boolean needsReplay(long segmentSequence) {
+    CheckpointRecord.SegmentTable table = record.segments();
+    return segmentSequence > record.lastSegment()
+        || IntStream.range(0, segments.count())
+            .anyMatch(
+                i ->
+                    table.states()[i] == CheckpointRecord.OPEN
+                        && table.sequences()[i] == segmentSequence);
   }
 
   private long lastSegment(List<LogSegment> found) {

@@ -13,11 +13,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Scans an unclosed segment up to its first invalid batch, and tells a torn write from corruption.
  *
- * <p>Invariant: a batch is discarded as torn only if no later batch records it as durable. A
+ * <p>Invariant: a batch is discarded as torn only if no tail mark or later batch covers it. A
  * corrupt payload costs one block. A corrupt header hides which blocks are affected, so the disk is
  * refused. Blocks the opening thread.
  */
@@ -73,8 +74,16 @@ public final class SegmentScanner {
   }
 
   public Scan scan() throws IOException {
+    return scan(Map.of());
+  }
+
+  /**
+   * @param tailMarks by segment sequence, the page before which no batch is torn
+   */
+  Scan scan(Map<Long, Integer> tailMarks) throws IOException {
     BatchHeader header = headerAt(page);
-    while (header != null && takeBatch(header)) {
+    while (header != null
+        && takeBatch(header, page < tailMarks.getOrDefault(header.sequence(), 0))) {
       page += header.pages();
       header = headerAt(page);
     }
@@ -122,8 +131,8 @@ public final class SegmentScanner {
     return pages != null && header.checksumMatches(pages, 0) ? header : null;
   }
 
-  /** Accepts a batch if its payloads are intact or it is known to have been durable. */
-  private boolean takeBatch(BatchHeader header) throws IOException {
+  /** Accepts a batch if its payloads are intact or it is known to have been complete. */
+  private boolean takeBatch(BatchHeader header, boolean marked) throws IOException {
     ByteBuffer pages = window.at(segment, page, header.pages());
     if (pages == null) {
       return false;
@@ -137,7 +146,7 @@ public final class SegmentScanner {
               + " this disk",
           segment, page);
     }
-    if (!intact) {
+    if (!intact && !marked) {
       BatchHeader before = first;
       first = header;
       boolean corrupt = durableBeyond(page, segmentPages);
