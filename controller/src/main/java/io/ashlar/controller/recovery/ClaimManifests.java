@@ -93,19 +93,23 @@ public record ClaimManifests(String storageClass, Optional<String> keySecret) {
     ObjectNode object =
         JsonNodeFactory.instance.objectNode().put("apiVersion", "v1").put("kind", kind);
     object.putObject("metadata").put("name", name);
-    object
-        .putObject("spec")
-        .put("storageClassName", storageClass)
-        .put("volumeMode", use(volume).block() ? "Block" : "Filesystem")
-        .putArray("accessModes")
-        .add(
-            switch (use(volume).accessMode()) {
-              case "SINGLE_NODE_SINGLE_WRITER" -> "ReadWriteOncePod";
-              case "MULTI_NODE_MULTI_WRITER" -> "ReadWriteMany";
-              case "MULTI_NODE_READER_ONLY" -> "ReadOnlyMany";
-              default -> "ReadWriteOnce";
-            });
+    ArrayNode modes =
+        object
+            .putObject("spec")
+            .put("storageClassName", storageClass)
+            .put("volumeMode", use(volume).block() ? "Block" : "Filesystem")
+            .putArray("accessModes");
+    volume.spec().uses().stream().map(ClaimManifests::accessMode).distinct().forEach(modes::add);
     return object;
+  }
+
+  private static String accessMode(VolumeUse use) {
+    return switch (use.accessMode()) {
+      case "SINGLE_NODE_SINGLE_WRITER" -> "ReadWriteOncePod";
+      case "MULTI_NODE_MULTI_WRITER" -> "ReadWriteMany";
+      case "MULTI_NODE_READER_ONLY" -> "ReadOnlyMany";
+      default -> "ReadWriteOnce";
+    };
   }
 
   /** A name given through the CLI need not be a valid object name. */
