@@ -88,7 +88,7 @@ public final class CatalogService extends CatalogGrpc.CatalogImplBase implements
   private void maintain() {
     try {
       catalog.update(inventory(), List.of());
-    } catch (IOException failed) {
+    } catch (IOException | RuntimeException failed) { // an escaping one would end the schedule
       if (!closed) {
         RARE.warn("update", "event=catalog_not_updated reason=\"{}\"", failed.getMessage());
       }
