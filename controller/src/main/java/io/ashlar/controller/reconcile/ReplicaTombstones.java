@@ -5,7 +5,10 @@ import io.ashlar.controller.store.Records;
 import io.ashlar.model.Member;
 import io.ashlar.model.VolumeId;
 
-/** Durable intents to delete replicas, which outlive the volume's record. Thread-safe. */
+/**
+ * Replica tombstones: durable intents to delete replicas, which outlive the volume's record.
+ * Thread-safe.
+ */
 public final class ReplicaTombstones {
   private final Records<Grave> records;
 

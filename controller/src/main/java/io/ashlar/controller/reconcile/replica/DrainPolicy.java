@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * What a drain by the orchestrator requires: every volume stays writable on uncordoned nodes. Only
- * as many replicas move as that takes, so a drain for a reboot usually moves none.
+ * as many replicas move as that takes, so a drain for a reboot usually moves none. Stateless.
  */
 public final class DrainPolicy {
   private DrainPolicy() {}

@@ -12,7 +12,7 @@ import java.util.List;
 /**
  * Decides when a move is over. A move is an ordinary replacement whose {@link Moving} marker keeps
  * {@link ReplicaReplacement} from taking the old replica back, so removing the marker early undoes
- * it.
+ * it. Stateless.
  */
 public final class MoveProgress {
   private MoveProgress() {}

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Revokes the attachment of a volume to a node that has been given up. Only the attached node may
- * coordinate a volume, so until then no replica can be rebuilt.
+ * coordinate a volume, so until then no replica can be rebuilt. Thread-safe.
  */
 public final class AbandonedAttachment {
   private static final Logger log = LoggerFactory.getLogger(AbandonedAttachment.class);

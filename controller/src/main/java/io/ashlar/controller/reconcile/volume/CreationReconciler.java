@@ -130,7 +130,7 @@ public final class CreationReconciler {
         rest.size() >= record.spec().failureMode().copiesToWrite(record.spec().replicas())
             ? record.replanned(member.node(), rest)
             : record.deleting(
-                "%s; no other node can take the copy: %s"
+                "%s; no other node can take the replica: %s"
                     .formatted(failure.getMessage(), plan.reasons()));
     cluster.volumes().swap(volume, next);
   }

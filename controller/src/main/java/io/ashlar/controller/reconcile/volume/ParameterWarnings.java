@@ -8,7 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reports parameters that have no effect, once per volume and term of the leader. */
+/**
+ * Reports parameters that have no effect, once per volume and term of the leader. One thread of the
+ * leader.
+ */
 public final class ParameterWarnings {
   /** Leaves the event queue to more urgent events. */
   private static final int EVENTS_PER_STEP = 50;
