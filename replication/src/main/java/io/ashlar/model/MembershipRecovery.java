@@ -91,9 +91,28 @@ public final class MembershipRecovery {
       return new Outcome.Known(recorded, false); // still being created
     }
     Membership free = free(recorded, heard.copies());
-    return stands || (recorded.epoch() >= promised && recorded.inSync().equals(inSync))
-        ? new Outcome.Known(free, false)
-        : new Outcome.Known(viewed(free, latest.orElseThrow(), heard.copies()), true);
+    boolean current = stands || (recorded.epoch() >= promised && recorded.inSync().equals(inSync));
+    Membership next = current ? free : viewed(free, latest.orElseThrow(), heard.copies());
+    return new Outcome.Known(withPendingRollback(next, recorded, heard.copies()), !current);
+  }
+
+  /**
+   * Keeps the recorded rollback if no coordinator can have run it since. Repeating a finished one
+   * would discard later writes. Fences and maintenance raise the epoch too, but only an attachment
+   * runs a rollback.
+   */
+  private static Membership withPendingRollback(
+      Membership next, Membership recorded, List<Copy> copies) {
+    long firstAttachment = recorded.generation() + (recorded.attachment().isPresent() ? 0 : 1);
+    boolean untouched =
+        copies.stream()
+            .allMatch(
+                copy ->
+                    copy.promisedEpoch() < recorded.epoch()
+                        || copy.view().generation() < firstAttachment);
+    return untouched && next.snapshot(recorded.rollback()).isPresent()
+        ? next.withRollback(recorded.rollback()).withRollbackUnstarted(recorded.canCancelRollback())
+        : next.withRollback(0);
   }
 
   /** A member has promised to follow somebody else. */
@@ -114,20 +133,16 @@ public final class MembershipRecovery {
             List.of(chosen.replica()),
             recorded.lineage(),
             chosen.view().generation());
-    return viewed(free(recorded, copies), only, copies);
+    return withPendingRollback(viewed(free(recorded, copies), only, copies), recorded, copies);
   }
 
-  /**
-   * Nobody's; whoever opens it next is above all that there ever was. A rollback that somebody may
-   * have finished is not done again: there may be writes after it.
-   */
+  /** Without a coordinator, and with an epoch above every one in use. */
   private static Membership free(Membership recorded, List<Copy> copies) {
     int promised = copies.stream().mapToInt(Copy::promisedEpoch).max().orElse(0);
     return recorded
         .withCoordinator(Optional.empty())
         .withEpoch(Math.max(recorded.epoch(), promised) + JUMP)
-        .withSnapshots(commonSnapshots(of(copies, List.copyOf(recorded.inSync()))))
-        .withRollback(promised < recorded.epoch() ? recorded.rollback() : 0);
+        .withSnapshots(commonSnapshots(of(copies, List.copyOf(recorded.inSync()))));
   }
 
   private static List<Copy> of(List<Copy> copies, List<Long> replicas) {

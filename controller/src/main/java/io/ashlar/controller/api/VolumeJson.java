@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.control.v1.ReplicaUsage;
 import io.ashlar.controller.nodes.NodeAgents.Resync;
 import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
@@ -111,6 +112,7 @@ record VolumeJson(
         spec.settings(),
         Stream.concat(
                 RestoreChanges.obstacle(record)
+                    .or(() -> RecoveredRollback.obstacle(record))
                     .map(it -> "The volume cannot be attached: " + it + ".")
                     .stream(),
                 spec.warnings().stream())

@@ -158,7 +158,7 @@ final class VolumesResource implements Resource {
       VolumeChanges.Change change = wanted.toChange();
       unlessStale(volumeId, () -> changes.change(volumeId, change, Requests.revision(exchange)));
     } else if (wanted.promote() == null && !wanted.isOfSpec()) {
-      Snapshots.Taken to = snapshots.requireByIdOrName(wanted.rollbackTo());
+      Snapshots.Taken to = snapshots.requireRollbackTarget(volumeId, wanted.rollbackTo());
       unlessStale(volumeId, () -> changes.rollBack(volumeId, to, Requests.revision(exchange)));
     } else {
       throw new RefusedException(

@@ -4,6 +4,7 @@ import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.replica.DetachedRepair;
 import io.ashlar.controller.state.Operations.Fencing;
 import io.ashlar.controller.state.Publication;
+import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
@@ -96,6 +97,7 @@ public final class Publishing {
     Versioned<VolumeRecord> volume = work.require(volumeId);
     VolumeRecord record = volume.value();
     RestoreChanges.requireFinished(record);
+    RecoveredRollback.requireDecided(record);
     if (record.operations().fencing().isPresent()) {
       return Optional.empty();
     }

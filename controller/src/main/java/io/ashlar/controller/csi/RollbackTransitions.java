@@ -1,6 +1,7 @@
 package io.ashlar.controller.csi;
 
 import io.ashlar.controller.state.FormatState;
+import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;
@@ -19,7 +20,7 @@ final class RollbackTransitions {
   static VolumeRecord request(VolumeRecord record, VolumeSnapshot to, boolean tracksStart) {
     RestoreChanges.requireFinished(record);
 
-    if (record.membership().rollback() == to.number()) {
+    if (record.membership().rollback() == to.number() && !RecoveredRollback.isInDoubt(record)) {
       return record;
     }
     boolean busy = isInUse(record);
@@ -68,7 +69,9 @@ final class RollbackTransitions {
                 + " use --force to accept a mix of old and new blocks");
       }
     }
-    return record.withMembership(MembershipRules.rollbackCancelled(record.membership()));
+    return record
+        .withMembership(MembershipRules.rollbackCancelled(record.membership()))
+        .withSnapshots(record.snapshots().withRollbackInDoubt(false));
   }
 
   private static boolean isInUse(VolumeRecord record) {

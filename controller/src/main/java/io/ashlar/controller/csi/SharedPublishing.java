@@ -3,6 +3,7 @@ package io.ashlar.controller.csi;
 import io.ashlar.control.v1.ShareReport;
 import io.ashlar.controller.share.ShareAccess;
 import io.ashlar.controller.state.Publication;
+import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.Share;
@@ -51,6 +52,7 @@ final class SharedPublishing {
       throw VolumeWork.gone(record.id().value());
     }
     RestoreChanges.requireFinished(record);
+    RecoveredRollback.requireDecided(record);
     Optional<Publication> known = Share.of(record).client(client.node());
     if (known.isPresent()) {
       if (!known.get().equals(client)) {

@@ -231,6 +231,17 @@ public final class Snapshots {
     return named.isEmpty() ? require(idOrName) : named.getFirst();
   }
 
+  /** Also finds a deleted snapshot that is retained for the volume's pending rollback. */
+  public Taken requireRollbackTarget(String volumeId, String idOrName) {
+    VolumeRecord volume = work.require(volumeId).value();
+    return volume
+        .snapshots()
+        .numbered(volume.membership().rollback())
+        .map(snapshot -> new Taken(volume, snapshot))
+        .filter(pending -> isNamed(pending, idOrName))
+        .orElseGet(() -> requireByIdOrName(idOrName));
+  }
+
   public Taken require(String snapshotId) {
     return find(snapshotId)
         .orElseThrow(

@@ -6,6 +6,7 @@ import io.ashlar.controller.nodes.Fanout;
 import io.ashlar.controller.nodes.NodeAgents.Testimony;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.state.RecordRecovered;
+import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
@@ -99,8 +100,7 @@ public final class RecordRecovery {
     switch (MembershipRecovery.recover(record.membership(), about)) {
       case Missing missing -> problems.put(record.id(), describe(record, missing.replicas()));
       case Known known -> {
-        VolumeRecord next =
-            RecordRecovered.of(record, known, about.copies(), era, System.currentTimeMillis());
+        VolumeRecord next = corrected(record, known, about.copies(), era);
         if (cluster.volumes().swap(volume, next).isPresent()) {
           problems.remove(record.id());
           log.info(
@@ -113,6 +113,13 @@ public final class RecordRecovery {
         }
       }
     }
+  }
+
+  private VolumeRecord corrected(VolumeRecord old, Known known, List<Copy> copies, int era) {
+    VolumeRecord next = RecordRecovered.of(old, known, copies, era, System.currentTimeMillis());
+    return cluster.volumes().allowsLevel(RecoveredRollback.LEVEL)
+        ? RecoveredRollback.carriedOver(old, next)
+        : next;
   }
 
   /** Whether a complete replica is available for promotion. */
@@ -136,15 +143,15 @@ public final class RecordRecovery {
                 () ->
                     new RefusedException(
                         Kind.WRONG_STATE,
-                        "no whole copy of volume %s answers on %s",
+                        "no complete replica of volume %s responds on %s",
                         record.id(),
                         node));
     Known known = new Known(MembershipRecovery.chosen(record.membership(), chosen, copies), true);
     int era = cluster.clock().age().era();
-    VolumeRecord next = RecordRecovered.of(record, known, copies, era, System.currentTimeMillis());
+    VolumeRecord next = corrected(record, known, copies, era);
     if (cluster.volumes().swap(volume, next).isEmpty()) {
       throw new RefusedException(
-          Kind.STALE, "volume %s has changed meanwhile: look at it again", record.id());
+          Kind.STALE, "volume %s was modified concurrently: check it and retry", record.id());
     }
     log.warn("replica promoted by an operator volume={} node={}", record.id(), node);
   }
@@ -196,8 +203,8 @@ public final class RecordRecovery {
                         record
                             .membership()
                             .member(replica)
-                            .map(member -> "the copy on " + member.node())
-                            .orElseGet(() -> "copy %x on a node not heard of".formatted(replica)))
+                            .map(member -> "the replica on " + member.node())
+                            .orElseGet(() -> "replica %x on an unknown node".formatted(replica)))
                 .collect(Collectors.joining(" and ")));
   }
 }

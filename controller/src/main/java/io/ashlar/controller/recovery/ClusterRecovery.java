@@ -6,6 +6,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.recovery.RecoveryPlan.State;
 import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.RecordRecovered;
+import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
@@ -185,7 +186,11 @@ public final class ClusterRecovery {
         record.id(),
         verdict.state(),
         verdict.detail());
-    return new Verdict(State.RECOVERED, verdict.detail(), verdict.membership());
+    String rollbackNote =
+        RecoveredRollback.obstacle(record)
+            .map(it -> " It cannot be attached: " + it + ".")
+            .orElse("");
+    return new Verdict(State.RECOVERED, verdict.detail() + rollbackNote, verdict.membership());
   }
 
   private String keyNote(WrappedKey key) {

@@ -2,6 +2,7 @@ package io.ashlar.controller.recovery;
 
 import io.ashlar.control.v1.CatalogEntry;
 import io.ashlar.controller.state.RecordCodec;
+import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.VolumeRecord;
 import java.util.Comparator;
 import java.util.List;
@@ -46,6 +47,8 @@ record SavedRecord(VolumeRecord record, long revision) {
   }
 
   int requiredLevel() {
-    return CODEC.requiredLevel(record);
+    return Math.max(
+        CODEC.requiredLevel(record),
+        record.membership().rollback() == 0 ? 1 : RecoveredRollback.LEVEL);
   }
 }

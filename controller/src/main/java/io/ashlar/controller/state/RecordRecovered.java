@@ -45,8 +45,8 @@ public final class RecordRecovered {
 
   /**
    * Rebuilds a lost record from its copy in the recovery catalog. Pending operations are dropped;
-   * the reconcilers start them again. Only a running coordinator keeps its attachment, because a
-   * rebuilt orchestrator would never detach the volume.
+   * the reconcilers start them again. Only a running coordinator keeps its attachment and NFS
+   * clients, because a rebuilt orchestrator would never detach the volume.
    */
   public static VolumeRecord rebuilt(
       VolumeRecord saved, Membership membership, List<Copy> copies, int era, long nowMillis) {
@@ -57,9 +57,13 @@ public final class RecordRecovered {
             copies,
             era,
             nowMillis);
-    return membership.attachment().isPresent() && membership.coordinator().isEmpty()
-        ? record.detached()
-        : record;
+    if (membership.attachment().isPresent() && membership.coordinator().isEmpty()) {
+      record = record.detached();
+    }
+    if (record.membership().attachment().isEmpty()) {
+      record = record.withShare(Share.UNUSED);
+    }
+    return RecoveredRollback.carriedOver(saved, record);
   }
 
   private static Publication publication(VolumeRecord old, Attachment attachment) {

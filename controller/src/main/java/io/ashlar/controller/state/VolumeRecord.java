@@ -401,6 +401,7 @@ public record VolumeRecord(
    */
   public VolumeRecord rollingBack(VolumeSnapshot snapshot) {
     return withMembership(MembershipRules.rollingBack(membership, snapshot.number()))
+        .withSnapshots(snapshots.withRollbackInDoubt(false))
         .withFormat(snapshot.format(), snapshot.fsType());
   }
 

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.controller.state.FormatState;
 import io.ashlar.controller.state.RecordCodec;
+import io.ashlar.controller.state.RecordRecovered;
+import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
@@ -17,6 +19,8 @@ import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
+import io.ashlar.model.MembershipRecovery;
+import io.ashlar.model.MembershipRules;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Snapshot;
@@ -109,5 +113,79 @@ final class RollbackTransitionsTest {
             MembershipMapping.membership(MembershipMapping.message(stored).build())
                 .canCancelRollback())
         .isTrue();
+  }
+
+  /** Recovers a saved record whose replica last promised the given record's view. */
+  private static VolumeRecord recover(VolumeRecord saved, VolumeRecord promised) {
+    Membership last = promised.membership();
+    List<MembershipRecovery.Copy> copies =
+        List.of(
+            new MembershipRecovery.Copy(
+                NODE,
+                1,
+                1,
+                last.epoch(),
+                1 << 20,
+                4096,
+                true,
+                MembershipRules.view(last),
+                last.snapshots()));
+    var known =
+        (MembershipRecovery.Outcome.Known)
+            MembershipRecovery.recover(
+                saved.membership(), new MembershipRecovery.Heard(copies, List.of()));
+    RecordCodec<VolumeRecord> codec = new RecordCodec<>(VolumeRecord.class);
+    return codec.read(
+        codec.write(RecordRecovered.rebuilt(saved, known.membership(), copies, 1, 0)));
+  }
+
+  private static VolumeRecord attach(VolumeRecord record) {
+    return record.attached(new Attachment(NODE, "boot"), MOUNT, false);
+  }
+
+  /** As after 'backup promote --now': the restore job is fenced, and maintenance may follow. */
+  @Test
+  void recoveryKeepsARollbackThatNoAttachmentHasRun() {
+    VolumeRecord promoted =
+        attach(volume).fencing(NODE).rollingBack(volume.snapshots().numbered(2).orElseThrow());
+    for (int later = 0; later < 3; later++) {
+      Membership promised = promoted.membership().withEpoch(promoted.membership().epoch() + later);
+      VolumeRecord recovered = recover(promoted, promoted.withMembership(promised));
+      assertThat(recovered.membership().rollback()).isEqualTo(2);
+      assertThat(RecoveredRollback.obstacle(recovered)).isEmpty();
+    }
+  }
+
+  @Test
+  void aRecoveredRollbackThatMayHaveEndedWaitsForAnOperator() {
+    VolumeRecord pending = request(volume, 2, false);
+    VolumeRecord running = attach(pending);
+    for (VolumeRecord held :
+        List.of(
+            recover(pending, running),
+            recover(running, running),
+            recover(recover(running, running), running),
+            recover(request(volume, 2, true), volume))) {
+      assertThatThrownBy(() -> RecoveredRollback.requireDecided(held))
+          .hasMessageContainingAll("volume rollback", "cancel-rollback");
+      assertThat(request(held, 2, true).membership().rollback()).isEqualTo(2);
+      assertThat(RecoveredRollback.obstacle(request(held, 2, true))).isEmpty();
+      assertThat(RecoveredRollback.obstacle(cancel(held, true))).isEmpty();
+    }
+    assertThatThrownBy(() -> cancel(recover(request(volume, 2, true), running), false))
+        .hasMessageContaining("--force");
+  }
+
+  @Test
+  void recoveryDropsARollbackWhoseSnapshotIsGone() {
+    VolumeRecord later =
+        volume.withMembership(MembershipRules.withoutSnapshot(volume.membership(), 2));
+    assertThat(recover(request(volume, 2, true), later).membership().rollback()).isZero();
+  }
+
+  @Test
+  void aRecoveredRollbackToABlankSnapshotIsFormattedAgain() {
+    assertThat(recover(request(volume, 1, true), volume).format())
+        .isEqualTo(FormatState.NEVER_FORMATTED);
   }
 }

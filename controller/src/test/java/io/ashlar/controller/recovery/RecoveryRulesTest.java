@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.recovery.RecoveryPlan.State;
 import io.ashlar.controller.state.FormatState;
+import io.ashlar.controller.state.Publication;
 import io.ashlar.controller.state.RecordRecovered;
+import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
@@ -13,6 +15,7 @@ import io.ashlar.model.Attachment;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.Member;
+import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRecovery.Copy;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
@@ -139,5 +142,16 @@ final class RecoveryRulesTest {
     assertThat(rebuilt.membership().attachment()).isEmpty();
     assertThat(rebuilt.publication()).isEmpty();
     assertThat(rebuilt.format()).isEqualTo(FormatState.FORMATTED);
+  }
+
+  @Test
+  void aRebuiltSharedVolumeForgetsClientsThatWouldNeverUnpublish() {
+    VolumeRecord saved =
+        SAVED
+            .withShare(Share.UNUSED.with(new Publication(node(2), USE, false)))
+            .attached(new Attachment(node(1), "boot"), USE, false);
+    Copy[] copies = {copy(1, 1, 1L, 2L), copy(2, 1, 1L, 2L)};
+    Membership membership = judge(saved, Set.of(), copies).membership().orElseThrow();
+    assertThat(RecordRecovered.rebuilt(saved, membership, List.of(copies), 1, 0).share()).isEmpty();
   }
 }
