@@ -4,6 +4,7 @@ import static io.ashlar.sys.FileDescriptorIo.O_CLOEXEC;
 import static io.ashlar.sys.FileDescriptorIo.O_CREAT;
 import static io.ashlar.sys.FileDescriptorIo.O_RDWR;
 
+import io.ashlar.env.Roster;
 import io.ashlar.store.WriteBackDisk;
 import io.ashlar.sys.FileDescriptorIo;
 import java.io.IOException;
@@ -105,6 +106,11 @@ public final class KeptMemory implements AutoCloseable {
   /** Stays the same for as long as what was in the memory is there. */
   public long id() {
     return id;
+  }
+
+  /** See {@link WriteBackDisk#dropUntrustedMarks}. */
+  public synchronized void dropUntrustedMarks(Roster.Known roster) {
+    parts.forEach(part -> WriteBackDisk.dropUntrustedMarks(part.memory, roster));
   }
 
   private void findParts() throws IOException {

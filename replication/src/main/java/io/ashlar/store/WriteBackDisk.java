@@ -4,6 +4,7 @@ import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
+import io.ashlar.env.Roster;
 import io.ashlar.env.Timers;
 import io.ashlar.store.WriteBackBuffer.Entry;
 import io.ashlar.store.WriteBackBuffer.Unflushed;
@@ -83,6 +84,17 @@ public final class WriteBackDisk implements Disk {
   public static OptionalLong leftBy(ByteBuffer memory) {
     WriteBackBuffer buffer = new WriteBackBuffer(memory);
     return buffer.unflushed().isEmpty() ? OptionalLong.empty() : OptionalLong.of(buffer.diskId());
+  }
+
+  /**
+   * Call before {@link #open}. A disk that the roster does not trust may have lost its cache, and
+   * its replicas are unclean anyway, so a torn tail must not refuse it.
+   */
+  public static void dropUntrustedMarks(ByteBuffer memory, Roster.Known roster) {
+    WriteBackBuffer buffer = new WriteBackBuffer(memory);
+    if (!roster.trusts(buffer.diskId())) {
+      buffer.tailMarks().clear();
+    }
   }
 
   /** The id of the disk that last used this memory, if any. */

@@ -50,6 +50,9 @@ final class SimStores {
       Roster roster,
       SimOptions options) {
     try {
+      for (ByteBuffer memory : memories) {
+        roster.known().ifPresent(known -> WriteBackDisk.dropUntrustedMarks(memory, known));
+      }
       List<LogStore> stores = new ArrayList<>();
       for (int i = 0; i < disks.size(); i++) {
         stores.add(

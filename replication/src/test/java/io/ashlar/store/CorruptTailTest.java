@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
+import io.ashlar.env.Roster;
 import io.ashlar.store.format.Format;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -102,5 +104,15 @@ final class CorruptTailTest {
     memory.put(24, unknownToIt);
     assertThat(reopenAndRead().versions()).containsExactly(10);
     assertThat(new WriteBackBuffer(memory).tailMarks().endPages()).isEmpty();
+  }
+
+  @Test
+  void aDiskThatLeftTheRosterMayHaveATornTail() {
+    crashAndCorrupt(lastPayload - Format.PAGE_BYTES);
+    WriteBackDisk.dropUntrustedMarks(
+        memory, new Roster.Known(1, List.of(StoreFixture.IDENTITY.diskId())));
+    assertThatThrownBy(fixture::tryOpen).isInstanceOf(StoreOpenException.class);
+    WriteBackDisk.dropUntrustedMarks(memory, new Roster.Known(2, List.of()));
+    assertThat(reopenAndRead().versions()).containsExactly(10);
   }
 }

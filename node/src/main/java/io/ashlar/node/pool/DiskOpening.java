@@ -72,6 +72,7 @@ public final class DiskOpening {
   private final DataLoop loop;
   private final DeferredTimers timers;
   private final DiskOpener opener;
+  private final Optional<KeptMemory> memory;
   private final List<Ready> opened = new ArrayList<>();
   private final Map<Path, IOException> leftOut = new LinkedHashMap<>();
 
@@ -93,6 +94,7 @@ public final class DiskOpening {
     this.random = random;
     this.payloads = payloads;
     this.loop = loop;
+    this.memory = memory;
     this.timers = new DeferredTimers(loop);
     this.opener = new DiskOpener(settings, owner, random, loop, memory);
   }
@@ -109,6 +111,7 @@ public final class DiskOpening {
     DiskOrdersFile orders = DiskOrdersFile.open(stateDir.resolve(ORDERS));
     RosterFile roster = RosterFile.open(stateDir.resolve(ROSTER), loop);
     try {
+      memory.ifPresent(kept -> roster.known().ifPresent(kept::dropUntrustedMarks));
       List<Path> paths = paths(orders.current(), roster);
       if (paths.isEmpty() && settings.filter().isPresent()) {
         LOG.warn(
