@@ -650,4 +650,16 @@ final class ApiContractTest {
     assertThat(api.ask("POST", "/volumes/undo/cancel-rollback", "{}").body().toString())
         .contains("none is pending");
   }
+
+  /** A promoted standby's snapshot is deleted, yet a rollback in doubt must be confirmable. */
+  @Test
+  void aPendingRollbackCanBeRepeatedAfterItsSnapshotWasDeleted() throws Exception {
+    api.ask(
+        "POST", "/volumes", "{\"name\":\"redo\",\"sizeBytes\":67108864,\"fileSystem\":\"none\"}");
+    String id = snapshot("redo-1", "redo").text("id");
+    String request = "{\"rollbackTo\":\"" + id + "\"}";
+    assertThat(api.ask("PATCH", "/volumes/redo", request).status()).isEqualTo(200);
+    assertThat(api.ask("DELETE", "/snapshots/" + id, null).status()).isEqualTo(204);
+    assertThat(api.ask("PATCH", "/volumes/redo", request).text("rollbackTo")).isEqualTo(id);
+  }
 }
