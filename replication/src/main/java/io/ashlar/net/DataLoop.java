@@ -2,6 +2,7 @@ package io.ashlar.net;
 
 import io.ashlar.env.Offload;
 import io.ashlar.env.Readiness;
+import io.ashlar.env.StallDetector;
 import io.ashlar.env.Timers;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -32,11 +33,11 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The one thread of a node's data path: sockets, timers, machines and stores. Another one beside it
- * begins when somebody has work for it.
+ * One thread of the data path, with its sockets and timers. Its offload thread starts on first use.
  */
 public final class DataLoop implements Timers, Offload, Executor, Readiness, AutoCloseable {
   /**
@@ -49,13 +50,15 @@ public final class DataLoop implements Timers, Offload, Executor, Readiness, Aut
   private final IoEventLoop loop;
   private final boolean epoll;
   private final ExecutorService besides;
+  private final StallDetector stalls = new StallDetector(System::nanoTime, this);
 
   public DataLoop(String name) {
     epoll = Epoll.isAvailable();
     IoHandlerFactory factory = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-    group = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(name), factory);
+    group = new TimeSlicedLoopGroup(name, factory);
     loop = group.next();
     besides = Executors.newSingleThreadExecutor(new DefaultThreadFactory(name + "-beside", true));
+    execute(stalls::start);
   }
 
   /** For channels that live on this loop. */
@@ -81,6 +84,12 @@ public final class DataLoop implements Timers, Offload, Executor, Readiness, Aut
         : UnixDomainSocketAddress.of(path);
   }
 
+  @Override
+  public long stalledNanos(long windowNanos) {
+    return stalls.stalledNanos(windowNanos);
+  }
+
+  @Override
   public boolean inLoop() {
     return loop.inEventLoop();
   }
@@ -96,10 +105,17 @@ public final class DataLoop implements Timers, Offload, Executor, Readiness, Aut
 
   @Override
   public void after(long delayNanos, Runnable task) {
-    if (delayNanos <= 0) {
-      execute(task);
-    } else {
-      var _ = loop.schedule(guarded(task), delayNanos, TimeUnit.NANOSECONDS);
+    try {
+      if (delayNanos <= 0) {
+        execute(task);
+      } else {
+        var _ = loop.schedule(guarded(task), delayNanos, TimeUnit.NANOSECONDS);
+      }
+    } catch (RejectedExecutionException rejected) {
+      // Loops close one after the other, and the rest may still send to this one.
+      if (!loop.isShuttingDown()) {
+        throw rejected;
+      }
     }
   }
 

@@ -39,4 +39,9 @@ public interface CoordinatorEffects {
 
   /** Logs one line. */
   void log(VolumeId volume, String event);
+
+  /** {@link io.ashlar.env.Timers#stalledNanos} of the coordinator's loop. */
+  default long stalledNanos(long windowNanos) {
+    return 0;
+  }
 }

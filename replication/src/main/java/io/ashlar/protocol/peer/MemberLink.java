@@ -7,6 +7,7 @@ import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Refused;
 import io.ashlar.wire.Message.Sealed;
 import io.ashlar.wire.Message.Welcome;
+import java.util.function.LongUnaryOperator;
 
 /**
  * A coordinator's connection to one member, with timeout-based failure detection. Requests in
@@ -16,6 +17,7 @@ import io.ashlar.wire.Message.Welcome;
 public final class MemberLink {
 
   private final int slot;
+  private final LongUnaryOperator stalledNanos;
   private final InflightRequests inflight = new InflightRequests();
   private final MemberHealth health = new MemberHealth();
   private final Lease lease = new Lease();
@@ -39,7 +41,8 @@ public final class MemberLink {
   private long finishSentOn;
   private int finishSentIn;
 
-  MemberLink(int slot, Member member, long now) {
+  MemberLink(int slot, Member member, long now, LongUnaryOperator stalledNanos) {
+    this.stalledNanos = stalledNanos;
     this.slot = slot;
     this.member = member;
     this.unreachableSince = now;
@@ -223,10 +226,20 @@ public final class MemberLink {
       return lastResponseAt;
     }
     if (!welcomed) {
-      return now - unreachableSince >= timing.memberTimeout() ? unreachableSince : -1;
+      return timedOut(unreachableSince, now, timing) ? unreachableSince : -1;
     }
     long sentAt = inflight.oldestSentAt(now);
-    return now - sentAt >= timing.memberTimeout() ? sentAt : -1;
+    return timedOut(sentAt, now, timing) ? sentAt : -1;
+  }
+
+  private boolean timedOut(long since, long now, Timing timing) {
+    // The first comparison keeps the second off the hot path.
+    return now - since >= timing.memberTimeout() && waited(since, now) >= timing.memberTimeout();
+  }
+
+  /** Elapsed time without this loop's own stalls. Never used for leases, which run on real time. */
+  private long waited(long since, long now) {
+    return now - since - stalledNanos.applyAsLong(now - since);
   }
 
   /**
@@ -245,9 +258,9 @@ public final class MemberLink {
       return 0;
     }
     if (!welcomed) {
-      return now - openedAt;
+      return waited(openedAt, now);
     }
     long since = unresponsiveSince(now, timing);
-    return since >= 0 && !health.failed() ? now - since : 0;
+    return since >= 0 && !health.failed() ? waited(since, now) : 0;
   }
 }

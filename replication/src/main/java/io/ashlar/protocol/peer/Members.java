@@ -161,7 +161,7 @@ public final class Members {
   private void add(Member member, long now) {
     for (int slot = 0; slot < SLOTS; slot++) {
       if (bySlot[slot] == null) {
-        MemberLink link = new MemberLink(slot, member, now);
+        MemberLink link = new MemberLink(slot, member, now, effects::stalledNanos);
         bySlot[slot] = link;
         byReplica.put(member.replica(), link);
         return;

@@ -26,7 +26,9 @@ public final class RecordClient {
   private final Timing timing;
   private final Runnable changed;
 
-  private VolumeView current;
+  /** Volatile, because other loops read the volume's size. */
+  private volatile VolumeView current;
+
   private final List<Unresolved> unresolved = new ArrayList<>();
   private boolean busy;
 
