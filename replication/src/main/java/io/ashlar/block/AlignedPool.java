@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Direct buffers aligned for O_DIRECT, in classes of powers of two from 4 KiB to 2 MiB. What comes
@@ -20,6 +21,7 @@ public final class AlignedPool implements PayloadPool {
   private final long keptBytesMaxPerClass;
   private final List<ArrayDeque<ByteBuffer>> free = new ArrayList<>();
   private long outstanding;
+  private BooleanSupplier onOwner = () -> true;
 
   public AlignedPool(long keptBytesMaxPerClass) {
     this.keptBytesMaxPerClass = keptBytesMaxPerClass;
@@ -28,8 +30,14 @@ public final class AlignedPool implements PayloadPool {
     }
   }
 
+  /** From now on, asserts that leases and last releases happen on the owning loop. */
+  public void confine(BooleanSupplier onOwner) {
+    this.onOwner = onOwner;
+  }
+
   @Override
   public Payload lease(int lengthBytes) {
+    check(onOwner.getAsBoolean(), "Payload leased outside its pool's loop");
     check(lengthBytes > 0, "a lease of %s bytes", lengthBytes);
     outstanding++;
     int shift = shiftOf(lengthBytes);
@@ -47,6 +55,7 @@ public final class AlignedPool implements PayloadPool {
   }
 
   private void recycle(ByteBuffer memory, int shift) {
+    check(onOwner.getAsBoolean(), "Payload released outside its pool's loop");
     outstanding--;
     ArrayDeque<ByteBuffer> kept = free.get(shift - CLASS_SHIFT_MIN);
     if ((kept.size() + 1L) << shift <= keptBytesMaxPerClass) {

@@ -40,4 +40,17 @@ public record BlockRequest(
   public interface Completion {
     void done(Status status, Payload data);
   }
+
+  /** Completes a request that was never started, and releases its payload. */
+  public void fail(Status status) {
+    if (payload != null) {
+      payload.release();
+    }
+    completion.done(status, null);
+  }
+
+  /** The same request with another completion, which takes the payload over. */
+  public BlockRequest withCompletion(Completion other) {
+    return new BlockRequest(kind, offsetBytes, lengthBytes, fua, payload, other);
+  }
 }

@@ -9,21 +9,29 @@ import io.ashlar.wire.Message;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.EpollSocketChannelConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Opens links to other nodes and takes theirs. Loop thread only, but for the constructor and
- * listen.
+ * Opens and accepts the replication links of one loop. Loop thread only, except for construction,
+ * {@link #learn} and {@code listen}.
  */
 public final class NettyTransport implements Connector<Message> {
   private static final int CONNECT_MILLIS = 1_500;
@@ -41,21 +49,39 @@ public final class NettyTransport implements Connector<Message> {
 
   private final DataLoop loop;
   private final PayloadPool pool;
-  private final Map<NodeId, InetSocketAddress> addresses = new HashMap<>();
+  private final Map<NodeId, InetSocketAddress> addresses;
   private final Map<Channel, NettyLink> accepted = new HashMap<>();
   private final NewcomerWatch newcomers;
+
+  /** Incoming connections assigned to this loop; read by the listening loop. */
+  private final AtomicInteger assigned = new AtomicInteger();
+
   private final Optional<LinkTls> tls;
 
   /**
    * @param tls none for plain text
    */
   public NettyTransport(DataLoop loop, PayloadPool pool, Optional<Tls> tls) {
+    this(loop, pool, tls.map(LinkTls::new), new ConcurrentHashMap<>());
+  }
+
+  private NettyTransport(
+      DataLoop loop,
+      PayloadPool pool,
+      Optional<LinkTls> tls,
+      Map<NodeId, InetSocketAddress> addresses) {
+    this.addresses = addresses;
     this.loop = loop;
     this.pool = pool;
-    this.tls = tls.map(LinkTls::new);
+    this.tls = tls;
     this.newcomers =
         new NewcomerWatch(
             loop, NEWCOMERS_CROWD, (channel, reason) -> accepted.get(channel).refuse(reason));
+  }
+
+  /** A transport for another loop, which shares this one's peer addresses and TLS contexts. */
+  public NettyTransport on(DataLoop otherLoop, PayloadPool itsPool) {
+    return new NettyTransport(otherLoop, itsPool, tls, addresses);
   }
 
   /** Where a node listens; a later address replaces an earlier one. */
@@ -105,25 +131,40 @@ public final class NettyTransport implements Connector<Message> {
    */
   public Channel listen(InetSocketAddress address, Supplier<Link.Handler<Message>> handlers)
       throws IOException {
+    return listen(address, List.of(this), _ -> handlers.get());
+  }
+
+  /**
+   * Listens, and assigns each connection to the worker that has the fewest.
+   *
+   * @param handlers called on the connection's loop
+   */
+  public Channel listen(
+      InetSocketAddress address,
+      List<NettyTransport> workers,
+      Function<DataLoop, Link.Handler<Message>> handlers)
+      throws IOException {
+    ChannelHandler initializer =
+        new ChannelInitializer<>() {
+          @Override
+          protected void initChannel(Channel channel) {
+            NettyTransport worker =
+                workers.stream().filter(it -> it.loop.inLoop()).findFirst().orElseThrow();
+            worker.accept(channel, handlers.apply(worker.loop), CONNECTIONS_MAX / workers.size());
+          }
+        };
     try {
       Channel listening =
           new ServerBootstrap()
               .group(loop.group())
               .channel(loop.serverChannel())
               .option(ChannelOption.SO_REUSEADDR, true)
-              .childOption(ChannelOption.ALLOCATOR, DataLoop.ALLOCATOR)
-              .childOption(ChannelOption.TCP_NODELAY, true)
-              .childHandler(
-                  new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                      accept(channel, handlers);
-                    }
-                  })
+              .handler(new Distributor(workers, initializer))
+              .childHandler(initializer)
               .bind(address)
               .sync()
               .channel();
-      loop.after(LOOK_NANOS, this::look);
+      workers.forEach(worker -> worker.loop.after(LOOK_NANOS, worker::look));
       return listening;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -133,13 +174,36 @@ public final class NettyTransport implements Connector<Message> {
     }
   }
 
-  private void accept(Channel channel, Supplier<Link.Handler<Message>> handlers) {
+  /** Takes connections ahead of the bootstrap's acceptor, which cannot choose their loop. */
+  private static final class Distributor extends ChannelInboundHandlerAdapter {
+    private final List<NettyTransport> workers;
+    private final ChannelHandler initializer;
+
+    Distributor(List<NettyTransport> workers, ChannelHandler initializer) {
+      this.workers = workers;
+      this.initializer = initializer;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object connection) {
+      Channel channel = (Channel) connection;
+      NettyTransport worker =
+          Collections.min(workers, Comparator.comparingInt(it -> it.assigned.get()));
+      worker.assigned.incrementAndGet();
+      channel.pipeline().addLast(initializer);
+      var _ = worker.loop.group().register(channel); // closes it on failure
+      var _ = channel.closeFuture().addListener(_ -> worker.assigned.decrementAndGet());
+    }
+  }
+
+  private void accept(Channel channel, Link.Handler<Message> handler, int connectionsMax) {
+    channel.config().setAllocator(DataLoop.ALLOCATOR).setOption(ChannelOption.TCP_NODELAY, true);
     watch(channel);
-    NettyLink link = new NettyLink(handlers.get(), pool, () -> newcomers.remove(channel));
+    NettyLink link = new NettyLink(handler, pool, () -> newcomers.remove(channel));
     tls.ifPresent(each -> each.accepts(channel));
     channel.pipeline().addLast(link);
-    if (accepted.size() >= CONNECTIONS_MAX) {
-      link.refuse("there are " + CONNECTIONS_MAX + " connections already");
+    if (accepted.size() >= connectionsMax) {
+      link.refuse("there are " + connectionsMax + " connections already");
       return;
     }
     accepted.put(channel, link);

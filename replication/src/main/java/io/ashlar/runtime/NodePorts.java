@@ -34,4 +34,30 @@ public record NodePorts(
     RecordStore records,
     PayloadPool pool,
     Timing timing,
-    BiConsumer<VolumeId, String> log) {}
+    BiConsumer<VolumeId, String> log) {
+
+  /**
+   * The ports of another loop of the same node. Clock, random source and log must be thread-safe.
+   */
+  public NodePorts on(
+      Timers loop,
+      Offload itsOffload,
+      Connector<Message> itsConnector,
+      RecordStore itsRecords,
+      PayloadPool itsPool) {
+    return new NodePorts(
+        cluster,
+        node,
+        bootId,
+        stateDirId,
+        clock,
+        loop,
+        itsOffload,
+        rng,
+        itsConnector,
+        itsRecords,
+        itsPool,
+        timing,
+        log);
+  }
+}

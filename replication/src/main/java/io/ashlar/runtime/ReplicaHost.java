@@ -1,6 +1,9 @@
 package io.ashlar.runtime;
 
+import static io.ashlar.model.Invariants.check;
+
 import io.ashlar.env.Link;
+import io.ashlar.env.Timers;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaMeta;
@@ -25,7 +28,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Hosts a node's replicas, one machine each, and routes incoming links to them. Loop thread only.
+ * Hosts a node's replicas, one machine each, and routes incoming links to them. Store loop only,
+ * unless a method says otherwise.
  */
 public final class ReplicaHost {
   private final NodePorts ports;
@@ -116,6 +120,7 @@ public final class ReplicaHost {
 
   /** Makes an empty replica; done already if this incarnation is here. */
   public void create(ReplicaMeta meta, Consumer<Optional<String>> done) {
+    checkLoop();
     changes.begin(meta.volume(), () -> make(meta, endOfTurn(meta.volume(), done)));
   }
 
@@ -157,6 +162,7 @@ public final class ReplicaHost {
 
   /** Deletes a replica if it is this incarnation; another one is left alone. */
   public void delete(VolumeId volume, long incarnation, Consumer<Optional<String>> done) {
+    checkLoop();
     changes.begin(volume, () -> remove(volume, incarnation, endOfTurn(volume, done)));
   }
 
@@ -180,6 +186,7 @@ public final class ReplicaHost {
    */
   public void fence(
       VolumeId volume, long replica, long incarnation, View view, Consumer<Message> answer) {
+    checkLoop();
     ReplicaMachine machine = machines.get(volume);
     boolean here =
         machine != null
@@ -195,6 +202,7 @@ public final class ReplicaHost {
 
   /** Tells a replica the volume's new size; never smaller. */
   public void resize(VolumeId volume, long sizeBytes, Consumer<Optional<String>> done) {
+    checkLoop();
     ReplicaMachine machine = machines.get(volume);
     if (machine == null) {
       done.accept(Optional.empty());
@@ -214,17 +222,28 @@ public final class ReplicaHost {
     return new Incoming();
   }
 
+  /** The same for a link that lives on {@code loop}; called there. */
+  public Link.Handler<Message> incoming(Timers loop) {
+    return loop.equals(ports.timers())
+        ? incoming()
+        : new CrossLoopLink(loop, ports.timers(), incoming());
+  }
+
+  private void checkLoop() {
+    check(ports.timers().inLoop(), "Replicas used outside the store loop");
+  }
+
   /** Connects a coordinator or a target of this node with a replica of this node. */
   void connectLocally(Link.Handler<Message> handler) {
     LocalLink.connect(ports.timers(), handler, incoming());
   }
 
-  /** Opens a link to a node, which may be this one. */
-  void connect(NodeId node, Link.Handler<Message> handler) {
+  /** Opens a link to a node, which may be this one. Called on the loop of {@code from}. */
+  void connect(NodePorts from, NodeId node, Link.Handler<Message> handler) {
     if (node.equals(ports.node())) {
-      connectLocally(handler);
+      LocalLink.connect(from.timers(), handler, incoming(from.timers()));
     } else {
-      ports.connector().connect(node, handler);
+      from.connector().connect(node, handler);
     }
   }
 
@@ -237,6 +256,7 @@ public final class ReplicaHost {
 
     @Override
     public void received(Link<Message> link, Message message) {
+      checkLoop();
       if (stopped) {
         message.discard();
       } else if (session != null) {
@@ -277,6 +297,7 @@ public final class ReplicaHost {
 
     @Override
     public void closed(Link<Message> link, String reason) {
+      checkLoop();
       if (session != null) {
         machine.closed(session);
       }
@@ -308,7 +329,7 @@ public final class ReplicaHost {
   private final class Effects implements ReplicaEffects {
     @Override
     public void connect(Message.Source source, Link.Handler<Message> handler) {
-      ReplicaHost.this.connect(new NodeId(source.node()), handler);
+      ReplicaHost.this.connect(ports, new NodeId(source.node()), handler);
     }
 
     @Override

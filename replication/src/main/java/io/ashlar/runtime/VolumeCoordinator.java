@@ -1,5 +1,7 @@
 package io.ashlar.runtime;
 
+import static io.ashlar.model.Invariants.check;
+
 import io.ashlar.block.BlockDevice;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.block.DeviceGeometry;
@@ -128,12 +130,15 @@ public final class VolumeCoordinator implements BlockDevice {
     return self;
   }
 
+  /** Every call into the machine needs the time, so ownership is asserted here. */
   private long now() {
+    check(ports.timers().inLoop(), "Coordinator used outside its volume's loop");
     return ports.clock().nanos();
   }
 
   // ---- the device
 
+  /** Any thread. */
   @Override
   public DeviceGeometry geometry() {
     long size = machine.view().map(VolumeView::sizeBytes).orElse(0L);
@@ -179,6 +184,11 @@ public final class VolumeCoordinator implements BlockDevice {
     }
 
     @Override
+    public long stalledNanos(long windowNanos) {
+      return ports.timers().stalledNanos(windowNanos);
+    }
+
+    @Override
     public void compareAndSet(long expectedRevision, Membership next, RecordStore.Callback done) {
       ports.records().compareAndSet(volume, self, expectedRevision, next, done);
     }
@@ -190,7 +200,7 @@ public final class VolumeCoordinator implements BlockDevice {
 
     @Override
     public void connect(Member member, Link.Handler<Message> handler) {
-      replicas.connect(member.node(), handler);
+      replicas.connect(ports, member.node(), handler);
     }
 
     @Override

@@ -141,7 +141,7 @@ final class SimClient {
   /** One of the client's loops goes on; the one that only reads is never stuck behind a write. */
   private void next(boolean readsOnly) {
     long pause = rng.between(0, cluster.options().thinkNanosMax());
-    cluster.events().after(pause, () -> node.run(life, () -> submitOne(readsOnly)));
+    cluster.events().after(pause, () -> node.runOnVolumeLoop(life, () -> submitOne(readsOnly)));
   }
 
   private void submitOne(boolean readsOnly) {

@@ -50,6 +50,9 @@ public final class SimCluster {
   /** From this seed on, nodes have a small resync budget for which other volumes compete. */
   static final long FIRST_CONTENDED_SEED = 1_000_000_000;
 
+  /** From this seed on, nodes have three loops instead, and the usual resync budget. */
+  static final long FIRST_MULTI_LOOP_SEED = 2_000_000_000;
+
   private final long seed;
   private final SimOptions options;
   private final SimEvents events = new SimEvents();
@@ -76,6 +79,7 @@ public final class SimCluster {
   private long stamps;
   private boolean loadOn = true;
   private boolean quiet;
+  private boolean injectsFaults;
   private final SimRng hotSpots;
   private long hotExtent;
   private long hotUntil;
@@ -137,7 +141,9 @@ public final class SimCluster {
   public SimSummary run() {
     try {
       begin();
+      injectsFaults = true;
       faultyPhase();
+      injectsFaults = false;
       quietPhase();
       ending.rottenEnd(rng.fork("rotten end"));
       if (options.endsDark()) {
@@ -507,7 +513,15 @@ public final class SimCluster {
   }
 
   boolean contended() {
-    return seed >= FIRST_CONTENDED_SEED;
+    return seed >= FIRST_CONTENDED_SEED && !severalLoops();
+  }
+
+  boolean severalLoops() {
+    return seed >= FIRST_MULTI_LOOP_SEED;
+  }
+
+  boolean injectsFaults() {
+    return injectsFaults;
   }
 
   SimOptions options() {

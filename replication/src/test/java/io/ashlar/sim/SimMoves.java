@@ -168,7 +168,7 @@ final class SimMoves {
   private void hint() {
     for (SimNode node : cluster.nodes()) {
       if (usable(node)) {
-        node.coordinator().ifPresent(io.ashlar.runtime.VolumeCoordinator::recordMayHaveChanged);
+        node.coordinator().ifPresent(it -> node.runAs(node.volumeLoop(), it::recordMayHaveChanged));
       }
     }
   }

@@ -111,7 +111,7 @@ public final class SimNetwork {
     return cutDirections.isEmpty();
   }
 
-  void connect(SimNode from, NodeId toId, Link.Handler<Message> handler) {
+  void connect(SimNode from, SimLoop loop, NodeId toId, Link.Handler<Message> handler) {
     SimNode to = nodes.apply(toId);
     long fromLife = from.life();
     events.after(
@@ -119,25 +119,27 @@ public final class SimNetwork {
         () -> {
           boolean reachable = to.up() && !isCut(from.id(), toId) && !isCut(toId, from.id());
           if (reachable) {
-            open(from, fromLife, to, handler);
+            open(from, loop, fromLife, to, handler);
           } else {
-            from.run(fromLife, () -> handler.closed(null, "unreachable"));
+            loop.run(() -> handler.closed(null, "unreachable"));
           }
         });
   }
 
-  private void open(SimNode from, long fromLife, SimNode to, Link.Handler<Message> handler) {
+  private void open(
+      SimNode from, SimLoop loop, long fromLife, SimNode to, Link.Handler<Message> handler) {
     if (from.life() != fromLife) {
       return;
     }
-    End near = new End(from, to, handler);
-    End far = new End(to, from, to.replicas().incoming());
+    End near = new End(from, loop, to, handler);
+    SimLoop accepting = to.acceptingLoop();
+    End far = new End(to, accepting, from, to.replicas().incoming(accepting));
     near.peer = far;
     far.peer = near;
     ends.add(near);
     ends.add(far);
-    to.run(far.fromLife, () -> far.handler.opened(far));
-    from.run(fromLife, () -> handler.opened(near));
+    accepting.run(() -> far.handler.opened(far));
+    loop.run(() -> handler.opened(near));
   }
 
   private long delay() {
@@ -164,6 +166,7 @@ public final class SimNetwork {
   /** One end of a link; {@code from} is its owner. */
   private final class End implements Link<Message> {
     final SimNode from;
+    final SimLoop loop;
     final SimNode to;
     final long fromLife;
     final Link.Handler<Message> handler;
@@ -182,8 +185,9 @@ public final class SimNetwork {
     private final List<Message> keptBack = new ArrayList<>();
     private long lastArrival;
 
-    End(SimNode from, SimNode to, Link.Handler<Message> handler) {
+    End(SimNode from, SimLoop loop, SimNode to, Link.Handler<Message> handler) {
       this.from = from;
+      this.loop = loop;
       this.to = to;
       this.fromLife = from.life();
       this.handler = handler;
@@ -237,7 +241,7 @@ public final class SimNetwork {
               message.discard();
               events.after(delay(), () -> breakDown("reset by peer"));
             } else {
-              to.run(peer.fromLife, () -> peer.received(message));
+              peer.loop.run(() -> peer.received(message));
             }
           });
     }
@@ -274,8 +278,7 @@ public final class SimNetwork {
     /** The link is no more, as seen from this end. */
     void breakDown(String reason) {
       if (!closed) {
-        from.run(
-            fromLife,
+        loop.run(
             () -> {
               if (!closed) {
                 closed = true;

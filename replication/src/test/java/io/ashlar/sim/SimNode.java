@@ -23,8 +23,6 @@ import java.util.OptionalLong;
  * process is another one by then, and keeps it back while the process is paused.
  */
 public final class SimNode {
-  /** Nothing takes no time: a loop that never ends would else stop the clock. */
-  private static final long LOOP_TURN_NANOS = 3_000;
 
   private final SimCluster cluster;
   private final NodeId id;
@@ -39,6 +37,13 @@ public final class SimNode {
   private boolean paused;
   private final Deque<Runnable> keptBack = new ArrayDeque<>();
   private boolean cutFromStore;
+
+  private SimLoop storeLoop;
+  private List<SimLoop> volumeLoops;
+  private int connections;
+
+  /** Null while the simulator itself acts. */
+  private SimLoop running;
 
   private DiskPool engine;
   private ReplicaHost replicas;
@@ -116,15 +121,51 @@ public final class SimNode {
     }
   }
 
+  /** The same, on the volume's loop. */
+  void runOnVolumeLoop(long ofLife, Runnable task) {
+    if (life == ofLife) {
+      volumeLoop().run(task);
+    }
+  }
+
+  /** Runs the task at once, as if on that loop. */
+  void runAs(SimLoop loop, Runnable task) {
+    SimLoop before = running;
+    running = loop;
+    task.run();
+    running = before;
+  }
+
+  boolean mayUse(SimLoop loop) {
+    return running == null || running == loop;
+  }
+
+  /** The loop of the simulated volume's coordinator and client. */
+  SimLoop volumeLoop() {
+    return volumeLoops.getFirst();
+  }
+
+  /** The loop for the next incoming connection, which may therefore overtake an older one. */
+  SimLoop acceptingLoop() {
+    return volumeLoops.get(connections++ % volumeLoops.size());
+  }
+
+  private SimLoop newLoop(String name) {
+    return new SimLoop(cluster, this, rng.fork(name + " loop" + life));
+  }
+
   void start() {
     up = true;
     paused = false;
     long thisLife = life;
     List<SimDisk> handles = disks.open(rng.fork("disk" + thisLife));
-    NodePorts ports = ports(thisLife);
+    storeLoop = newLoop("store");
+    volumeLoops =
+        cluster.severalLoops() ? List.of(newLoop("first"), newLoop("second")) : List.of(storeLoop);
+    NodePorts ports = ports(thisLife, storeLoop);
     engine =
         cluster.openEngine(
-            handles.stream().map(disk -> new ProcessDisk(disk, thisLife)).toList(),
+            handles.stream().map(disk -> new ProcessDisk(disk, storeLoop)).toList(),
             handles.stream().map(disk -> disks.memoryOf(disk.medium())).toList(),
             ports.timers(),
             roster.of(this, thisLife, cluster.events(), rng.fork("roster" + thisLife)));
@@ -138,21 +179,19 @@ public final class SimNode {
     cluster.nodeStarted(this);
   }
 
-  private NodePorts ports(long thisLife) {
+  private NodePorts ports(long thisLife, SimLoop loop) {
     return new NodePorts(
         SimCluster.CLUSTER_ID,
         id,
         bootId(),
         stateDirId,
         cluster.events()::now,
-        (delay, task) ->
-            cluster.events().after(Math.max(delay, LOOP_TURN_NANOS), () -> run(thisLife, task)),
-        (work, done) ->
-            cluster.events().beside(() -> run(thisLife, work), () -> run(thisLife, done)),
+        loop,
+        (work, done) -> cluster.events().beside(() -> run(thisLife, work), () -> loop.run(done)),
         rng.fork("process" + thisLife),
-        (to, handler) -> cluster.network().connect(this, to, handler),
+        (to, handler) -> cluster.network().connect(this, loop, to, handler),
         cluster.records().portOf(this, thisLife),
-        cluster.pool(),
+        cluster.severalLoops() ? loop::lease : cluster.pool(),
         cluster.timing(this),
         (volume, event) -> cluster.logged(this, volume, event));
   }
@@ -258,7 +297,7 @@ public final class SimNode {
     VolumeCoordinator[] opened = new VolumeCoordinator[1];
     opened[0] =
         new VolumeCoordinator(
-            ports(thisLife),
+            ports(thisLife, volumeLoop()),
             replicas,
             volume,
             generation,
@@ -286,7 +325,7 @@ public final class SimNode {
               }
             });
     coordinator = Optional.of(opened[0]);
-    opened[0].open();
+    runAs(volumeLoop(), opened[0]::open);
   }
 
   Optional<SimClient> client() {
@@ -294,17 +333,17 @@ public final class SimNode {
   }
 
   /** The disk as one process sees it: completions reach only the process that asked. */
-  private final class ProcessDisk implements Disk {
+  private static final class ProcessDisk implements Disk {
     private final Disk disk;
-    private final long thisLife;
+    private final SimLoop loop;
 
-    ProcessDisk(Disk disk, long thisLife) {
+    ProcessDisk(Disk disk, SimLoop loop) {
       this.disk = disk;
-      this.thisLife = thisLife;
+      this.loop = loop;
     }
 
     private Callback guarded(Callback done) {
-      return errno -> run(thisLife, () -> done.done(errno));
+      return errno -> loop.run(() -> done.done(errno));
     }
 
     @Override

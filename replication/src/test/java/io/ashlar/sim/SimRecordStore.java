@@ -168,7 +168,7 @@ public final class SimRecordStore {
     }
 
     private void answer(Runnable task) {
-      events.after(delay(), () -> node.run(life, task));
+      events.after(delay(), () -> node.runOnVolumeLoop(life, task));
     }
 
     @Override
@@ -204,7 +204,8 @@ public final class SimRecordStore {
               land(caller, expectedRevision, next);
             });
         events.after(
-            delay(), () -> node.run(life, () -> done.unknown("no answer, it may land later")));
+            delay(),
+            () -> node.runOnVolumeLoop(life, () -> done.unknown("no answer, it may land later")));
         return;
       }
       events.after(delay(), () -> execute(caller, expectedRevision, next, done));

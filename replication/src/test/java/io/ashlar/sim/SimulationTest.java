@@ -72,6 +72,17 @@ final class SimulationTest {
   }
 
   @Test
+  void acknowledgedWritesSurviveFaultsWithInterleavedLoops() {
+    long failovers =
+        LongStream.range(0, Long.getLong("sim.seeds", 60) / 6)
+            .parallel()
+            .map(i -> new SimCluster(SimCluster.FIRST_MULTI_LOOP_SEED + i, false).run().failovers)
+            .sum();
+
+    assertThat(failovers).isPositive();
+  }
+
+  @Test
   void aSeedRunTwiceHasOneTrace() {
     SimCluster first = new SimCluster(7, true);
     first.run();
