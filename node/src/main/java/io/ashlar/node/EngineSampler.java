@@ -4,6 +4,7 @@ import io.ashlar.control.v1.Pool;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.http.NodeMetrics;
+import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.pool.NodeDisks;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.runtime.VolumeCoordinator;
@@ -26,7 +27,7 @@ final class EngineSampler {
     this.metrics = metrics;
   }
 
-  void start(NodeDisks disks, ReplicaHost replicas, Coordinators coordinators) {
+  void start(NodeDisks disks, ReplicaHost replicas, PerLoop<Coordinators> coordinators) {
     schedule(disks, replicas, coordinators);
     metrics.pool(POOL, () -> space.totalBytes(), () -> space.freeBytes());
   }
@@ -52,7 +53,7 @@ final class EngineSampler {
     diskFailed = disks.pool().failed() && !computeOnly;
   }
 
-  private void schedule(NodeDisks disks, ReplicaHost replicas, Coordinators coordinators) {
+  private void schedule(NodeDisks disks, ReplicaHost replicas, PerLoop<Coordinators> coordinators) {
     loop.after(
         TimeUnit.SECONDS.toNanos(1),
         () -> {
@@ -60,13 +61,14 @@ final class EngineSampler {
           disks.observe(metrics);
           metrics.observe(disks.pool().replicas());
           metrics.observeResyncs(replicas.resyncBudget());
-          for (VolumeCoordinator coordinator : coordinators.all()) {
-            coordinator
-                .machine()
-                .view()
-                .ifPresent(view -> metrics.observe(view.volume(), coordinator));
+          for (Coordinators each : coordinators.all()) {
+            each.loop().execute(() -> each.all().forEach(this::sample));
           }
           schedule(disks, replicas, coordinators);
         });
+  }
+
+  private void sample(VolumeCoordinator coordinator) {
+    coordinator.machine().view().ifPresent(view -> metrics.observe(view.volume(), coordinator));
   }
 }

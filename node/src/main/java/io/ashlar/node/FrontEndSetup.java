@@ -1,7 +1,5 @@
 package io.ashlar.node;
 
-import io.ashlar.block.PayloadPool;
-import io.ashlar.net.DataLoop;
 import io.ashlar.node.frontend.FrontEnd;
 import io.ashlar.node.frontend.FrontEndChoice;
 import io.ashlar.node.frontend.FrontEndKind;
@@ -14,6 +12,8 @@ import io.ashlar.node.frontend.fuse.FuseOptions;
 import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper;
 import io.ashlar.node.frontend.nbd.NbdDriver;
 import io.ashlar.node.frontend.ublk.UblkDriver;
+import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.loop.PooledLoop;
 import io.ashlar.sys.IoFlusher;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,25 +37,24 @@ final class FrontEndSetup {
   }
 
   /** All front-ends, whichever is chosen: each takes over its own devices. Probes nothing yet. */
-  FrontEnd frontEnds(DataLoop loop, PayloadPool pool, DescriptorKeeper holder) {
+  FrontEnd frontEnds(PerLoop<PooledLoop> loops, DescriptorKeeper holder) {
     FuseOptions fuse =
         FuseOptions.of(config.tag(), config.stateDir().resolve("fuse"), config.deviceDir());
     return new FrontEndRouter(
         Map.of(
             FrontEndKind.UBLK,
-                withDriver(
-                    "ublk", new UblkDriver(loop, pool, refusal -> ublkRefusal = refusal), loop),
-            FrontEndKind.NBD, withDriver("nbd", new NbdDriver(loop, pool), loop),
+                withDriver("ublk", new UblkDriver(loops, refusal -> ublkRefusal = refusal), loops),
+            FrontEndKind.NBD, withDriver("nbd", new NbdDriver(loops), loops),
             FrontEndKind.FUSE, new FuseFrontend(fuse, holder)),
         this::choiceForNewDevice);
   }
 
-  private FrontEnd withDriver(String name, BlockDriver driver, DataLoop loop) {
+  private FrontEnd withDriver(String name, BlockDriver driver, PerLoop<PooledLoop> loops) {
     return new DriverFrontEnd(
         driver,
         config.stateDir().resolve("devices").resolve(name),
         config.deviceDir(),
-        loop,
+        loops.map(PooledLoop::loop),
         Host.rng()::nextLong);
   }
 

@@ -7,6 +7,7 @@ import io.ashlar.csi.server.CsiEndpoint;
 import io.ashlar.model.NodeId;
 import io.ashlar.node.frontend.FrontEndKind;
 import io.ashlar.node.kubelet.RegistrationOptions;
+import io.ashlar.node.loop.Scheduling;
 import io.ashlar.node.pool.DiskSettings;
 import io.ashlar.protocol.Timing;
 import java.nio.file.Path;
@@ -54,7 +55,8 @@ public record NodeConfig(
     Optional<RegistrationOptions> kubelet,
     Optional<Path> keyFile,
     Optional<Path> vaultLoginDir,
-    Optional<FrontEndKind> frontEnd) {
+    Optional<FrontEndKind> frontEnd,
+    Scheduling scheduling) {
 
   /** Without Vault login. */
   public NodeConfig(
@@ -102,7 +104,8 @@ public record NodeConfig(
         kubelet,
         keyFile,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        Scheduling.SINGLE_LOOP);
   }
 
   /**

@@ -32,6 +32,7 @@ import io.ashlar.node.attach.Attachments;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.attach.LocalAttacher;
 import io.ashlar.node.attach.NodeExports;
+import io.ashlar.node.attach.VolumeLoop;
 import io.ashlar.node.backup.BackupAgentService;
 import io.ashlar.node.backup.DataMover;
 import io.ashlar.node.csi.CsiNodeOptions;
@@ -43,9 +44,13 @@ import io.ashlar.node.frontend.nbd.NbdServer;
 import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.node.kubelet.KubeletRegistration;
 import io.ashlar.node.kubelet.RegistrationOptions;
+import io.ashlar.node.loop.DataLoops;
+import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.loop.PooledLoop;
 import io.ashlar.node.pool.DiskOpening;
 import io.ashlar.node.pool.NodeDisks;
 import io.ashlar.node.pool.Opening;
+import io.ashlar.node.qos.FairScheduler;
 import io.ashlar.node.recovery.CatalogService;
 import io.ashlar.node.rehearsal.Rehearsal;
 import io.ashlar.node.share.NodeShares;
@@ -89,28 +94,29 @@ final class NodeDaemon implements AutoCloseable {
 
   private static final String VERSION = "0.2.0";
 
-  /** Freed buffers kept for reuse, for each size: what a busy loop has in flight at once. */
-  private static final long POOL_BYTES_PER_CLASS = 16L << 20;
-
   private final NodeConfig config;
   private final Rng rng = Host.rng();
   private final Clock clock = Host.clock();
   private final StateDir stateDir;
-  private final DataLoop loop = new DataLoop("data");
-  private final AlignedPool payloads = new AlignedPool(POOL_BYTES_PER_CLASS);
+  private final DataLoops loops;
+
+  /** The store loop. */
+  private final DataLoop loop;
+
+  private final AlignedPool payloads;
   private final Optional<KeptMemory> memory;
   private final Optional<Enrolment> enrolment;
   private final Optional<Tls> tls;
   private final NettyTransport transport;
   private final NodeMetrics metrics = new NodeMetrics();
-  private final EngineSampler sampler = new EngineSampler(loop, metrics);
+  private final EngineSampler sampler;
   private final VolumeProblems problems = new VolumeProblems(clock);
   private final ControllerClient controller;
   private final NodeDisks disks;
   private final DiskPool store;
-  private final NodePorts ports;
+
   private final ReplicaHost replicas;
-  private final Coordinators coordinators;
+  private final PerLoop<VolumeLoop> volumeLoops;
   private final HolderClient holder;
   private final KeySources keySources;
   private final Attachments attachments;
@@ -135,10 +141,14 @@ final class NodeDaemon implements AutoCloseable {
 
   private NodeDaemon(NodeConfig config) throws IOException, InterruptedException {
     this.config = config;
-    LOG.info("event=starting node={}", config.node());
+    LOG.info("event=starting node={} data_loops={}", config.node(), config.scheduling().loops());
     config.kubelet().ifPresent(RegistrationOptions::requireFolder);
     Opening<String> codecs = Opening.begin("codecs-loading", NativeCodecs::load);
     this.stateDir = StateDir.open(config.stateDir(), rng);
+    this.loops = new DataLoops(config.scheduling().loops());
+    this.loop = loops.store().loop();
+    this.payloads = loops.store().pool();
+    this.sampler = new EngineSampler(loop, metrics);
     ClusterFeatureLevel level = new ClusterFeatureLevel(stateDir.path().resolve("feature-level"));
     NodeStatus status = new NodeStatus(level, problems);
     VolumeClaims claims = new VolumeClaims(metrics::volumeIds, clock);
@@ -155,23 +165,29 @@ final class NodeDaemon implements AutoCloseable {
             address -> ControlPlaneSetup.channel(address, tls),
             controlPlane.registration(rng.nextLong(), VERSION),
             sampler::pools,
-            new PeerAddresses(loop, transport)::update,
+            new PeerAddresses(transport)::update,
             new SeenStoreAge(stateDir.path().resolve("store-age")),
             status.and(claims));
     controller.start();
     String clusterId = cluster.isPresent() ? cluster.get() : learnedCluster();
     this.disks = opening.isPresent() ? opening.get().result() : openDisks(clusterId);
     this.store = disks.pool();
-    this.ports = ports(Long.parseUnsignedLong(clusterId, 16));
+    loops.confinePools();
+    NodePorts ports = ports(Long.parseUnsignedLong(clusterId, 16));
     this.replicas = new ReplicaHost(ports, store);
-    this.coordinators = new Coordinators(ports, replicas);
+    this.volumeLoops = loops.volumes().map(it -> volumeLoop(it, ports));
+    PerLoop<Coordinators> coordinators = volumeLoops.map(VolumeLoop::coordinators);
     onLoop(replicas::start);
     onLoop(disks::start);
     this.holder = new HolderClient(config.holderSocket(), HOLDER_TIMEOUT);
     this.keySources = new KeySources(config.keyFile(), config.vaultLoginDir());
     FrontEndSetup frontEnds = new FrontEndSetup(config, level::current);
     this.attachments = attachments(frontEnds);
-    var _ = transport.listen(config.replicationListen().address(), replicas::incoming);
+    var _ =
+        transport.listen(
+            config.replicationListen().address(),
+            loops.volumes().map(it -> transport.on(it.loop(), it.pool())).all(),
+            replicas::incoming);
     LOG.info("event=codecs_loaded {}", codecs.result());
     attachments.resume(RESUME_TIMEOUT);
     DisksService disksService = new DisksService(disks.changes());
@@ -179,7 +195,7 @@ final class NodeDaemon implements AutoCloseable {
         new NodeService(
             CsiNodeOptions.of(
                 config.node(), config.deviceDir(), config.topology(), config.maxVolumes()),
-            new LocalAttacher(attachments, coordinators, controller, loop));
+            new LocalAttacher(attachments, volumeLoops, controller));
     this.shares =
         new NodeShares(
             config.node(),
@@ -190,8 +206,7 @@ final class NodeDaemon implements AutoCloseable {
     this.sharedService = new SharedNodeService(nodeService, shares);
     this.catalog = new CatalogService(disks, loop);
     this.backups =
-        new BackupAgentService(
-            new DataMover(loop, payloads, replicas, coordinators, controller, keySources));
+        new BackupAgentService(new DataMover(loop, replicas, coordinators, controller, keySources));
     this.agent =
         controlPlane
             .agentServer(agentLoops, tls)
@@ -283,9 +298,10 @@ final class NodeDaemon implements AutoCloseable {
     return new Attachments(
         config.node(),
         loop,
-        coordinators,
+        volumeLoops,
+        new FairScheduler(clock, loop, config.scheduling().fair()),
         controller,
-        frontEnds.frontEnds(loop, payloads, holder),
+        frontEnds.frontEnds(loops.volumes(), holder),
         new AttachmentNotes(stateDir.path().resolve("attachments")),
         new AttachmentKeys(
             holder, controller::recordKey, keySources, Optional.of(controller::dataKey)),
@@ -331,6 +347,18 @@ final class NodeDaemon implements AutoCloseable {
         payloads,
         config.timing(),
         new EngineEvents(problems));
+  }
+
+  private VolumeLoop volumeLoop(PooledLoop home, NodePorts storePorts) {
+    DataLoop own = home.loop();
+    NodePorts ports =
+        storePorts.on(
+            own,
+            own,
+            transport.on(own, home.pool()),
+            new ControllerRecords(controller, transport, own),
+            home.pool());
+    return new VolumeLoop(own, new Coordinators(ports, replicas));
   }
 
   /** Syncs the replicas and marks them clean, so that a power-off now loses nothing. */
@@ -393,7 +421,7 @@ final class NodeDaemon implements AutoCloseable {
     }
     controller.close();
     enrolment.ifPresent(Enrolment::close);
-    loop.close();
+    loops.close();
     try {
       if (memory.isPresent()) {
         memory.get().close();

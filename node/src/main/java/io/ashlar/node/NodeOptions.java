@@ -9,6 +9,7 @@ import io.ashlar.model.ByteSizes;
 import io.ashlar.model.NodeId;
 import io.ashlar.node.frontend.FrontEndKind;
 import io.ashlar.node.kubelet.RegistrationOptions;
+import io.ashlar.node.loop.Scheduling;
 import io.ashlar.node.pool.DiskSettings;
 import io.ashlar.protocol.Timing;
 import io.ashlar.store.ScrubPlan;
@@ -240,6 +241,25 @@ final class NodeOptions {
               + " ASHLAR_FRONT_END, or auto.")
   private String frontEnd;
 
+  @Option(
+      names = "--data-loops",
+      paramLabel = "COUNT",
+      defaultValue = "${env:ASHLAR_DATA_LOOPS:-auto}",
+      description =
+          "Threads of the data path: 1 to 16, or auto for half of the CPUs, at most 4. Default:"
+              + " ASHLAR_DATA_LOOPS, or auto.")
+  private String dataLoops;
+
+  @Option(
+      names = "--fair-scheduling",
+      arity = "1",
+      paramLabel = "true|false",
+      defaultValue = "${env:ASHLAR_FAIR_SCHEDULING:-true}",
+      description =
+          "Limit the queue depth of volumes that slow others down. Default:"
+              + " ASHLAR_FAIR_SCHEDULING, or true.")
+  private boolean fairScheduling;
+
   NodeConfig config() {
     CsiEndpoint csi = CsiEndpoint.parse(csiEndpoint);
     return new NodeConfig(
@@ -265,7 +285,10 @@ final class NodeOptions {
         kubelet(csi),
         Optional.ofNullable(keyFile),
         Optional.ofNullable(vaultLoginDir),
-        FrontEndKind.parseOverride(frontEnd));
+        FrontEndKind.parseOverride(frontEnd),
+        new Scheduling(
+            Scheduling.parseLoops(dataLoops, Runtime.getRuntime().availableProcessors()),
+            fairScheduling));
   }
 
   private Timing timing() {

@@ -4,22 +4,16 @@ import io.ashlar.control.HostPort;
 import io.ashlar.control.v1.NodeAddress;
 import io.ashlar.guard.RareLog;
 import io.ashlar.model.NodeId;
-import io.ashlar.net.DataLoop;
 import io.ashlar.net.NettyTransport;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** Passes the peer addresses from heartbeat responses to the transport, on the data loop. */
-record PeerAddresses(DataLoop loop, NettyTransport transport) {
+/** Passes the peer addresses from heartbeat responses to the transport. */
+record PeerAddresses(NettyTransport transport) {
   private static final RareLog RARE = new RareLog(LoggerFactory.getLogger(PeerAddresses.class));
 
   void update(List<NodeAddress> peers) {
-    loop.execute(
-        () -> {
-          for (NodeAddress peer : peers) {
-            learn(peer);
-          }
-        });
+    peers.forEach(this::learn);
   }
 
   /** One invalid address must not hide the other peers. */

@@ -33,6 +33,7 @@ import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.Coordinators;
+import io.ashlar.node.loop.PerLoop;
 import io.ashlar.protocol.CoordinatorMachine.Progress;
 import io.ashlar.protocol.ReplicaMachine;
 import io.ashlar.runtime.ReplicaHost;
@@ -48,11 +49,12 @@ import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * What the controller asks of a node. gRPC threads hand every call to the data loop and it answers
- * there.
+ * The controller's calls to a node. Those for replicas run on the store loop, those for a
+ * coordinator on its volume's loop.
  */
 public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
 
@@ -61,7 +63,7 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
 
   private final Executor loop;
   private final ReplicaHost replicas;
-  private final Coordinators coordinators;
+  private final PerLoop<Coordinators> loops;
   private final BiConsumer<VolumeId, Long> resized;
   private final LongSupplier nanos;
 
@@ -74,9 +76,18 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
       Coordinators coordinators,
       BiConsumer<VolumeId, Long> resized,
       LongSupplier nanos) {
+    this(loop, replicas, PerLoop.single(coordinators), resized, nanos);
+  }
+
+  public NodeAgentService(
+      Executor loop,
+      ReplicaHost replicas,
+      PerLoop<Coordinators> loops,
+      BiConsumer<VolumeId, Long> resized,
+      LongSupplier nanos) {
     this.loop = loop;
     this.replicas = replicas;
-    this.coordinators = coordinators;
+    this.loops = loops;
     this.resized = resized;
     this.nanos = nanos;
   }
@@ -91,14 +102,25 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
    * internal.
    */
   private void onLoop(StreamObserver<?> observer, Runnable task) {
-    loop.execute(
+    loop.execute(() -> validating(observer, task));
+  }
+
+  private void onVolumeLoop(
+      String volume, StreamObserver<?> observer, Consumer<Coordinators> task) {
+    validating(
+        observer,
         () -> {
-          try {
-            task.run();
-          } catch (IllegalArgumentException e) {
-            observer.onError(Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asException());
-          }
+          Coordinators home = loops.lookUp(new VolumeId(volume));
+          home.loop().execute(() -> validating(observer, () -> task.accept(home)));
         });
+  }
+
+  private static void validating(StreamObserver<?> observer, Runnable task) {
+    try {
+      task.run();
+    } catch (IllegalArgumentException e) {
+      observer.onError(Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asException());
+    }
   }
 
   @Override
@@ -160,9 +182,19 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
             reply.addReplicas(info);
           }
           if (request.getDetailed()) {
-            coordinators.all().forEach(each -> addCoordinator(each, reply));
+            var _ =
+                Coordinators.visitAll(loops, each -> addCoordinator(each, reply))
+                    .whenComplete(
+                        (_, failure) -> {
+                          if (failure == null) {
+                            answer(observer, reply.build());
+                          } else {
+                            observer.onError(failure);
+                          }
+                        });
+          } else {
+            answer(observer, reply.build());
           }
-          answer(observer, reply.build());
         });
   }
 
@@ -246,31 +278,50 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
               sizeBytes,
               error -> {
                 if (error.isEmpty()) {
-                  coordinators.find(volume).ifPresent(VolumeCoordinator::recordMayHaveChanged);
-                  resized.accept(volume, sizeBytes);
+                  growAttachment(volume, sizeBytes, observer);
+                } else {
+                  finish(observer, error, ResizeReply.getDefaultInstance());
                 }
-                finish(observer, error, ResizeReply.getDefaultInstance());
               });
+        });
+  }
+
+  private void growAttachment(
+      VolumeId volume, long sizeBytes, StreamObserver<ResizeReply> observer) {
+    onVolumeLoop(
+        volume.value(),
+        observer,
+        coordinators -> {
+          coordinators.find(volume).ifPresent(VolumeCoordinator::recordMayHaveChanged);
+          resized.accept(volume, sizeBytes);
+          answer(observer, ResizeReply.getDefaultInstance());
         });
   }
 
   @Override
   public void openCoordinator(
       OpenCoordinatorRequest request, StreamObserver<OpenCoordinatorReply> observer) {
-    onLoop(
+    validating(
         observer,
         () -> {
-          coordinators.openForRepair(new VolumeId(request.getVolumeId()));
-          answer(observer, OpenCoordinatorReply.getDefaultInstance());
+          VolumeId volume = new VolumeId(request.getVolumeId());
+          Coordinators home = loops.assign(volume);
+          home.loop()
+              .execute(
+                  () -> {
+                    home.openForRepair(volume);
+                    answer(observer, OpenCoordinatorReply.getDefaultInstance());
+                  });
         });
   }
 
   @Override
   public void closeCoordinator(
       CloseCoordinatorRequest request, StreamObserver<CloseCoordinatorReply> observer) {
-    onLoop(
+    onVolumeLoop(
+        request.getVolumeId(),
         observer,
-        () -> {
+        coordinators -> {
           coordinators.closeRepair(new VolumeId(request.getVolumeId()));
           answer(observer, CloseCoordinatorReply.getDefaultInstance());
         });
@@ -288,10 +339,11 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
               .asRuntimeException());
       return;
     }
-    onLoop(
+    onVolumeLoop(
+        request.getVolumeId(),
         observer,
-        () ->
-            coordinator(request.getVolumeId(), request.getCoordinator())
+        coordinators ->
+            coordinator(coordinators, request.getVolumeId(), request.getCoordinator())
                 .ifPresentOrElse(
                     it -> it.takeSnapshot(number, taken -> taken(volume, number, taken, observer)),
                     () ->
@@ -303,12 +355,13 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
 
   @Override
   public void holdAnswers(HoldAnswersRequest request, StreamObserver<HoldAnswersReply> observer) {
-    onLoop(
+    onVolumeLoop(
+        request.getVolumeId(),
         observer,
-        () -> {
+        coordinators -> {
           long nanos = Math.min(request.getMillis(), HOLD_MILLIS_MAX) * 1_000_000L;
           boolean holds =
-              coordinator(request.getVolumeId(), request.getCoordinator())
+              coordinator(coordinators, request.getVolumeId(), request.getCoordinator())
                   .filter(it -> it.holdAnswers(request.getToken(), nanos))
                   .isPresent();
           if (holds) {
@@ -328,18 +381,20 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
   @Override
   public void releaseAnswers(
       ReleaseAnswersRequest request, StreamObserver<ReleaseAnswersReply> observer) {
-    onLoop(
+    onVolumeLoop(
+        request.getVolumeId(),
         observer,
-        () -> {
+        coordinators -> {
           boolean held =
-              coordinator(request.getVolumeId(), request.getCoordinator())
+              coordinator(coordinators, request.getVolumeId(), request.getCoordinator())
                   .filter(it -> it.releaseAnswers(request.getToken()))
                   .isPresent();
           answer(observer, ReleaseAnswersReply.newBuilder().setHeld(held).build());
         });
   }
 
-  private Optional<VolumeCoordinator> coordinator(String volume, long instance) {
+  private static Optional<VolumeCoordinator> coordinator(
+      Coordinators coordinators, String volume, long instance) {
     return coordinators.find(new VolumeId(volume)).filter(it -> it.self().instance() == instance);
   }
 
@@ -413,9 +468,10 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
   @Override
   public void volumeStatus(
       VolumeStatusRequest request, StreamObserver<VolumeStatusReply> observer) {
-    onLoop(
+    onVolumeLoop(
+        request.getVolumeId(),
         observer,
-        () -> {
+        coordinators -> {
           VolumeStatusReply.Builder reply = VolumeStatusReply.newBuilder();
           coordinators
               .find(new VolumeId(request.getVolumeId()))

@@ -10,6 +10,7 @@ import io.ashlar.node.admin.DisksService;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.frontend.FrontEndChoice;
 import io.ashlar.node.http.NodeMetrics;
+import io.ashlar.node.loop.PerLoop;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.pool.DiskPool;
@@ -24,7 +25,7 @@ public final class NodeStatsService extends NodeStatsGrpc.NodeStatsImplBase {
   private final Executor loop;
   private final DiskPool pool;
   private final DisksService disks;
-  private final Coordinators coordinators;
+  private final PerLoop<Coordinators> coordinators;
   private final NodeMetrics metrics;
   private final LongSupplier nanos;
   private final Supplier<FrontEndChoice> frontEnd;
@@ -33,7 +34,7 @@ public final class NodeStatsService extends NodeStatsGrpc.NodeStatsImplBase {
       Executor loop,
       DiskPool pool,
       DisksService disks,
-      Coordinators coordinators,
+      PerLoop<Coordinators> coordinators,
       NodeMetrics metrics,
       LongSupplier nanos,
       Supplier<FrontEndChoice> frontEnd) {
@@ -50,6 +51,10 @@ public final class NodeStatsService extends NodeStatsGrpc.NodeStatsImplBase {
   public void get(NodeStatsRequest request, StreamObserver<NodeStatsReply> observer) {
     try {
       NodeStatsReply.Builder reply = CompletableFuture.supplyAsync(this::sample, loop).join();
+      Coordinators.visitAll(
+              coordinators,
+              each -> each.machine().view().ifPresent(view -> add(view.volume(), each, reply)))
+          .join();
       FrontEndChoice choice = frontEnd.get();
       reply
           .setFrontEnd(choice.usable() ? choice.kind().toString() : "none")
@@ -74,9 +79,7 @@ public final class NodeStatsService extends NodeStatsGrpc.NodeStatsImplBase {
               .setSnapshotBytes(replica.snapshotBlocks() * Blocks.BLOCK_BYTES)
               .build());
     }
-    for (VolumeCoordinator coordinator : coordinators.all()) {
-      coordinator.machine().view().ifPresent(view -> add(view.volume(), coordinator, reply));
-    }
+
     return reply;
   }
 

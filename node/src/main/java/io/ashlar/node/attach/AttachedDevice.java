@@ -29,8 +29,8 @@ final class AttachedDevice implements BlockDevice {
   /** Sessions of the front-ends, and what each is called at the present coordinator. */
   private final Map<Long, Long> inner = new HashMap<>();
 
-  private BlockDevice behind;
-  private DeviceGeometry lastGeometry = new DeviceGeometry(0, 4096, 1 << 20);
+  private volatile BlockDevice behind;
+  private volatile DeviceGeometry lastGeometry = new DeviceGeometry(0, 4096, 1 << 20);
   private long sessions;
   private boolean over;
 
@@ -85,15 +85,14 @@ final class AttachedDevice implements BlockDevice {
   }
 
   private static void fail(BlockRequest request) {
-    if (request.payload() != null) {
-      request.payload().release();
-    }
-    request.completion().done(Status.SHUT_DOWN, null);
+    request.fail(Status.SHUT_DOWN);
   }
 
+  /** Any thread. */
   @Override
   public DeviceGeometry geometry() {
-    return (behind == null ? lastGeometry : behind.geometry()).withSectorBytes(sectorBytes);
+    BlockDevice current = behind;
+    return (current == null ? lastGeometry : current.geometry()).withSectorBytes(sectorBytes);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.ashlar.node.attach;
 
+import io.ashlar.block.BlockDevice;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.env.Clock;
@@ -11,7 +12,11 @@ import io.ashlar.net.DataLoop;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.frontend.DeviceSpec;
 import io.ashlar.node.http.NodeMetrics;
+import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.qos.FairDevice;
+import io.ashlar.node.qos.FairScheduler;
 import io.ashlar.node.qos.ThrottledDevice;
+import io.ashlar.runtime.CrossLoopDevice;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.seal.VolumeKey;
 import io.grpc.Status;
@@ -41,8 +46,9 @@ final class Attachment {
   /** What all attachments of a node share. */
   record Context(
       NodeId node,
-      DataLoop loop,
-      Coordinators coordinators,
+      DataLoop storeLoop,
+      PerLoop<VolumeLoop> loops,
+      FairScheduler scheduler,
       ControllerClient controller,
       NodeMetrics metrics,
       Clock clock,
@@ -63,13 +69,14 @@ final class Attachment {
 
     /** Why the volume does not serve I/O. */
     String waitingFor(VolumeId volume) {
+      VolumeLoop home = loops.lookUp(volume);
       return CompletableFuture.supplyAsync(
               () ->
-                  coordinators
+                  home.coordinators()
                       .find(volume)
                       .map(it -> it.machine().waitingFor())
                       .orElse("no coordinator"),
-              loop)
+              home.loop())
           .join();
     }
 
@@ -87,10 +94,16 @@ final class Attachment {
   final long generation;
   final AttachedDevice device;
 
+  /** The device for the NBD server, which runs on the store loop. */
+  final BlockDevice exported;
+
   /** An earlier process created the kernel device, which may be in use. */
   final boolean deviceWaits;
 
   private final Context context;
+  private final DataLoop loop;
+  private final Coordinators coordinators;
+  private final FairDevice fair;
   private final int sectorBytes;
   private final Optional<VolumeKey> key;
   private final Consumer<Attachment> whenFenced;
@@ -109,16 +122,20 @@ final class Attachment {
       Consumer<Attachment> whenFenced) {
     this.context = context;
     this.volume = new VolumeId(view.getVolumeId());
+    VolumeLoop home = context.loops.assign(volume);
+    this.loop = home.loop();
+    this.coordinators = home.coordinators();
     this.generation = view.getMembership().getGeneration();
     this.sectorBytes = view.getSectorBytes() == 0 ? Blocks.BLOCK_BYTES : view.getSectorBytes();
     this.device =
         new AttachedDevice(
             view.getReadOnly(),
             sectorBytes,
-            view.getMounted()
-                ? Optional.of(new SpaceWait(context.clock, context.loop))
-                : Optional.empty());
-    this.throttled = new ThrottledDevice(device, this::limits, context.clock, context.loop);
+            view.getMounted() ? Optional.of(new SpaceWait(context.clock, loop)) : Optional.empty());
+    this.fair = new FairDevice(device, loop);
+    this.exported =
+        loop.equals(context.storeLoop) ? fair : new CrossLoopDevice(fair, loop, context.storeLoop);
+    this.throttled = new ThrottledDevice(fair, this::limits, context.clock, loop);
     this.key = key;
     this.deviceWaits = deviceWaits;
     this.whenFenced = whenFenced;
@@ -141,10 +158,10 @@ final class Attachment {
 
   /** Starts a coordinator. Does not block. */
   void open() {
-    context.loop.execute(
+    loop.execute(
         () -> {
           if (!leaving) {
-            context.coordinators.openForAttachment(
+            coordinators.openForAttachment(
                 volume,
                 generation,
                 key,
@@ -163,9 +180,10 @@ final class Attachment {
   private final class CoordinatorEvents implements VolumeCoordinator.Listener {
     @Override
     public void serving(io.ashlar.model.VolumeView view) {
-      coordinator = context.coordinators.find(volume).orElse(null);
+      coordinator = coordinators.find(volume).orElse(null);
       if (coordinator != null) {
         device.serve(new MeteredDevice(coordinator, context.metrics.volume(volume), context.clock));
+        context.scheduler.add(fair);
       }
       servingBytes.complete(view.sizeBytes());
     }
@@ -174,6 +192,7 @@ final class Attachment {
     public void closed(String reason) {
       coordinator = null;
       device.interrupt();
+      context.scheduler.remove(fair);
       if (!leaving) {
         context.inBackground(() -> reopenOrFence(reason));
       }
@@ -207,7 +226,7 @@ final class Attachment {
     context.metrics.volume(volume).fenced();
     // The callback needs the volume's lock, whose holder may be waiting for either of these.
     servingBytes.completeExceptionally(new IOException("the attachment is over: " + reason));
-    context.loop.execute(device::end);
+    loop.execute(device::end);
     leaving = true;
     whenFenced.accept(this);
   }
@@ -215,22 +234,15 @@ final class Attachment {
   /** Waits until the volume has come to serve, and describes a device of its current size. */
   DeviceSpec awaitServing(boolean readOnly) {
     long firstBytes = await(servingBytes, "does not serve yet");
-    long nowBytes =
-        CompletableFuture.supplyAsync(() -> device.geometry().sizeBytes(), context.loop).join();
+    long nowBytes = CompletableFuture.supplyAsync(() -> device.geometry().sizeBytes(), loop).join();
     return new DeviceSpec(
-        volume,
-        generation,
-        Math.max(firstBytes, nowBytes),
-        sectorBytes,
-        readOnly,
-        throttled,
-        context.loop);
+        volume, generation, Math.max(firstBytes, nowBytes), sectorBytes, readOnly, throttled, loop);
   }
 
   /** The status of a flush; empty on a timeout. */
   Optional<BlockRequest.Status> flush() {
     CompletableFuture<BlockRequest.Status> flushed = new CompletableFuture<>();
-    context.loop.execute(() -> submitFlush(flushed));
+    loop.execute(() -> submitFlush(flushed));
     return Optional.ofNullable(
         flushed.completeOnTimeout(null, FLUSH_TIMEOUT_SECONDS, TimeUnit.SECONDS).join());
   }
@@ -238,8 +250,7 @@ final class Attachment {
   private void submitFlush(CompletableFuture<BlockRequest.Status> flushed) {
     long session = device.openSession();
     var _ =
-        flushed.whenComplete(
-            (status, failure) -> context.loop.execute(() -> device.endSession(session)));
+        flushed.whenComplete((status, failure) -> loop.execute(() -> device.endSession(session)));
     device.submit(
         session,
         new BlockRequest(
@@ -255,10 +266,10 @@ final class Attachment {
   void leave() {
     leaving = true;
     CompletableFuture<Void> closed = new CompletableFuture<>();
-    context.loop.execute(
+    loop.execute(
         () -> {
           device.end();
-          context.coordinators.close(volume, () -> closed.complete(null));
+          coordinators.close(volume, () -> closed.complete(null));
         });
     await(closed, "does not close");
   }

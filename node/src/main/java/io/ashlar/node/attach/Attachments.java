@@ -14,7 +14,10 @@ import io.ashlar.node.frontend.FrontEnd;
 import io.ashlar.node.frontend.fuse.DeviceBusyException;
 import io.ashlar.node.frontend.fuse.FuseFrontend;
 import io.ashlar.node.frontend.fuse.FuseVolume;
+import io.ashlar.node.frontend.nbd.Exports;
 import io.ashlar.node.http.NodeMetrics;
+import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.qos.FairScheduler;
 import io.ashlar.seal.VolumeKey;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -37,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * noted in the state directory, so that a restarted daemon resumes them.
  *
  * <p>Work that may block runs on platform threads, one volume's after the other; devices and
- * coordinators are touched on the data loop only.
+ * coordinators are touched on their volume's loop only.
  */
 public final class Attachments implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Attachments.class);
@@ -68,13 +71,24 @@ public final class Attachments implements AutoCloseable {
       AttachmentKeys keys,
       NodeMetrics metrics,
       io.ashlar.env.Clock clock) {
-    this(node, loop, coordinators, controller, (FrontEnd) fuse, notes, keys, metrics, clock);
+    this(
+        node,
+        loop,
+        PerLoop.single(new VolumeLoop(loop, coordinators)),
+        new FairScheduler(clock, loop, true),
+        controller,
+        fuse,
+        notes,
+        keys,
+        metrics,
+        clock);
   }
 
   public Attachments(
       NodeId node,
-      DataLoop loop,
-      Coordinators coordinators,
+      DataLoop storeLoop,
+      PerLoop<VolumeLoop> loops,
+      FairScheduler scheduler,
       ControllerClient controller,
       FrontEnd frontEnd,
       AttachmentNotes notes,
@@ -82,7 +96,7 @@ public final class Attachments implements AutoCloseable {
       NodeMetrics metrics,
       io.ashlar.env.Clock clock) {
     this.context =
-        new Attachment.Context(node, loop, coordinators, controller, metrics, clock, work);
+        new Attachment.Context(node, storeLoop, loops, scheduler, controller, metrics, clock, work);
     this.frontEnd = frontEnd;
     this.notes = notes;
     this.keys = keys;
@@ -317,9 +331,16 @@ public final class Attachments implements AutoCloseable {
     return findDevice(volume).isPresent() ? DeviceState.SERVED : DeviceState.ABSENT;
   }
 
-  /** The devices that NBD may export: attached volumes by id. Loop thread only. */
+  /** An attached volume's device, for use on the volume's loop. */
   public Optional<AttachedDevice> device(VolumeId volume) {
     return Optional.ofNullable(attached.get(volume)).map(it -> it.device);
+  }
+
+  /** For use on the store loop. Empty until the size is known: a client would take it for zero. */
+  Optional<Exports.Export> export(VolumeId volume) {
+    return Optional.ofNullable(attached.get(volume))
+        .filter(it -> it.device.isKnown())
+        .map(it -> new Exports.Export(it.exported, it.device.isReadOnly()));
   }
 
   public Set<VolumeId> volumes() {

@@ -1,7 +1,11 @@
 package io.ashlar.node.attach;
 
+import static io.ashlar.model.Invariants.check;
+
+import io.ashlar.block.PayloadPool;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.node.loop.PerLoop;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.runtime.VolumeCoordinator;
@@ -11,10 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
- * The coordinators of this node, at most one a volume: an older one is closed before another is
- * opened, as the lease rule for one state directory demands. Loop thread only.
+ * The coordinators of one loop, at most one per volume: an older one is closed before another is
+ * opened, as the lease rule for one state directory demands. A volume never changes loops, so that
+ * holds for the whole node. Loop thread only, unless a method says otherwise.
  */
 public final class Coordinators {
   private record Opened(VolumeCoordinator coordinator, boolean forRepair) {}
@@ -29,11 +37,37 @@ public final class Coordinators {
     this.replicas = replicas;
   }
 
+  /** Runs tasks on these coordinators' loop. Any thread. */
+  public Executor loop() {
+    return task -> ports.timers().after(0, task);
+  }
+
+  /** The loop's pool. Any thread may get it. */
+  public PayloadPool pool() {
+    return ports.pool();
+  }
+
+  /** Visits every coordinator of a node on its own loop, one loop after the other. Any thread. */
+  public static CompletableFuture<Void> visitAll(
+      PerLoop<Coordinators> loops, Consumer<VolumeCoordinator> visitor) {
+    CompletableFuture<Void> visited = CompletableFuture.completedFuture(null);
+    for (Coordinators each : loops.all()) {
+      visited = visited.thenRunAsync(() -> each.all().forEach(visitor), each.loop());
+    }
+    return visited;
+  }
+
+  private void checkLoop() {
+    check(ports.timers().inLoop(), "Coordinators used outside their loop");
+  }
+
   public Optional<VolumeCoordinator> find(VolumeId volume) {
+    checkLoop();
     return Optional.ofNullable(open.get(volume)).map(Opened::coordinator);
   }
 
   public Collection<VolumeCoordinator> all() {
+    checkLoop();
     return open.values().stream().map(Opened::coordinator).toList();
   }
 

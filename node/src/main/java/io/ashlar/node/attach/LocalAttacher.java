@@ -9,6 +9,7 @@ import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.frontend.DeviceStalledException;
 import io.ashlar.node.frontend.ExposedDevice;
 import io.ashlar.node.frontend.fuse.DeviceBusyException;
+import io.ashlar.node.loop.PerLoop;
 import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.protocol.CoordinatorState;
 import io.grpc.Status;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * The CSI service's door to attachments, coordinators and the controller. Blocks; platform threads
@@ -24,19 +26,22 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
   private final Attachments attachments;
-  private final Coordinators coordinators;
+  private final PerLoop<VolumeLoop> loops;
   private final ControllerClient controller;
-  private final DataLoop loop;
 
   public LocalAttacher(
       Attachments attachments,
       Coordinators coordinators,
       ControllerClient controller,
       DataLoop loop) {
+    this(attachments, PerLoop.single(new VolumeLoop(loop, coordinators)), controller);
+  }
+
+  public LocalAttacher(
+      Attachments attachments, PerLoop<VolumeLoop> loops, ControllerClient controller) {
     this.attachments = attachments;
-    this.coordinators = coordinators;
+    this.loops = loops;
     this.controller = controller;
-    this.loop = loop;
   }
 
   @Override
@@ -109,12 +114,14 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
 
   @Override
   public boolean isUnmapped(VolumeId volume) {
-    CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    loop.execute(
-        () ->
-            answer.complete(
-                coordinators.find(volume).map(it -> it.machine().knownUnmapped()).orElse(false)));
-    return answer.join();
+    return query(volume, machine -> machine.map(CoordinatorMachine::knownUnmapped).orElse(false));
+  }
+
+  private <T> T query(VolumeId volume, Function<Optional<CoordinatorMachine>, T> read) {
+    VolumeLoop home = loops.lookUp(volume);
+    return CompletableFuture.supplyAsync(
+            () -> read.apply(home.coordinators().find(volume).map(it -> it.machine())), home.loop())
+        .join();
   }
 
   @Override
@@ -131,11 +138,10 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
 
   @Override
   public IoStatus ioStatus(VolumeId volume) {
-    return CompletableFuture.supplyAsync(() -> ioStatusOnLoop(volume), loop).join();
+    return query(volume, LocalAttacher::ioStatusOnLoop);
   }
 
-  private IoStatus ioStatusOnLoop(VolumeId volume) {
-    var machine = coordinators.find(volume).map(it -> it.machine());
+  private static IoStatus ioStatusOnLoop(Optional<CoordinatorMachine> machine) {
     return machine
         .flatMap(it -> it.view())
         .map(

@@ -41,15 +41,7 @@ final class MeteredDevice implements BlockDevice {
           meters.answered(request, status, clock.nanos() - startedAt);
           request.completion().done(status, data);
         };
-    device.submit(
-        session,
-        new BlockRequest(
-            request.kind(),
-            request.offsetBytes(),
-            request.lengthBytes(),
-            request.fua(),
-            request.payload(),
-            counted));
+    device.submit(session, request.withCompletion(counted));
   }
 
   @Override

@@ -50,10 +50,7 @@ public final class NodeExports implements Exports {
         Optional<ReplicaStore> store = replicas.store(volume);
         return store.map(it -> new Export(new ReplicaExport(it, pool, timers), true));
       }
-      return attachments
-          .device(new VolumeId(name))
-          .filter(AttachedDevice::isKnown) // a client would take it for an empty one
-          .map(it -> new Export(it, it.isReadOnly()));
+      return attachments.export(new VolumeId(name));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }

@@ -12,7 +12,6 @@ import io.ashlar.backup.Meter;
 import io.ashlar.backup.ObjectStore;
 import io.ashlar.backup.Pruner;
 import io.ashlar.backup.Repository;
-import io.ashlar.block.PayloadPool;
 import io.ashlar.control.v1.BackupJob;
 import io.ashlar.control.v1.GetDataKeyRequest;
 import io.ashlar.control.v1.ImageChunk;
@@ -28,6 +27,7 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.attach.Coordinators;
+import io.ashlar.node.loop.PerLoop;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.seal.DataKey;
 import io.ashlar.seal.VolumeKey;
@@ -47,22 +47,21 @@ public final class DataMover {
   private static final Duration DELETION_POLL = Duration.ofSeconds(3);
 
   private final Executor loop;
-  private final PayloadPool pool;
+
   private final ReplicaHost replicas;
-  private final Coordinators coordinators;
+  private final PerLoop<Coordinators> coordinators;
   private final ControllerClient controller;
   private final KeySources keys;
   private final Map<String, VolumeWriter> imports = new ConcurrentHashMap<>();
 
   public DataMover(
       Executor loop,
-      PayloadPool pool,
       ReplicaHost replicas,
-      Coordinators coordinators,
+      PerLoop<Coordinators> coordinators,
       ControllerClient controller,
       KeySources keys) {
     this.loop = loop;
-    this.pool = pool;
+
     this.replicas = replicas;
     this.coordinators = coordinators;
     this.controller = controller;
@@ -146,7 +145,8 @@ public final class DataMover {
       throw BackupException.retryable("volume %s is no longer attached for this job", volume);
     }
     Optional<DataKey> key = view.hasKey() ? Optional.of(unwrap(view, access)) : Optional.empty();
-    VolumeWriter writer = new VolumeWriter(loop, pool, coordinators, volume);
+    Coordinators home = coordinators.assign(volume);
+    VolumeWriter writer = new VolumeWriter(home.loop(), home.pool(), home, volume);
     Thread watcher = Thread.ofVirtual().start(() -> abandonWhenDeleted(volume, writer));
     try (writer) {
       writer.open(access.getGeneration(), key.map(it -> VolumeKey.of(it, volume)));

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -63,8 +64,8 @@ public final class NodeMetrics {
     private final AtomicLong removals = new AtomicLong();
     private final List<Meter> meters = new ArrayList<>();
 
-    /** Observations since it had a coordinator here; the loop's. */
-    private int unused;
+    /** Observations since it had a coordinator here. */
+    private final AtomicInteger unused = new AtomicInteger();
 
     VolumeMeters(VolumeId volume) {
       Tags tags = Tags.of("volume", volume.value());
@@ -112,7 +113,7 @@ public final class NodeMetrics {
     }
 
     private boolean isForgotten() {
-      boolean forgotten = ++unused > VOLUME_FORGOTTEN_AFTER;
+      boolean forgotten = unused.incrementAndGet() > VOLUME_FORGOTTEN_AFTER;
       if (forgotten) {
         meters.forEach(registry::remove);
       }
@@ -188,7 +189,7 @@ public final class NodeMetrics {
   /** Copies what can be seen of a coordinator; called on the loop. */
   public void observe(VolumeId volume, VolumeCoordinator coordinator) {
     VolumeMeters meters = volume(volume);
-    meters.unused = 0;
+    meters.unused.set(0);
     meters.inSync.set(
         coordinator
             .machine()

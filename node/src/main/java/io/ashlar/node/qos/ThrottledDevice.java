@@ -105,12 +105,7 @@ public final class ThrottledDevice implements BlockDevice {
     reads.removeIf(it -> it.session() == session);
     writes.removeIf(it -> it.session() == session);
     device.endSession(session);
-    for (Queued queued : ended) {
-      if (queued.request().payload() != null) {
-        queued.request().payload().release();
-      }
-      queued.request().completion().done(BlockRequest.Status.SHUT_DOWN, null);
-    }
+    ended.forEach(queued -> queued.request().fail(BlockRequest.Status.SHUT_DOWN));
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.node.frontend.DeviceSpec;
 import io.ashlar.node.frontend.ExposedDevice;
 import io.ashlar.node.frontend.FrontEnd;
+import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.mount.MountTable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ public final class DriverFrontEnd implements FrontEnd {
   private final BlockDriver driver;
   private final DeviceRecords records;
   private final Path deviceDir;
-  private final Executor loop;
+  private final PerLoop<Executor> loops;
   private final LongSupplier tokens;
   private final Map<DeviceId, DriverDevice> devices = new ConcurrentHashMap<>();
   private final Map<VolumeId, DriverDevice> exposed = new ConcurrentHashMap<>();
@@ -40,11 +41,15 @@ public final class DriverFrontEnd implements FrontEnd {
    * @param tokens random numbers; thread-safe
    */
   public DriverFrontEnd(
-      BlockDriver driver, Path recordDir, Path deviceDir, Executor loop, LongSupplier tokens) {
+      BlockDriver driver,
+      Path recordDir,
+      Path deviceDir,
+      PerLoop<Executor> loops,
+      LongSupplier tokens) {
     this.driver = driver;
     this.records = new DeviceRecords(recordDir);
     this.deviceDir = deviceDir;
-    this.loop = loop;
+    this.loops = loops;
     this.tokens = tokens;
   }
 
@@ -72,7 +77,13 @@ public final class DriverFrontEnd implements FrontEnd {
   private DriverDevice register(DeviceId id, int index) {
     return devices.computeIfAbsent(
         id,
-        any -> new DriverDevice(driver, loop, id, index, deviceDir.resolve(id.volume().value())));
+        any ->
+            new DriverDevice(
+                driver,
+                loops.assign(id.volume()),
+                id,
+                index,
+                deviceDir.resolve(id.volume().value())));
   }
 
   private List<DriverDevice> devicesOf(VolumeId volume) throws IOException {
@@ -96,7 +107,7 @@ public final class DriverFrontEnd implements FrontEnd {
 
   @Override
   public ExposedDevice attach(DeviceSpec spec) throws IOException {
-    DeviceGate gate = new DeviceGate(spec.device(), spec.readOnly(), loop);
+    DeviceGate gate = new DeviceGate(spec.device(), spec.readOnly(), loops.assign(spec.volume()));
     Optional<DriverDevice> existing =
         live(spec.volume()).filter(it -> it.generation() == spec.generation());
     boolean kept = existing.isPresent() && existing.get().ensureServed(gate);
@@ -121,7 +132,7 @@ public final class DriverFrontEnd implements FrontEnd {
   private DriverDevice replace(DeviceSpec spec) throws IOException {
     abandon(spec.volume());
     DeviceId id = new DeviceId(spec.volume(), spec.generation(), tokens.getAsLong());
-    DeviceGate gate = new DeviceGate(spec.device(), spec.readOnly(), loop);
+    DeviceGate gate = new DeviceGate(spec.device(), spec.readOnly(), loops.assign(spec.volume()));
     records.add(id);
     try {
       BlockDriver.Server server = driver.create(id, spec, gate);
@@ -200,7 +211,7 @@ public final class DriverFrontEnd implements FrontEnd {
       boolean published =
           MountTable.read().entries().stream()
               .anyMatch(entry -> entry.isBindOf(device.devicePath()));
-      if (!published || !device.ensureServed(DeviceGate.closed(loop))) {
+      if (!published || !device.ensureServed(DeviceGate.closed(loops.assign(volume)))) {
         device.remove();
         records.remove(device.id());
         devices.remove(device.id());

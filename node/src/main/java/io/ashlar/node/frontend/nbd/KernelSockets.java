@@ -43,12 +43,12 @@ final class KernelSockets {
   private final MemoryBudget budget;
   private final Set<NbdConnection> connections = new HashSet<>();
 
-  KernelSockets(DataLoop loop, PayloadPool pool) {
+  KernelSockets(DataLoop loop, PayloadPool pool, long bytesMax) {
     this.loop = loop;
     this.pool = pool;
     this.budget =
         new MemoryBudget(
-            NbdServer.BYTES_MAX,
+            bytesMax,
             () -> loop.execute(() -> List.copyOf(connections).forEach(NbdConnection::pump)));
   }
 

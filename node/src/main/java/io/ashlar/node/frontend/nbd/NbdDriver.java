@@ -1,8 +1,6 @@
 package io.ashlar.node.frontend.nbd;
 
 import io.ashlar.block.BlockDevice;
-import io.ashlar.block.PayloadPool;
-import io.ashlar.net.DataLoop;
 import io.ashlar.node.frontend.DeviceSpec;
 import io.ashlar.node.frontend.KernelSupport;
 import io.ashlar.node.frontend.KernelVersion;
@@ -10,6 +8,8 @@ import io.ashlar.node.frontend.driver.BlockDriver;
 import io.ashlar.node.frontend.driver.DeviceId;
 import io.ashlar.node.frontend.driver.KernelModules;
 import io.ashlar.node.frontend.driver.SysfsDisk;
+import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.loop.PooledLoop;
 import io.ashlar.sys.Errno;
 import io.ashlar.sys.SyscallException;
 import io.grpc.Server;
@@ -47,11 +47,12 @@ public final class NbdDriver implements BlockDriver {
           TimeUnit.MILLISECONDS,
           task -> Thread.ofPlatform().name("nbd-reconnect").daemon().start(task));
 
-  private final KernelSockets sockets;
+  private final PerLoop<KernelSockets> sockets;
   private boolean stopped;
 
-  public NbdDriver(DataLoop loop, PayloadPool pool) {
-    this.sockets = new KernelSockets(loop, pool);
+  public NbdDriver(PerLoop<PooledLoop> loops) {
+    long bytesMax = NbdServer.BYTES_MAX / loops.all().size();
+    this.sockets = loops.map(it -> new KernelSockets(it.loop(), it.pool(), bytesMax));
   }
 
   /** Loads the module if necessary. */
@@ -162,7 +163,7 @@ public final class NbdDriver implements BlockDriver {
     }
 
     void open(KernelSockets.Handover handover) throws IOException {
-      link = sockets.open(target, handover);
+      link = sockets.assign(id.volume()).open(target, handover);
       var _ = link.ended().thenRunAsync(this::linkEnded, RECONNECTOR);
     }
 

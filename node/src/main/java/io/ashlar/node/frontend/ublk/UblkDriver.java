@@ -1,8 +1,6 @@
 package io.ashlar.node.frontend.ublk;
 
 import io.ashlar.block.BlockDevice;
-import io.ashlar.block.PayloadPool;
-import io.ashlar.net.DataLoop;
 import io.ashlar.node.frontend.DeviceSpec;
 import io.ashlar.node.frontend.KernelSupport;
 import io.ashlar.node.frontend.KernelVersion;
@@ -11,6 +9,8 @@ import io.ashlar.node.frontend.driver.BlockDriver;
 import io.ashlar.node.frontend.driver.DeviceId;
 import io.ashlar.node.frontend.driver.KernelModules;
 import io.ashlar.node.frontend.driver.SysfsDisk;
+import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.loop.PooledLoop;
 import io.ashlar.sys.DeviceNodes;
 import io.ashlar.sys.Errno;
 import io.ashlar.sys.SyscallException;
@@ -40,21 +40,21 @@ public final class UblkDriver implements BlockDriver {
   /** Other ublk servers have reported kernel panics on it. */
   private static final KernelVersion DENIED = new KernelVersion(6, 17);
 
-  private final DataLoop loop;
-  private final PayloadPool pool;
+  private final PerLoop<PooledLoop> loops;
   private final Consumer<KernelSupport> refused;
 
   /**
    * Needs no wake-up: a queue that waits has a request in flight, and retries when it completes.
    */
-  private final MemoryBudget budget = new MemoryBudget(REQUEST_BYTES_MAX, () -> {});
+  private final PerLoop<MemoryBudget> budgets;
 
   /**
    * @param refused called if the kernel turns out not to start our devices
    */
-  public UblkDriver(DataLoop loop, PayloadPool pool, Consumer<KernelSupport> refused) {
-    this.loop = loop;
-    this.pool = pool;
+  public UblkDriver(PerLoop<PooledLoop> loops, Consumer<KernelSupport> refused) {
+    this.loops = loops;
+    this.budgets =
+        loops.map(_ -> new MemoryBudget(REQUEST_BYTES_MAX / loops.all().size(), () -> {}));
     this.refused = refused;
   }
 
@@ -106,7 +106,7 @@ public final class UblkDriver implements BlockDriver {
   public Server create(DeviceId id, DeviceSpec spec, BlockDevice target) throws IOException {
     int index = UblkControl.add(id.token(), DEPTH);
     UblkControl.setParameters(index, spec);
-    QueueServer server = new QueueServer(id, index, openQueue(index, DEPTH, target));
+    QueueServer server = new QueueServer(id, index, openQueue(id, index, DEPTH, target));
     try {
       UblkControl.start(index);
       return server;
@@ -129,7 +129,8 @@ public final class UblkDriver implements BlockDriver {
       return Optional.empty();
     }
     startRecovery(index);
-    QueueServer server = new QueueServer(id, index, openQueue(index, info.get().depth(), target));
+    QueueServer server =
+        new QueueServer(id, index, openQueue(id, index, info.get().depth(), target));
     try {
       UblkControl.endRecovery(index);
       return Optional.of(server);
@@ -161,17 +162,22 @@ public final class UblkDriver implements BlockDriver {
   }
 
   /** On the loop, because the thread that fetches a tag must also commit it. */
-  private UblkQueue openQueue(int index, int depth, BlockDevice target) throws IOException {
+  private UblkQueue openQueue(DeviceId id, int index, int depth, BlockDevice target)
+      throws IOException {
     Path node = DeviceNodes.characterDevice(CHARACTER_DEVICES.resolve("ublkc" + index));
     CompletableFuture<UblkQueue> opened = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          try {
-            opened.complete(new UblkQueue(node, depth, target, loop, pool, budget));
-          } catch (IOException failed) {
-            opened.completeExceptionally(failed);
-          }
-        });
+    PooledLoop home = loops.assign(id.volume());
+    MemoryBudget budget = budgets.assign(id.volume());
+    home.loop()
+        .execute(
+            () -> {
+              try {
+                opened.complete(
+                    new UblkQueue(node, depth, target, home.loop(), home.pool(), budget));
+              } catch (IOException failed) {
+                opened.completeExceptionally(failed);
+              }
+            });
     try {
       return opened.join();
     } catch (CompletionException failed) {
@@ -224,7 +230,7 @@ public final class UblkDriver implements BlockDriver {
     }
 
     void closeQueue() {
-      CompletableFuture.runAsync(queue::close, loop).join();
+      CompletableFuture.runAsync(queue::close, loops.assign(id.volume()).loop()).join();
     }
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.block.BlockDevice;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.frontend.DeviceSpec;
+import io.ashlar.node.loop.PerLoop;
 import io.ashlar.sys.DeviceNodes;
 import io.grpc.Server;
 import java.io.IOException;
@@ -100,7 +101,7 @@ final class DriverFrontEndKernelTest {
         new FakeDriver(),
         folder.resolve("records"),
         folder.resolve("dev"),
-        Runnable::run,
+        PerLoop.single(Runnable::run),
         tokens::nextLong);
   }
 

@@ -13,7 +13,7 @@ final class KernelSocketsTest {
     try (DataLoop loop = new DataLoop("test")) {
       AlignedPool pool = new AlignedPool(0);
       MemoryDevice device = new MemoryDevice(loop, pool, 4096);
-      new KernelSockets(loop, pool)
+      new KernelSockets(loop, pool, NbdServer.BYTES_MAX)
           .open(device, descriptor -> {})
           .ended()
           .get(30, TimeUnit.SECONDS);

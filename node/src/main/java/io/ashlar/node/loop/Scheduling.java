@@ -1,0 +1,33 @@
+package io.ashlar.node.loop;
+
+import static io.ashlar.model.Invariants.require;
+
+/**
+ * How a node schedules its data path.
+ *
+ * @param loops the number of data loops, including the store loop
+ * @param fair whether deep queues yield to other volumes
+ */
+public record Scheduling(int loops, boolean fair) {
+  public static final Scheduling SINGLE_LOOP = new Scheduling(1, true);
+
+  private static final int LOOPS_MAX = 16;
+
+  /** With more, the store loop is the bottleneck for most workloads. */
+  private static final int AUTO_LOOPS_MAX = 4;
+
+  /**
+   * Parses {@code --data-loops}. {@code auto} leaves at least half of the CPUs to the workloads.
+   */
+  public static int parseLoops(String text, int cpus) {
+    if (text.equals("auto")) {
+      return Math.clamp(cpus / 2, 1, AUTO_LOOPS_MAX);
+    }
+    require(
+        text.matches("[1-9][0-9]?") && Integer.parseInt(text) <= LOOPS_MAX,
+        "Invalid --data-loops '%s'. Use auto, or a number from 1 to %s.",
+        text,
+        LOOPS_MAX);
+    return Integer.parseInt(text);
+  }
+}
