@@ -1124,6 +1124,8 @@ spec:
           env:
             - {name: ASHLAR_HEAP, value: 256m}
             - {name: ASHLAR_FRONT_END, value: auto}
+            - {name: ASHLAR_DATA_LOOPS, value: "auto"}
+            - {name: ASHLAR_FAIR_SCHEDULING, value: "true"}
             - name: NODE_NAME
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             - name: HOST_IP

@@ -68,6 +68,10 @@ node:
   tag: ashlar
   # Kernel interface of new volume devices: auto, ublk, nbd or fuse. See docs/reference/kernels.md.
   frontEnd: auto
+  # Threads of the data path: 1 to 16, or auto for half of the daemon's CPUs, at most 4.
+  dataLoops: auto
+  # Limit the queue depth of volumes that slow others on their node down.
+  fairScheduling: true
   # The host's kernel modules, from which the daemon loads nbd or ublk_drv. Empty: you load them yourself.
   modulesDir: /lib/modules
   # Snapshots take some 3 KiB of it for each 4 GiB of their volumes, disks 1 MiB for each TiB: more for hundreds of snapshots

@@ -83,6 +83,8 @@ spec:
           env:
             - {name: ASHLAR_HEAP, value: {{ .Values.node.heap }}}
             - {name: ASHLAR_FRONT_END, value: {{ .Values.node.frontEnd | default "auto" }}}
+            - {name: ASHLAR_DATA_LOOPS, value: {{ .Values.node.dataLoops | default "auto" | quote }}}
+            - {name: ASHLAR_FAIR_SCHEDULING, value: {{ ne (toString .Values.node.fairScheduling) "false" | quote }}}
             - name: NODE_NAME
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             - name: HOST_IP

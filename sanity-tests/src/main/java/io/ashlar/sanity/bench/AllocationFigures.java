@@ -24,7 +24,7 @@ final class AllocationFigures {
   private static final int DEPTH = 32;
   private static final long SECONDS_MAX = 600;
   private static final Pattern ALLOCATED =
-      Pattern.compile("(?m)^\"data-.* allocated=(\\d+)([BKMG]) ");
+      Pattern.compile("(?m)^\"data\\d*-.* allocated=(\\d+)([BKMG]) ");
   private static final String UNITS = "BKMG";
 
   /** jcmd has to be in the daemon's machine, where its number is another one. */
