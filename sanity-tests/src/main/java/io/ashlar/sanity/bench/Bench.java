@@ -22,7 +22,7 @@ final class Bench {
 
   private final List<Target> targets;
   private final long sizeBytes;
-  private final ObjectMapper json = new ObjectMapper();
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   /** The first target is what the others are compared with. */
   Bench(List<Target> targets, long sizeBytes) {
@@ -97,13 +97,25 @@ final class Bench {
 
   private Sample measure(Workload workload, Target target, int seconds)
       throws IOException, InterruptedException {
-    // Whoever flushes next would wait for what the one before has left in the disk's cache.
+    return measure(workload, target, sizeBytes, seconds, List.of());
+  }
+
+  /** Whoever flushes next would wait for what the one before has left in the disk's cache. */
+  static void settle() throws IOException, InterruptedException {
     var _ = Commands.run(SPARE_SECONDS, List.of("sync"));
+  }
+
+  /** Runs fio once; {@code options} override those of the workload. */
+  static Sample measure(
+      Workload workload, Target target, long sizeBytes, int seconds, List<String> options)
+      throws IOException, InterruptedException {
+    settle();
+    List<String> command = workload.command(target, sizeBytes, seconds);
+    command.addAll(options);
     double before = CpuTime.secondsOf(target.servers());
-    String output =
-        Commands.run(seconds + SPARE_SECONDS, workload.command(target, sizeBytes, seconds));
+    String output = Commands.run(seconds + SPARE_SECONDS, command);
     double cpu = CpuTime.secondsOf(target.servers()) - before;
-    JsonNode jobs = json.readTree(output.substring(output.indexOf('{'))).path("jobs");
+    JsonNode jobs = JSON.readTree(output.substring(output.indexOf('{'))).path("jobs");
     return Sample.of(jobs.path(0), workload, cpu);
   }
 

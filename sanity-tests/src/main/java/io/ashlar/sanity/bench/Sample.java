@@ -29,13 +29,28 @@ record Sample(
     }
     double share = (job.path("usr_cpu").asDouble() + job.path("sys_cpu").asDouble()) / 100;
     double fioSeconds = share * job.path("job_runtime").asDouble() / 1000;
-    JsonNode latencies = side.path("clat_ns").path("percentile");
+
     return new Sample(
         side.path("iops").asDouble(),
         (serverSeconds + fioSeconds) * 1e6 / operations,
-        latencies.path("50.000000").asDouble() / 1000,
-        latencies.path("99.000000").asDouble() / 1000,
-        latencies.path("99.900000").asDouble() / 1000);
+        latencyMicros(job, side, "50.000000"),
+        latencyMicros(job, side, "99.000000"),
+        latencyMicros(job, side, "99.900000"));
+  }
+
+  /** fio reports a write and its flush separately, so their percentiles are added. */
+  private static double latencyMicros(JsonNode job, JsonNode side, String percentile) {
+    double nanos = side.path("clat_ns").path("percentile").path(percentile).asDouble();
+    JsonNode options = job.path("job options");
+    if (options.path("fdatasync").asInt() == 1 || options.path("fsync").asInt() == 1) {
+      nanos += job.at("/sync/lat_ns/percentile").path(percentile).asDouble();
+    }
+    return nanos / 1000;
+  }
+
+  /** For a workload whose CPU time cannot be attributed to its operations. */
+  Sample withoutCpu() {
+    return new Sample(operations, Double.NaN, p50Micros, p99Micros, p999Micros);
   }
 
   /** The medians, each for itself. */

@@ -1,0 +1,44 @@
+package io.ashlar.sanity.bench;
+
+import java.util.Locale;
+
+/** A row of the pod benchmark. */
+enum Cell {
+  READ_32("4 KiB random read, QD32", "IOPS"),
+  READ_1("4 KiB random read, QD1", "IOPS"),
+  WRITE_32("4 KiB random write, QD32", "IOPS"),
+  WRITE_1("4 KiB random write, QD1", "IOPS"),
+  SYNC_32("4 KiB O_DSYNC write, QD32", "IOPS"),
+  SYNC_1("4 KiB write + fdatasync", "IOPS"),
+  LARGE_WRITE("1 MiB write, QD4", "MiB/s"),
+  NEIGHBOUR("QD1 reads beside a neighbour's QD64 writes", "IOPS"),
+  PGBENCH_8("pgbench, 8 clients", "TPS"),
+  PGBENCH_1("pgbench, 1 client", "TPS");
+
+  final String title;
+  private final String unit;
+
+  Cell(String title, String unit) {
+    this.title = title;
+    this.unit = unit;
+  }
+
+  String titleWithUnit() {
+    return title + " (" + unit + ")";
+  }
+
+  /** Cells that need a second volume use two replicas only. fio's NBD engine has no O_DSYNC. */
+  boolean appliesTo(Subject subject) {
+    return switch (this) {
+      case NEIGHBOUR, PGBENCH_1, PGBENCH_8 -> subject == Subject.RAW || subject.replicas == 2;
+      case SYNC_32 -> subject != Subject.QEMU;
+      default -> true;
+    };
+  }
+
+  /** The name on the command line. */
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

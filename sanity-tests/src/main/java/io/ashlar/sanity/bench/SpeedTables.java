@@ -1,0 +1,73 @@
+package io.ashlar.sanity.bench;
+
+import static io.ashlar.sanity.cluster.Report.line;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Renders the pod benchmark's results as Markdown. */
+final class SpeedTables {
+  private static final String SPEED = "Speed";
+
+  private record Column(String title, ToDoubleFunction<Cell> value) {}
+
+  private SpeedTables() {}
+
+  static String render(Results results) {
+    return table(SPEED, "%,.0f", results, figures(results, Sample::operations))
+        + table("Speed ratio", "%.2f", results, ratios(results))
+        + table("p99 latency (µs)", "%,.0f", results, figures(results, Sample::p99Micros))
+        + table("CPU per I/O (µs)", "%,.1f", results, figures(results, Sample::cpuMicros));
+  }
+
+  private static List<Column> figures(Results results, ToDoubleFunction<Sample> figure) {
+    return results.subjects().stream()
+        .map(subject -> new Column(subject.title(), cell -> results.median(cell, subject, figure)))
+        .toList();
+  }
+
+  /** Ashlar against the raw file, and against each other subject with as many replicas. */
+  private static List<Column> ratios(Results results) {
+    List<Column> columns = new ArrayList<>();
+    for (Subject other : results.subjects()) {
+      for (Subject ours : results.subjects()) {
+        boolean comparable = other == Subject.RAW || other.replicas == ours.replicas;
+        if (ours.product == Subject.Product.ASHLAR && ours != other && comparable) {
+          columns.add(
+              new Column(
+                  ours.title() + " / " + other.title(),
+                  cell -> results.speed(cell, ours) / results.speed(cell, other)));
+        }
+      }
+    }
+    return columns;
+  }
+
+  private static String table(String title, String format, Results results, List<Column> columns) {
+    StringBuilder rows = new StringBuilder();
+    for (Cell cell : results.cells()) {
+      List<Double> values =
+          columns.stream().map(column -> column.value.applyAsDouble(cell)).toList();
+      if (values.stream().anyMatch(Double::isFinite)) {
+        String label = title.equals(SPEED) ? cell.titleWithUnit() : cell.title;
+        rows.append(
+            row(label, values.stream().map(value -> value.isNaN() ? "" : line(format, value))));
+      }
+    }
+    return rows.isEmpty()
+        ? ""
+        : row(title, columns.stream().map(Column::title))
+            + "|---|"
+            + "--:|".repeat(columns.size())
+            + "\n"
+            + rows
+            + "\n";
+  }
+
+  private static String row(String label, Stream<String> values) {
+    return values.collect(Collectors.joining(" | ", "| " + label + " | ", " |\n"));
+  }
+}

@@ -1,0 +1,64 @@
+package io.ashlar.sanity.bench;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One cell on one subject, set up and ready to be measured repeatedly. */
+interface Trial {
+  Sample run(int seconds) throws IOException, InterruptedException;
+
+  static Trial prepare(Testbed testbed, Cell cell, Subject subject)
+      throws IOException, InterruptedException {
+    return switch (cell) {
+      case READ_1 -> fio(testbed, subject, Workload.RANDOM_READ_1, List.of());
+      case READ_32 -> fio(testbed, subject, Workload.RANDOM_READ_32, List.of());
+      case WRITE_1 -> fio(testbed, subject, Workload.RANDOM_WRITE_1, List.of());
+      case WRITE_32 -> fio(testbed, subject, Workload.RANDOM_WRITE_32, List.of());
+      case SYNC_1 -> fio(testbed, subject, Workload.RANDOM_WRITE_1, flushEachWrite(subject));
+      case SYNC_32 -> fio(testbed, subject, Workload.RANDOM_WRITE_32, List.of("--sync=dsync"));
+      case LARGE_WRITE -> fio(testbed, subject, Workload.SEQUENTIAL_WRITE, List.of());
+      case NEIGHBOUR -> besideNeighbour(testbed, subject);
+      case PGBENCH_1 -> pgbench(testbed.database(subject), 1);
+      case PGBENCH_8 -> pgbench(testbed.database(subject), 8);
+    };
+  }
+
+  private static List<String> flushEachWrite(Subject subject) {
+    return switch (subject.product) {
+      case RAW, ASHLAR, RELEASE -> List.of("--ioengine=psync", "--fdatasync=1");
+      case QEMU -> List.of("--fsync=1");
+      case CEPH -> List.of(); // without the client cache, every write is durable
+    };
+  }
+
+  private static Trial fio(
+      Testbed testbed, Subject subject, Workload workload, List<String> options)
+      throws IOException, InterruptedException {
+    Target target = testbed.target(subject);
+    return seconds -> Bench.measure(workload, target, testbed.sizeBytes(), seconds, options);
+  }
+
+  /** The neighbour is a second fio job. The ramp time lets fair scheduling converge. */
+  private static Trial besideNeighbour(Testbed testbed, Subject subject)
+      throws IOException, InterruptedException {
+    List<String> options =
+        new ArrayList<>(List.of("--ramp_time=2", "--exitall", "--name=neighbour"));
+    options.addAll(testbed.neighbour(subject).engine());
+    options.addAll(
+        List.of(
+            "--direct=1",
+            "--rw=randwrite",
+            "--bs=4k",
+            "--iodepth=64",
+            "--norandommap",
+            "--time_based",
+            "--runtime=1h"));
+    Trial both = fio(testbed, subject, Workload.RANDOM_READ_1, options);
+    return seconds -> both.run(seconds).withoutCpu();
+  }
+
+  private static Trial pgbench(Pgbench database, int clients) {
+    return seconds -> database.measure(clients, seconds);
+  }
+}
