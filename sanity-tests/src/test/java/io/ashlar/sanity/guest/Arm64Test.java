@@ -45,6 +45,7 @@ final class Arm64Test {
           guest.run(
               """
               uname -srm
+              mkdir -p /dev/shm && mount -t tmpfs tmpfs /dev/shm # for KeptMemoryTest
               /usr/lib/jvm/java-25-openjdk-arm64/bin/java -ea -Xmx768m -XX:TieredStopAtLevel=1 \
               -Djava.io.tmpdir=/var/lib/ashlar -cp "$1/classes:$1/test-classes:$2/*" \
               org.junit.platform.console.ConsoleLauncher execute --disable-ansi-colors --fail-if-no-tests $3
