@@ -70,6 +70,7 @@ public final class GuestNode implements AutoCloseable {
     guest.run(
         """
         hostname $2 # NFS servers tell clients apart by it
+        export JAVA_TOOL_OPTIONS=-XX:CompileThresholdScaling=5 ASHLAR_CACHE_DIR=$1/cache
         PATH=$4:$PATH ASHLAR_TIER=1 "$1/launch" nfs-gateway --plain-text --node-id $2 --listen $3:7437 &>/run/gateway.log &
         """,
         home,

@@ -92,6 +92,8 @@ final class KernelNfsClientTest {
 
   private void mountAndWrite(CsiVolume volume, String node) throws Exception {
     run(volume, node, "mkdir -p ${1%/*}/staging; touch $1.acks");
+    // Under emulation the gateway can take longer to start than this client retries.
+    guest(node).await("grep -q event=ready /run/gateway.log");
     volume.mount(node);
     assertThat(run(volume, node, "grep $1 /proc/mounts")).contains("vers=4.1", "hard");
     run(volume, node, WRITER);
