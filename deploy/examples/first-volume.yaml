@@ -18,6 +18,8 @@ spec:
     - name: writer
       image: busybox:stable
       command: [sh, -c, "while date >>/data/dates; do sync /data/dates; sleep 1; done"]
+      readinessProbe:
+        exec: {command: [sh, -c, "test -s /data/dates"]}
       volumeMounts:
         - {name: data, mountPath: /data}
   volumes:
