@@ -75,7 +75,7 @@ public final class LocalVolumeMain {
     try (DiskClient client = new DiskClient(socket)) {
       NodeGrpc.NodeBlockingStub csi = NodeGrpc.newBlockingStub(client.channel());
       String node =
-          csi.withDeadlineAfter(Duration.ofSeconds(30))
+          csi.withDeadlineAfter(timeout)
               .nodeGetInfo(NodeGetInfoRequest.getDefaultInstance())
               .getNodeId();
       return retry(

@@ -187,7 +187,8 @@ final class KernelNfsClientTest {
                 .putParameters("ashlar.io/hint-primary", node));
     volume.attach(node);
     String tool =
-        top + "/target/guest/amd64/launch local-volume unix://" + cluster.socket(node) + " PT3M ";
+        "ASHLAR_CACHE_DIR=%1$s/cache %1$s/launch local-volume unix://%2$s PT3M "
+            .formatted(top.resolve("target/guest/amd64"), cluster.socket(node));
     run(
         volume,
         node,
