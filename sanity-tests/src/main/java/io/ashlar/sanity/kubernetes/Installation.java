@@ -82,6 +82,10 @@ final class Installation {
           READY_SECONDS,
           () -> kube.kubectl("rollout", "status", each, "--timeout=20s").contains("success"));
     }
+    kube.await(
+        "the old controllers have stopped",
+        READY_SECONDS,
+        () -> kube.pods("app.kubernetes.io/component=controller").size() == 2);
     awaitReady();
   }
 

@@ -60,6 +60,8 @@ abstract class KubernetesScenario {
   }
 
   final String ashlar(String... arguments) throws Exception {
+    var _ = leaderNode(); // the Lease may still name a deleted pod
+
     return kube.kubectl(
         Stream.concat(
                 Stream.of("exec", leader(), "-c", "controller", "--", "ashlar"),
