@@ -30,9 +30,13 @@ final class VerifiedLoad implements AutoCloseable {
         directory, file);
   }
 
-  /** A script that ends when the device has requests in flight. */
+  /** A script that ends when the device has requests in flight. sysfs does not count a flush. */
   static String untilInFlight(Path sysfs) {
-    return "until read -r r w <%s/inflight && ((r + w)); do ((SECONDS < 120)); sleep 0.1; done"
+    return
+"""
+until read -r r w <%s/inflight && ((r + w)) ||
+  grep -qs blkdev_issue_flush /proc/$(pgrep -xo fio)/task/*/stack; do ((SECONDS < 120)); sleep 0.1; done\
+"""
         .formatted(sysfs);
   }
 
