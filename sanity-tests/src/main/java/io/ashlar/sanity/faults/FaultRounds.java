@@ -178,7 +178,7 @@ final class FaultRounds {
     // power from the only one that is left.
     Thread.sleep(TOLD_MILLIS);
     for (UsedVolume volume : volumes) {
-      volume.awaitInSync();
+      var _ = volume.awaitSettled(nodes);
     }
     for (Strike strike : strikes) {
       if (ENDS_ATTACHMENT.contains(strike.fault) && strike.machine.ballast().isPresent()) {

@@ -20,6 +20,9 @@ final class UsedVolume {
   /** Once nothing is wrong any more, every request has an answer by then. */
   private static final double ANSWER_SECONDS_MAX = 60;
 
+  /** Several of the controller's orphan sweeps. */
+  private static final double SETTLE_SECONDS_MAX = 120;
+
   private static final long POLL_MILLIS = 100;
 
   private final DevCluster cluster;
@@ -207,9 +210,31 @@ final class UsedVolume {
   void compare(List<String> nodes) throws IOException, InterruptedException {
     stopLoad();
     LedgerLoad.readAll(ledger, device());
-    awaitInSync();
-    copies.requireIdentical(holders(nodes));
+    copies.requireIdentical(awaitSettled(nodes));
     load = LedgerLoad.start(ledger, device(), random, pace);
+  }
+
+  /**
+   * Waits until the wanted replicas are in sync and no other is left, and returns their nodes. A
+   * node that returns after its replica was replaced holds stale data until garbage collection.
+   */
+  List<String> awaitSettled(List<String> nodes) throws IOException, InterruptedException {
+    awaitInSync();
+    long started = System.nanoTime();
+    while (true) {
+      List<String> holders = holders(nodes);
+      int inSync = copies.inSync(consumer);
+      if (holders.size() == copiesWanted && inSync == copiesWanted) {
+        return holders;
+      }
+      if (secondsSince(started) > SETTLE_SECONDS_MAX) {
+        throw new IOException(
+            line(
+                "%s has replicas on %s: %d in sync, %d wanted",
+                name, holders, inSync, copiesWanted));
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
   }
 
   /** Those of these nodes that have a copy. */
