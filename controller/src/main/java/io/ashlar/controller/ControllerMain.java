@@ -39,10 +39,13 @@ public final class ControllerMain {
       log.error("wrong configuration: {}", wrong.getMessage());
       return 2;
     } catch (IOException | StoreException failed) {
-      log.error("the controller cannot start: {}", failed.getMessage(), failed);
+      log.error("the controller cannot start: {}", StartRemedies.explain(failed), failed);
       return 1;
     } catch (RuntimeException broken) {
-      log.error("the controller cannot start", broken);
+      log.error(
+          "the controller cannot start: {}. If it persists, report it with this log",
+          StartRemedies.explain(broken),
+          broken);
       return 1;
     }
   }

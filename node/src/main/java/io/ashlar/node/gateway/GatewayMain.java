@@ -3,6 +3,7 @@ package io.ashlar.node.gateway;
 import io.ashlar.control.HostPort;
 import io.ashlar.guard.RareLog;
 import io.ashlar.model.NodeId;
+import io.ashlar.node.disk.Remedies;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -78,7 +79,7 @@ public final class GatewayMain implements Callable<Integer> {
     try {
       serve(new GatewayFiles(runDir.resolve("nfs")));
     } catch (IOException failed) {
-      log.error("the NFS gateway cannot start: {}", failed.toString());
+      log.error("the NFS gateway cannot start: {}", Remedies.explain(failed));
     }
     return 1;
   }

@@ -50,7 +50,7 @@ public final class EmbeddedStore implements ClusterStore {
     } catch (SQLException | IOException broken) {
       thread.shutdown();
       throw new StoreException(
-          "cannot open the store " + file + " (is another controller using it?)", broken);
+          "cannot open the store " + file + ": " + broken.getMessage(), broken);
     }
   }
 

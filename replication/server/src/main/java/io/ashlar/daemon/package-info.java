@@ -1,0 +1,2 @@
+/** Error reporting that all daemons share. */
+package io.ashlar.daemon;
