@@ -62,7 +62,8 @@ final class RestoreCommands {
     @Parameters(
         index = "2..*",
         paramLabel = "KEY=VALUE",
-        description = "Volume parameters. Default: those of the source, without placement.")
+        description =
+            "Volume parameters. Default: those of the source, without placement and I/O limits.")
     private Map<String, String> parameters = new TreeMap<>();
 
     @Option(names = "--size", paramLabel = "SIZE", description = "Default: the source's size.")

@@ -110,6 +110,12 @@ final class MainTest {
   }
 
   @Test
+  void topLevelHelpListsTheCommands() {
+    assertThat(run("--help")).isZero();
+    assertThat(out.toString()).contains("status", "volume", "backup", "preflight", "--version");
+  }
+
+  @Test
   void helpListsTheParametersThatACommandTakes() {
     assertThat(run("volume", "set", "--help")).isZero();
     assertThat(out.toString())
