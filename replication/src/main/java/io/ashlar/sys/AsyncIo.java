@@ -27,8 +27,8 @@ public final class AsyncIo implements AutoCloseable {
   /** Transfers handed over, and results fetched, by one call at most. */
   public static final int AT_ONCE = 64;
 
-  private static final int IOCB_BYTES = 64;
-  private static final int EVENT_BYTES = 32;
+  static final int IOCB_BYTES = 64;
+  static final int EVENT_BYTES = 32;
   private static final int RWF_DSYNC = 2;
   private static final int RWF_NOWAIT = 8;
   private static final int TELL_EVENTFD = 1;
@@ -57,23 +57,29 @@ public final class AsyncIo implements AutoCloseable {
     }
   }
 
-  private static ByteBuffer memory(int lengthBytes) {
+  static ByteBuffer memory(int lengthBytes) {
     return ByteBuffer.allocateDirect(lengthBytes).order(ByteOrder.nativeOrder());
   }
 
   /** Makes a queue; empty if this kernel, or what it allows this process, has none. */
   public static Optional<AsyncIo> open() {
-    ByteBuffer context = memory(Long.BYTES);
-    long made = Syscalls.call(CALLS.ioSetup, DEPTH, DirectMemory.addressOf(context), 0, 0, 0);
-    if (made != 0) {
+    long context = setUp(DEPTH);
+    if (context == 0) {
       return Optional.empty();
     }
     int eventFd = LibC.eventfd(0, EVENTFD_CLOEXEC_NONBLOCK);
     if (eventFd < 0) {
-      Syscalls.call(CALLS.ioDestroy, context.getLong(0), 0, 0, 0, 0);
+      Syscalls.call(CALLS.ioDestroy, context, 0, 0, 0, 0);
       return Optional.empty();
     }
-    return Optional.of(new AsyncIo(context.getLong(0), eventFd));
+    return Optional.of(new AsyncIo(context, eventFd));
+  }
+
+  /** Returns a new AIO context, or 0 if the kernel refuses. */
+  static long setUp(int depth) {
+    ByteBuffer context = memory(Long.BYTES);
+    long result = Syscalls.call(CALLS.ioSetup, depth, DirectMemory.addressOf(context), 0, 0, 0);
+    return result == 0 ? context.getLong(0) : 0;
   }
 
   /** Becomes readable, again and again, when transfers are done; nobody needs to read it. */

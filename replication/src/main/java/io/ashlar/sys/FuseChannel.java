@@ -6,6 +6,7 @@ import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -139,8 +140,27 @@ public final class FuseChannel implements AutoCloseable {
     if (closed.get()) {
       return false;
     }
-    long count =
-        Syscalls.call(Architecture.CURRENT.writev, fd, vectors.address(), vectors.count(), 0, 0);
+    return accepted(
+        Syscalls.call(Architecture.CURRENT.writev, fd, vectors.address(), vectors.count(), 0, 0));
+  }
+
+  /**
+   * Writes several replies with one system call where possible. Does nothing once closed.
+   *
+   * @throws IOException for the first failure as in {@link #write}, after attempting all
+   */
+  public void writeAll(List<IoVectors> replies) throws IOException {
+    if (closed.get()) {
+      return;
+    }
+    long[] results = new long[replies.size()];
+    BatchedWrites.ofThread().write(fd, replies, results);
+    for (long result : results) {
+      var _ = accepted(result);
+    }
+  }
+
+  private static boolean accepted(long count) throws SyscallException {
     if (count < 0 && count != -ENOENT && count != -ENODEV && count != -ENOTCONN) {
       throw new SyscallException("write", DEVICE, (int) -count);
     }

@@ -4,13 +4,12 @@ import io.ashlar.sys.DirectMemory;
 import io.ashlar.sys.FuseChannel;
 import io.ashlar.sys.IoVectors;
 import java.io.IOException;
-import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes answers and notifications. One object for each thread that writes. */
+/** Writes notifications, and replies that need no block I/O. One instance per thread. */
 final class FuseAnswers {
   private static final Logger log = LoggerFactory.getLogger(FuseAnswers.class);
   private static final int BODY = FuseWire.OUT_HEADER_BYTES;
@@ -39,28 +38,6 @@ final class FuseAnswers {
   void body(FuseChannel channel, long unique, int bodyBytes) {
     header(BODY + bodyBytes, 0, unique);
     write(channel, vectors.clear().add(address, BODY + bodyBytes));
-  }
-
-  /** Answers a READ; borrows the data. */
-  void data(FuseChannel channel, long unique, ByteBuffer data) {
-    ByteBuffer direct = data.isDirect() ? data : copy(data);
-    int lengthBytes = direct.remaining();
-    long start = DirectMemory.addressOf(direct) + direct.position();
-    header(BODY + lengthBytes, 0, unique);
-    try {
-      write(channel, vectors.clear().add(address, BODY).add(start, lengthBytes));
-    } finally {
-      Reference.reachabilityFence(direct);
-    }
-  }
-
-  private static ByteBuffer copy(ByteBuffer data) {
-    return ByteBuffer.allocateDirect(data.remaining()).put(data.duplicate()).flip();
-  }
-
-  void written(FuseChannel channel, long unique, int sizeBytes) {
-    out.putInt(BODY, sizeBytes).putInt(BODY + 4, 0);
-    body(channel, unique, 8);
   }
 
   /** Has the kernel send again whatever was read by an earlier process and not answered. */

@@ -11,14 +11,20 @@ import java.util.function.Consumer;
 /** Translates one connection's FUSE requests into block requests, and replies. Loop thread only. */
 final class FuseRequests {
   private final FuseChannel channel;
+  private final FuseReplyQueue replies;
   private final FuseFile file;
   private final FuseMemory.Share share;
   private final Consumer<BlockRequest> device;
   private final FuseAnswers answers = new FuseAnswers();
 
   FuseRequests(
-      FuseChannel channel, FuseFile file, FuseMemory.Share share, Consumer<BlockRequest> device) {
+      FuseChannel channel,
+      FuseReplyQueue replies,
+      FuseFile file,
+      FuseMemory.Share share,
+      Consumer<BlockRequest> device) {
     this.channel = channel;
+    this.replies = replies;
     this.file = file;
     this.share = share;
     this.device = device;
@@ -100,7 +106,7 @@ final class FuseRequests {
         share.payload(size),
         (status, data) -> {
           if (status == Status.OK) {
-            answers.written(channel, unique, size);
+            replies.written(unique, size);
           } else {
             complete(unique, status, data);
           }
@@ -109,17 +115,14 @@ final class FuseRequests {
 
   /** Takes the data over. */
   private void complete(long unique, Status status, Payload data) {
-    try {
-      if (status == Status.OK && data != null) {
-        answers.data(channel, unique, data.view());
-      } else {
-        answers.error(channel, unique, errno(status));
-      }
-    } finally {
-      if (data != null) {
-        data.release();
-      }
+    if (status == Status.OK && data != null) {
+      replies.data(unique, data);
+      return;
     }
+    if (data != null) {
+      data.release();
+    }
+    replies.status(unique, errno(status));
   }
 
   private static int errno(Status status) {

@@ -33,6 +33,7 @@ final class FuseServer {
   private final Executor loop;
   private final FuseMemory memory;
   private final FuseMemory.Share share;
+  private final FuseReplyQueue replies;
   private final FuseRequests requests;
   private Readiness.Watched watch;
   private long session;
@@ -57,8 +58,9 @@ final class FuseServer {
     this.loop = loop;
     this.memory = memory;
     this.share = memory.share(this::scheduleBatch);
+    this.replies = new FuseReplyQueue(channel, loop);
     this.requests =
-        new FuseRequests(channel, file, share, request -> device.submit(session, request));
+        new FuseRequests(channel, replies, file, share, request -> device.submit(session, request));
   }
 
   /**
@@ -100,6 +102,7 @@ final class FuseServer {
           watch.end();
           share.end();
           device.endSession(session);
+          replies.flush();
           channels.forEach(FuseChannel::close); // on the loop, where late replies are written
         });
   }
