@@ -1126,6 +1126,7 @@ spec:
             - {name: ASHLAR_FRONT_END, value: auto}
             - {name: ASHLAR_DATA_LOOPS, value: "auto"}
             - {name: ASHLAR_FAIR_SCHEDULING, value: "true"}
+            - {name: ASHLAR_BUSY_POLLING, value: "true"}
             - name: NODE_NAME
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             - name: HOST_IP

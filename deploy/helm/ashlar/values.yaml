@@ -72,6 +72,8 @@ node:
   dataLoops: auto
   # Limit the queue depth of volumes that slow others on their node down.
   fairScheduling: true
+  # Poll for up to 100 microseconds between requests. Lowers latency, but a busy data loop then uses a full core.
+  busyPolling: true
   # The host's kernel modules, from which the daemon loads nbd or ublk_drv. Empty: you load them yourself.
   modulesDir: /lib/modules
   # Snapshots take some 3 KiB of it for each 4 GiB of their volumes, disks 1 MiB for each TiB: more for hundreds of snapshots

@@ -145,7 +145,7 @@ final class NodeDaemon implements AutoCloseable {
     config.kubelet().ifPresent(RegistrationOptions::requireFolder);
     Opening<String> codecs = Opening.begin("codecs-loading", NativeCodecs::load);
     this.stateDir = StateDir.open(config.stateDir(), rng);
-    this.loops = new DataLoops(config.scheduling().loops());
+    this.loops = new DataLoops(config.scheduling());
     this.loop = loops.store().loop();
     this.payloads = loops.store().pool();
     this.sampler = new EngineSampler(loop, metrics);

@@ -260,6 +260,16 @@ final class NodeOptions {
               + " ASHLAR_FAIR_SCHEDULING, or true.")
   private boolean fairScheduling;
 
+  @Option(
+      names = "--busy-polling",
+      arity = "1",
+      paramLabel = "true|false",
+      defaultValue = "${env:ASHLAR_BUSY_POLLING:-true}",
+      description =
+          "Poll briefly between requests, which trades CPU time for latency. Default:"
+              + " ASHLAR_BUSY_POLLING, or true.")
+  private boolean busyPolling;
+
   NodeConfig config() {
     CsiEndpoint csi = CsiEndpoint.parse(csiEndpoint);
     return new NodeConfig(
@@ -288,7 +298,8 @@ final class NodeOptions {
         FrontEndKind.parseOverride(frontEnd),
         new Scheduling(
             Scheduling.parseLoops(dataLoops, Runtime.getRuntime().availableProcessors()),
-            fairScheduling));
+            fairScheduling,
+            busyPolling));
   }
 
   private Timing timing() {

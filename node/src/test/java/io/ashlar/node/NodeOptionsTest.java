@@ -40,6 +40,12 @@ final class NodeOptionsTest {
   }
 
   @Test
+  void busyPollingCanBeDisabled() {
+    assertThat(parse("--plain-text").scheduling().busyPolling()).isTrue();
+    assertThat(parse("--plain-text", "--busy-polling=false").scheduling().busyPolling()).isFalse();
+  }
+
+  @Test
   void aTimingThatThereIsNotIsRefused() {
     assertThatThrownBy(() -> parse("--plain-text", "--timing=faster"))
         .hasMessageContaining("faster");

@@ -18,12 +18,25 @@ public final class AlignedPool implements PayloadPool {
   private static final int CLASS_SHIFT_MIN = 12;
   private static final int CLASS_SHIFT_MAX = 21;
 
+  /** Leases above 256 KiB. */
+  private static final int PREFERRED_SHIFT_MIN = 19;
+
   private final long keptBytesMaxPerClass;
   private final List<ArrayDeque<ByteBuffer>> free = new ArrayList<>();
+  private final ArrayDeque<ByteBuffer> preferred;
   private long outstanding;
   private BooleanSupplier onOwner = () -> true;
 
   public AlignedPool(long keptBytesMaxPerClass) {
+    this(keptBytesMaxPerClass, List.of());
+  }
+
+  /**
+   * @param preferred aligned buffers of 2 MiB, which large leases take first and which are always
+   *     kept
+   */
+  public AlignedPool(long keptBytesMaxPerClass, List<ByteBuffer> preferred) {
+    this.preferred = new ArrayDeque<>(preferred);
     this.keptBytesMaxPerClass = keptBytesMaxPerClass;
     for (int shift = CLASS_SHIFT_MIN; shift <= CLASS_SHIFT_MAX; shift++) {
       free.add(new ArrayDeque<>());
@@ -44,6 +57,9 @@ public final class AlignedPool implements PayloadPool {
     if (shift > CLASS_SHIFT_MAX) {
       return Payload.of(allocate(lengthBytes), lengthBytes, ignored -> outstanding--);
     }
+    if (shift >= PREFERRED_SHIFT_MIN && !preferred.isEmpty()) {
+      return Payload.of(preferred.pop(), lengthBytes, this::recyclePreferred);
+    }
     ByteBuffer kept = free.get(shift - CLASS_SHIFT_MIN).poll();
     ByteBuffer memory = kept != null ? kept : allocate(1 << shift);
     return Payload.of(memory, lengthBytes, returned -> recycle(returned, shift));
@@ -54,9 +70,18 @@ public final class AlignedPool implements PayloadPool {
     return outstanding;
   }
 
-  private void recycle(ByteBuffer memory, int shift) {
+  private void released() {
     check(onOwner.getAsBoolean(), "Payload released outside its pool's loop");
     outstanding--;
+  }
+
+  private void recyclePreferred(ByteBuffer memory) {
+    released();
+    preferred.push(memory);
+  }
+
+  private void recycle(ByteBuffer memory, int shift) {
+    released();
     ArrayDeque<ByteBuffer> kept = free.get(shift - CLASS_SHIFT_MIN);
     if ((kept.size() + 1L) << shift <= keptBytesMaxPerClass) {
       kept.push(memory);

@@ -6,11 +6,13 @@ import io.ashlar.env.StallDetector;
 import io.ashlar.env.Timers;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.IoEvent;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SelectStrategyFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandle;
@@ -53,9 +55,20 @@ public final class DataLoop implements Timers, Offload, Executor, Readiness, Aut
   private final StallDetector stalls = new StallDetector(System::nanoTime, this);
 
   public DataLoop(String name) {
+    this(name, /* busyPolling= */ false);
+  }
+
+  /**
+   * @param busyPolling whether to poll briefly before sleeping; needs epoll
+   */
+  public DataLoop(String name, boolean busyPolling) {
     epoll = Epoll.isAvailable();
-    IoHandlerFactory factory = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-    group = new TimeSlicedLoopGroup(name, factory);
+    AdaptivePolling polling = new AdaptivePolling(System::nanoTime);
+    SelectStrategyFactory waiting =
+        busyPolling ? () -> polling : DefaultSelectStrategyFactory.INSTANCE;
+    IoHandlerFactory factory =
+        epoll ? EpollIoHandler.newFactory(0, waiting) : NioIoHandler.newFactory();
+    group = new TimeSlicedLoopGroup(name, factory, polling::foundWork);
     loop = group.next();
     besides = Executors.newSingleThreadExecutor(new DefaultThreadFactory(name + "-beside", true));
     execute(stalls::start);

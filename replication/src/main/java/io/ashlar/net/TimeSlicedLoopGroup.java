@@ -17,16 +17,24 @@ final class TimeSlicedLoopGroup extends MultiThreadIoEventLoopGroup {
   /** Netty checks this after every 64 tasks. */
   private static final long SLICE_NANOS = 100_000;
 
-  TimeSlicedLoopGroup(String name, IoHandlerFactory factory) {
-    super(1, new DefaultThreadFactory(name), factory);
+  /**
+   * @param afterTasks runs on the loop after each slice that had tasks
+   */
+  TimeSlicedLoopGroup(String name, IoHandlerFactory factory, Runnable afterTasks) {
+    super(1, new DefaultThreadFactory(name), factory, afterTasks);
   }
 
   @Override
-  protected IoEventLoop newChild(Executor executor, IoHandlerFactory factory, Object... unused) {
+  protected IoEventLoop newChild(Executor executor, IoHandlerFactory factory, Object... args) {
+    Runnable afterTasks = (Runnable) args[0];
     return new SingleThreadIoEventLoop(this, executor, factory) {
       @Override
       protected boolean runAllTasks(long timeoutNanos) {
-        return super.runAllTasks(SLICE_NANOS);
+        boolean ran = super.runAllTasks(SLICE_NANOS);
+        if (ran) {
+          afterTasks.run();
+        }
+        return ran;
       }
     };
   }

@@ -37,6 +37,8 @@ final class LibC {
 
   static native int munmap(long address, long length);
 
+  static native int madvise(long address, long length, int advice);
+
   static native int memfd_create(String name, int flags);
 
   static native int eventfd(int initial, int flags);

@@ -2,6 +2,7 @@ package io.ashlar.node.loop;
 
 import io.ashlar.block.AlignedPool;
 import io.ashlar.net.DataLoop;
+import io.ashlar.sys.HugePages;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,14 +17,20 @@ public final class DataLoops implements AutoCloseable {
    */
   private static final long POOL_BYTES_PER_CLASS = 16L << 20;
 
+  /** For the store loop's large disk transfers: four log batches in flight, and their sources. */
+  private static final int HUGE_PAGES = 8;
+
   private final List<PooledLoop> all = new ArrayList<>();
   private final PerLoop<PooledLoop> volumes;
 
-  public DataLoops(int count) {
+  public DataLoops(Scheduling scheduling) {
+    int count = scheduling.loops();
+    boolean polling = scheduling.busyPolling();
     long keptBytes = Math.min(POOL_BYTES_PER_CLASS, 2 * POOL_BYTES_PER_CLASS / count);
-    all.add(new PooledLoop(new DataLoop("data"), new AlignedPool(keptBytes)));
+    AlignedPool storePool = new AlignedPool(keptBytes, HugePages.map(HUGE_PAGES));
+    all.add(new PooledLoop(new DataLoop("data", polling), storePool));
     for (int i = 1; i < count; i++) {
-      all.add(new PooledLoop(new DataLoop("data" + i), new AlignedPool(keptBytes)));
+      all.add(new PooledLoop(new DataLoop("data" + i, polling), new AlignedPool(keptBytes)));
     }
     volumes = PerLoop.of(count == 1 ? all : all.subList(1, count));
   }

@@ -7,9 +7,10 @@ import static io.ashlar.model.Invariants.require;
  *
  * @param loops the number of data loops, including the store loop
  * @param fair whether deep queues yield to other volumes
+ * @param busyPolling whether busy loops poll briefly before they sleep
  */
-public record Scheduling(int loops, boolean fair) {
-  public static final Scheduling SINGLE_LOOP = new Scheduling(1, true);
+public record Scheduling(int loops, boolean fair, boolean busyPolling) {
+  public static final Scheduling SINGLE_LOOP = new Scheduling(1, true, true);
 
   private static final int LOOPS_MAX = 16;
 
