@@ -45,6 +45,11 @@ final class Kube {
         + "]}]}}]}}";
   }
 
+  /** Names the first process of the control machine, which has the cluster's bridge. */
+  Path controlPidFile() {
+    return dir.resolve("control/init.pid");
+  }
+
   Path top() {
     return top;
   }

@@ -26,7 +26,7 @@ final class BackupUseTest extends BlockScenario {
             work.resolve("wrong"), "AWS_ACCESS_KEY_ID=test\nAWS_SECRET_ACCESS_KEY=wrong\n");
     String set =
         "backup target set tls s3://backups/tls --region us-east-1 --endpoint "
-            + S3Server.HTTPS
+            + site.s3.https()
             + " --secret %s";
     site.assertFails("certification path", set, site.s3.credentials());
     site.assertFails(

@@ -3,7 +3,6 @@ package io.ashlar.sanity.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.Commands;
-import io.ashlar.sanity.cluster.DevCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,26 +11,26 @@ import java.util.List;
  * SeaweedFS in the network namespace of a test cluster's switch, which has no route to anywhere
  * else.
  */
-final class S3Server {
-  static final String ADDRESS = "10.77.0.200";
-  static final String HTTP = "http://" + ADDRESS + ":8333";
-  static final String HTTPS = "https://" + ADDRESS + ":8443";
-
-  private final Path tools = Path.of(System.getProperty("ashlar.s3tools"));
+public final class S3Server {
+  private final Path tools = Path.of(System.getenv("ASHLAR_S3_TOOLS"));
   private final Path dir;
   private final String namespace;
+  private final String address;
   private Process process;
 
   /**
    * @param dir outlives the cluster
+   * @param pidFile of a process in the namespace that has the cluster's bridge
+   * @param address a free one on that bridge
    */
-  S3Server(Path dir, DevCluster cluster) throws Exception {
+  public S3Server(Path dir, Path pidFile, String address) throws Exception {
+    this.address = address;
     this.dir = Files.createDirectories(dir);
-    namespace = Files.readString(cluster.folder("switch.pid")).split(" ")[0];
-    run("ip link set lo up && ip address add %s/24 dev br0".formatted(ADDRESS));
+    namespace = Files.readString(pidFile).split(" ")[0];
+    run("ip link set lo up && ip address add %s/24 dev br0".formatted(address));
     run(
         "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=s3 -addext subjectAltName=IP:%s -keyout %s/key.pem -out %s"
-            .formatted(ADDRESS, dir, certificate()));
+            .formatted(address, dir, certificate()));
     Files.writeString(credentials(), "AWS_ACCESS_KEY_ID=test\nAWS_SECRET_ACCESS_KEY=test-secret\n");
     Files.writeString(
         dir.resolve("s3.json"),
@@ -51,18 +50,26 @@ final class S3Server {
         region = us-east-1
         endpoint = %s
         """
-            .formatted(HTTP));
+            .formatted(http()));
   }
 
-  Path credentials() {
+  String http() {
+    return "http://" + address + ":8333";
+  }
+
+  public String https() {
+    return "https://" + address + ":8443";
+  }
+
+  public Path credentials() {
     return dir.resolve("credentials");
   }
 
-  Path certificate() {
+  public Path certificate() {
     return dir.resolve("cert.pem");
   }
 
-  void start() throws Exception {
+  public void start() throws Exception {
     String command =
         """
         exec %s/weed server -dir=. -ip=%s -master.telemetry=false -master.peers=none \
@@ -70,19 +77,19 @@ final class S3Server {
           -s3 -s3.config=s3.json -s3.port.iceberg=0 \
           -s3.port.https=8443 -s3.cert.file=cert.pem -s3.key.file=key.pem >>log 2>&1
         """
-            .formatted(tools, ADDRESS);
+            .formatted(tools, address);
     process = new ProcessBuilder(inside(command)).directory(dir.toFile()).start();
     Site.await(
         "SeaweedFS stores objects",
         () -> {
           assertThat(process.isAlive()).as(Files.readString(dir.resolve("log"))).isTrue();
-          run("curl -s -m 5 " + HTTP);
+          run("curl -s -m 5 " + http());
           rclone("copyto -I %s s3:backups/probe".formatted(certificate()));
           return true;
         });
   }
 
-  void kill() throws InterruptedException {
+  public void kill() throws InterruptedException {
     if (process != null) {
       process.destroyForcibly().waitFor();
     }
@@ -95,7 +102,7 @@ final class S3Server {
   }
 
   /** The objects below a path, in rclone's notation. */
-  List<String> list(String path) throws Exception {
+  public List<String> list(String path) throws Exception {
     return rclone("lsf -R --files-only " + path).lines().map(it -> path + "/" + it).toList();
   }
 

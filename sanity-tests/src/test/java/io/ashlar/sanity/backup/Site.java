@@ -42,7 +42,7 @@ final class Site {
 
   /** Sites in one work directory see the same bucket. */
   void startS3() throws Exception {
-    s3 = new S3Server(work.resolve("s3"), cluster);
+    s3 = new S3Server(work.resolve("s3"), cluster.folder("switch.pid"), "10.77.0.200");
     s3.start();
     await("feature level 2", () -> get("/cluster").path("featureLevel").asInt() >= 2);
   }
@@ -51,7 +51,7 @@ final class Site {
   void target(String target, String options) throws Exception {
     ashlar(
         "backup target set %s s3://backups/%s --endpoint %s --region us-east-1 --secret %s %s",
-        target, target, S3Server.HTTP, s3.credentials(), options);
+        target, target, s3.http(), s3.credentials(), options);
   }
 
   /** Arguments are in shell syntax. Returns both output streams. */

@@ -2,21 +2,37 @@ package io.ashlar.sanity.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.backup.S3Server;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A claim is moved to Ashlar, backed up by a schedule and by a VolumeSnapshot, and restored in its
- * own namespace only.
+ * A claim is moved to Ashlar, backed up to a directory by a schedule and to S3 by a VolumeSnapshot,
+ * and restored in its own namespace only.
  */
 final class BackupScenarioTest extends KubernetesScenario {
+  private S3Server s3;
+
+  @BeforeEach
+  void startS3() throws Exception {
+    s3 = new S3Server(kube.onNode("shared", "/s3"), kube.controlPidFile(), "10.99.0.200");
+    s3.start();
+  }
+
+  @AfterEach
+  void stopS3() throws Exception {
+    s3.kill();
+  }
+
   @Test
   void aMovedClaimIsBackedUpAndRestored() throws Exception {
-
     // The nodes of the test cluster all see its directory.
     Path shared = Files.createDirectories(kube.onNode("shared", "/backup"));
     installWith("backup.hostPath=" + shared);
+    addS3Target();
     moveClaim();
     kube.kubectl("label", "pvc/new-data", "app=shop");
     kube.apply(
@@ -36,7 +52,7 @@ final class BackupScenarioTest extends KubernetesScenario {
         metadata: {name: backup}
         driver: csi.ashlar.io
         deletionPolicy: Delete
-        parameters: {ashlar.io/backup-target: shared}
+        parameters: {ashlar.io/backup-target: offsite}
         """);
     await(
         "a scheduled backup",
@@ -59,6 +75,7 @@ final class BackupScenarioTest extends KubernetesScenario {
             "volumesnapshotcontent/"
                 + kube.field("volumesnapshot/saved", ".status.boundVolumeSnapshotContentName"),
             ".status.snapshotHandle");
+    assertThat(s3.list("s3:backups/offsite/manifests")).hasSize(1);
     String source = kube.field("pvc/new-data", ".spec.volumeName");
     await("kubectl shows the usage", () -> !volumes.field(source, ".status.used").isEmpty());
     kube.kubectl("delete", "pvc/new-data");
@@ -77,6 +94,25 @@ final class BackupScenarioTest extends KubernetesScenario {
       installation.beginUpgrade(value);
       installation.awaitRollout();
     }
+  }
+
+  private void addS3Target() throws Exception {
+    kube.kubectl(
+        "create", "secret", "generic", "ashlar-backup", "--from-env-file=" + s3.credentials());
+    kube.apply(
+        """
+        apiVersion: ashlar.io/v1alpha1
+        kind: AshlarBackupTarget
+        metadata: {name: offsite}
+        spec:
+          url: s3://backups/offsite
+          endpoint: %s
+          region: us-east-1
+          secret: ashlar-backup
+          ca: |
+        %s\
+        """
+            .formatted(s3.https(), Files.readString(s3.certificate()).indent(4)));
   }
 
   private void moveClaim() throws Exception {
