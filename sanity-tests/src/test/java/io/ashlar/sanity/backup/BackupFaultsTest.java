@@ -24,9 +24,7 @@ final class BackupFaultsTest extends BlockScenario {
     site.awaitField("/backups/first", "doneBytes", SOME);
     site.target("kills", "--rate 4M");
     killNodeAndController("/backups/first");
-    site.s3.kill();
-    site.awaitField("/backups/first", "message", ".*cannot .* s3://backups/kills.*");
-    site.s3.start();
+    interruptS3("/backups/first");
     site.awaitField("/backups/first", "state", "ready");
 
     scribble(volume, 1023, 2);
@@ -41,6 +39,7 @@ final class BackupFaultsTest extends BlockScenario {
         () -> site.get("/restores/copy").path("doneBytes").asLong() > 12L * Site.MIB);
     assertThatThrownBy(() -> mount("copy")).hasMessageContaining("its data is incomplete");
     killNodeAndController("/restores/copy");
+    interruptS3("/restores/copy");
     site.awaitField("/restores/copy", "state", "done");
     assertThat(checksum(mount("copy"))).isEqualTo(checksum(volume));
   }
@@ -66,6 +65,13 @@ final class BackupFaultsTest extends BlockScenario {
     say("objects when pruning was killed: " + site.s3.list(data).size());
     site.awaitField("/backups/" + id, "code", "not-found");
     assertThat(site.s3.list(data)).hasSizeLessThan(20);
+  }
+
+  /** An outage that lasts until the job reports it. */
+  private static void interruptS3(String job) throws Exception {
+    site.s3.kill();
+    site.awaitField(job, "message", ".*cannot .* s3://backups/kills.*");
+    site.s3.start();
   }
 
   private static void killNodeAndController(String job) throws Exception {
