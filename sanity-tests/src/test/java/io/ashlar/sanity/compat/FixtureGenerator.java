@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Captures the fixtures by running the release: {@code deploy/dev/lib/scenario FixtureGenerator}.
  * No check runs it. See docs/internals/compatibility.md.
  */
-@Tag("kernel")
+@Tag("server")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class FixtureGenerator {
   @TempDir Path work;

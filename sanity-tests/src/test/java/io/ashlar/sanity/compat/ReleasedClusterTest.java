@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * This checkout's daemons start on the disks, state directories and database that the release
  * wrote. The tests share one cluster; those that need it unchanged run first.
  */
-@Tag("kernel")
+@Tag("server")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ReleasedClusterTest {
   /**

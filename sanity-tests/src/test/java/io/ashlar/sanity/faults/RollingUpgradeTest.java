@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Upgrades a running cluster of the release, one daemon at a time, while every node serves verified
  * I/O. The release's device holders run throughout.
  */
-@Tag("kernel")
+@Tag("server")
 final class RollingUpgradeTest {
   private static final String CONTROLLER = "controller";
   private static final List<String> NODES = List.of("node1", "node2", "node3");

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Reports how CPU time spreads over the threads and what fair scheduling changes, and checks the
  * data.
  */
-@Tag("kernel")
+@Tag("server")
 final class DataLoopsBenchmark {
   private static final Path TOP = Path.of(System.getProperty("ashlar.top", ".."));
   private static final int SECONDS = Integer.getInteger("bench.seconds", 8);

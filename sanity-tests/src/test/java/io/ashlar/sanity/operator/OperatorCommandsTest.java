@@ -17,7 +17,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The CLI on a cluster without Kubernetes: mounts, telemetry, disks, and the loss of a node. */
-@Tag("kernel")
+@Tag("server")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class OperatorCommandsTest {
   private static final Path TOP = Path.of(System.getProperty("ashlar.top", ".."));

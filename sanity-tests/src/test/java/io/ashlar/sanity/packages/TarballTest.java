@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Installs and uses the tarball by running the commands of {@code docs/guides/standalone.md}. */
-@Tag("kernel")
+@Tag("server")
 final class TarballTest {
   private static final String CHECKSUM =
       "dd if=/mnt/data/file bs=1M iflag=direct status=none | sha256sum";
