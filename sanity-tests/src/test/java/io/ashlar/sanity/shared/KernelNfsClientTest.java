@@ -33,16 +33,22 @@ import org.junit.jupiter.api.io.TempDir;
 final class KernelNfsClientTest {
   private static final List<String> CLIENTS = List.of("node3", "node4");
 
-  /** Holds one descriptor and its lock throughout, and notes every record that it has fsynced. */
+  /**
+   * Holds one descriptor and its lock throughout, and notes every record that it has fsynced. Each
+   * writer loses its server once, and with it the reply cache, so one mkdir may execute twice.
+   */
   private static final String WRITER =
       """
       (
         exec 3>>$1/$2.log
         flock 3
+        retransmitted=0
         for ((i = 1; ; i++)); do
           [ ! -e /run/stop ] || break
           echo $i | dd conv=fsync status=none >&3
-          mkdir $1/$2.$i
+          if ! error=$(mkdir $1/$2.$i 2>&1); then
+            [[ $error == *'File exists' ]] && ((++retransmitted == 1)) || echo "$error"
+          fi
           echo $i >>$1.acks
           sleep 0.5
         done
@@ -202,6 +208,8 @@ final class KernelNfsClientTest {
     guest(node).run("kill -KILL $1", serverProcess);
     awaitWrites(volume, node);
     guest(node).await("touch /run/stop; [ -e $1.done ]", volume.target(node));
+    assertThat(run(volume, node, "cat $1.errors")).isEmpty();
+    run(volume, node, "for i in $(<$1.acks); do test -d $1/$2.$i; done");
     run(volume, node, "cmp $1.acks $1/$2.log; " + tool + "unmount " + volume.id());
     volume.detach(node);
     assertThat(guest(node).run("cat /proc/mounts")).doesNotContain(volume.id());
