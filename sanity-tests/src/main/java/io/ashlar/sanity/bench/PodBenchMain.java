@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
@@ -190,7 +192,7 @@ public final class PodBenchMain implements Callable<Integer> {
     Patience patience = new Patience((long) (rounds - 1) * subjects.size() * seconds);
     for (int round = 1; round <= rounds; round++) {
       progress("round " + round);
-      for (Entry entry : entries) {
+      for (Entry entry : shuffled(entries, round)) {
         attempt(
             entry.subject, () -> results.add(entry.cell, entry.subject, sample(entry, patience)));
       }
@@ -210,6 +212,14 @@ public final class PodBenchMain implements Callable<Integer> {
           method + "![Speed by workload](speed.svg)\n\n" + SpeedTables.render(results));
       Files.writeString(out.resolve("speed.svg"), SpeedChart.render(results));
     }
+  }
+
+  /** Reorders each cell's subjects, so that none always follows the same subject's disk load. */
+  private static List<Entry> shuffled(List<Entry> entries, int round) {
+    List<Entry> order = new ArrayList<>(entries);
+    Collections.shuffle(order, new SplittableRandom(round));
+    order.sort(Comparator.comparing(Entry::cell));
+    return order;
   }
 
   private Sample sample(Entry entry, Patience patience) throws IOException, InterruptedException {
