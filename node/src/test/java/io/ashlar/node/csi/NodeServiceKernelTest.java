@@ -2,6 +2,11 @@ package io.ashlar.node.csi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.CALLS_REAL_METHODS;
+import static org.mockito.Mockito.doThrow;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.withSettings;
 
 import io.ashlar.control.v1.FormatState;
 import io.ashlar.csi.server.CallInterceptor;
@@ -23,6 +28,7 @@ import io.ashlar.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.mount.ChildProcess;
+import io.ashlar.node.mount.CommandException;
 import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.node.mount.FileSystems;
 import io.ashlar.node.mount.MountTable;
@@ -53,6 +59,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.MockMakers;
 
 /**
  * The service on its Unix socket with real mounts, over loop devices on files: what csi-sanity asks
@@ -432,22 +439,35 @@ final class NodeServiceKernelTest {
         () -> node.nodeStageVolume(stage(mount("xfs", Mode.SINGLE_NODE_WRITER))));
   }
 
-  private Staging staging(Duration mountLimit, Duration toolLimit) {
+  private Staging staging(Mounter mounter, FileSystems tools) {
     return new Staging(
-        attacher,
-        new NodeMounts(attacher.deviceDir()),
-        new Mounter(mountLimit),
-        new FileSystems(toolLimit),
-        FileSystemKind.DEFAULT);
+        attacher, new NodeMounts(attacher.deviceDir()), mounter, tools, FileSystemKind.DEFAULT);
+  }
+
+  /** The project's default mock maker handles only interfaces. */
+  private static <T> T spy(Class<T> type, T real) {
+    return mock(
+        type,
+        withSettings()
+            .mockMaker(MockMakers.INLINE)
+            .spiedInstance(real)
+            .defaultAnswer(CALLS_REAL_METHODS));
+  }
+
+  /** Injected, because a real tool can finish before even a zero timeout is checked. */
+  private static CommandException timeout(String tool) {
+    return new CommandException(tool + " did not end", CommandException.TIMED_OUT);
   }
 
   /** Taken down, it would go with its last user, and could not be attached again until then. */
   @Test
-  void aDeviceIsLeftToWhatWasGivenUpWhileItMounts() {
+  void aDeviceIsLeftToWhatWasGivenUpWhileItMounts() throws IOException {
     NodeStageVolumeRequest request = stage(mount("", Mode.SINGLE_NODE_WRITER));
     node.nodeStageVolume(request);
     unstage();
-    assertThatThrownBy(() -> staging(Duration.ZERO, LIMIT).stage(request))
+    Mounter mounter = spy(Mounter.class, new Mounter(LIMIT));
+    doThrow(timeout("mount")).when(mounter).mount(any(), any(), any(), any());
+    assertThatThrownBy(() -> staging(mounter, new FileSystems(LIMIT)).stage(request))
         .hasMessageContaining("did not end");
     assertThat(attacher.find(new VolumeId(ID))).isPresent();
     node.nodeStageVolume(request);
@@ -461,7 +481,9 @@ final class NodeServiceKernelTest {
     node.nodeStageVolume(request);
     unstage();
     attacher.expand(ID, 640 * MIB);
-    assertThatThrownBy(() -> staging(LIMIT, Duration.ZERO).stage(request))
+    FileSystems tools = spy(FileSystems.class, new FileSystems(LIMIT));
+    doThrow(timeout("xfs_growfs")).when(tools).grow(any(), any(), any());
+    assertThatThrownBy(() -> staging(new Mounter(LIMIT), tools).stage(request))
         .hasMessageContaining("xfs_growfs");
     assertThat(attacher.find(new VolumeId(ID))).isPresent();
     node.nodeStageVolume(request);
