@@ -90,7 +90,7 @@ final class Peers implements AutoCloseable {
             Path ready = folder.resolve(node + "-" + engine + ".pid");
             List<String> command =
                 qemuNbd(engine, "across-" + node, "--port=" + PORT, "--pid-file=" + ready);
-            servers.addAll(start(cluster.execCommand(node, command), ready));
+            servers.addAll(pids(start(cluster.execCommand(node, command), ready)));
             children.add(
                 "driver=nbd,server.type=inet,server.host=%s,server.port=%s"
                     .formatted(DevCluster.address(node), PORT));
@@ -104,13 +104,14 @@ final class Peers implements AutoCloseable {
   Target least(DevCluster cluster, String here, List<String> others)
       throws IOException, InterruptedException {
     List<String> copies = new ArrayList<>();
-    List<Long> servers = new ArrayList<>();
+    List<Process> servers = new ArrayList<>();
     for (String node : others) {
       Path file = Path.of(file("least-" + node));
-      servers.addAll(start(least(cluster, node, "copy", LEAST_PORT, file.toString()), file));
+      servers.add(start(least(cluster, node, "copy", LEAST_PORT, file.toString()), file));
       copies.add(DevCluster.address(node) + ":" + LEAST_PORT);
     }
-    return served(
+    Target target =
+        served(
             "least, one at a time",
             "",
             socket -> {
@@ -118,8 +119,9 @@ final class Peers implements AutoCloseable {
                   least(cluster, here, "serve", socket, file("least"), Long.toString(sizeBytes));
               command.addAll(copies);
               return command;
-            })
-        .with(servers);
+            });
+    // Only now are the servers running; earlier, their launchers have short-lived children.
+    return target.with(servers.stream().flatMap(server -> pids(server).stream()).toList());
   }
 
   private static List<String> least(DevCluster cluster, String node, String... arguments) {
@@ -190,16 +192,14 @@ final class Peers implements AutoCloseable {
   private Target served(String name, String export, Function<String, List<String>> command)
       throws IOException, InterruptedException {
     Path socket = folder.resolve(processes.size() + ".sock");
-    List<Long> servers = start(command.apply(socket.toString()), socket);
+    List<Long> servers = pids(start(command.apply(socket.toString()), socket));
     return Target.nbd(name, "nbd+unix:///" + export + "?socket=" + socket, servers);
   }
 
   /**
    * @param ready a file that is there when the command serves
-   * @return the processes of the command
    */
-  private List<Long> start(List<String> command, Path ready)
-      throws IOException, InterruptedException {
+  private Process start(List<String> command, Path ready) throws IOException, InterruptedException {
     Path log = folder.resolve(processes.size() + ".log");
     Process process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
@@ -211,6 +211,10 @@ final class Peers implements AutoCloseable {
       }
       Thread.sleep(POLL_MILLIS);
     }
+    return process;
+  }
+
+  private static List<Long> pids(Process process) {
     return Stream.concat(Stream.of(process.toHandle()), process.descendants())
         .map(ProcessHandle::pid)
         .toList();
