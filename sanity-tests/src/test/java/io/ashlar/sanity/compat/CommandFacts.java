@@ -15,6 +15,8 @@ final class CommandFacts {
       Map.of(
           "ashlar", "io.ashlar.cli.Main",
           "ashlar disk", "io.ashlar.node.cli.DiskMain",
+          "ashlar local-volume", "io.ashlar.node.cli.LocalVolumeMain",
+          "ashlar nfs-gateway", "io.ashlar.node.gateway.GatewayMain",
           "ashlar node (daemon)", "io.ashlar.node.NodeOptions",
           "ashlar controller", "io.ashlar.controller.ControllerOptions");
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:(\\w+)");
@@ -24,8 +26,11 @@ final class CommandFacts {
   static Set<String> of(ProductClasses product) throws ClassNotFoundException {
     Set<String> facts = new TreeSet<>();
     for (Map.Entry<String, String> parser : PARSERS.entrySet()) {
-      facts.addAll(
-          describe(parser.getKey(), new CommandLine(product.loadClass(parser.getValue()))));
+      // An older release may lack the program.
+      if (product.getResource(parser.getValue().replace('.', '/') + ".class") != null) {
+        facts.addAll(
+            describe(parser.getKey(), new CommandLine(product.loadClass(parser.getValue()))));
+      }
     }
     return facts;
   }

@@ -48,7 +48,7 @@ record FixtureCluster(DevCluster machines, Path tree, Path directory) implements
         directory);
   }
 
-  static FixtureCluster restore(Path tree, Path directory)
+  static FixtureCluster restore(Path archive, Path tree, Path directory)
       throws IOException, InterruptedException {
     return new FixtureCluster(
         DevCluster.up(
@@ -59,7 +59,7 @@ record FixtureCluster(DevCluster machines, Path tree, Path directory) implements
             "--tree",
             tree.toString(),
             "--restore",
-            Release.fixture(ARCHIVE).toString()),
+            archive.toString()),
         tree,
         directory);
   }

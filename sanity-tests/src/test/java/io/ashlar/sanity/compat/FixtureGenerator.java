@@ -18,30 +18,31 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Captures the fixtures by running the release: {@code deploy/dev/lib/scenario FixtureGenerator}.
- * No check runs it. See docs/internals/compatibility.md.
+ * Captures the fixtures by running a release: {@code deploy/dev/lib/scenario FixtureGenerator
+ * -Dashlar.fixtures=COMMIT}. No check runs it. See docs/internals/compatibility.md.
  */
 @Tag("server")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class FixtureGenerator {
   @TempDir Path work;
-  private Path release;
+  private final Release release = Release.ofCommit(System.getProperty("ashlar.fixtures", ""));
+  private Path tree;
 
   @BeforeEach
   void buildRelease() throws Exception {
-    release = Release.tree();
-    Files.createDirectories(Release.fixture("custom-resources"));
+    tree = release.tree();
+    Files.createDirectories(release.fixture("custom-resources"));
   }
 
   @Test
   @Order(1)
   void storedData() throws Exception {
-    try (FixtureCluster cluster = FixtureCluster.create(release, work.resolve("c"))) {
+    try (FixtureCluster cluster = FixtureCluster.create(tree, work.resolve("c"))) {
       new FixtureWorkload(cluster).populate();
       for (String kind : List.of("volume", "snapshot", "node")) {
         Files.writeString(
             cluster.expected(kind + ".json"),
-            cluster.machines().cli(release, kind, "list", "-o", "json"));
+            cluster.machines().cli(tree, kind, "list", "-o", "json"));
       }
       Files.writeString(cluster.expected("disks.txt"), cluster.disk("list"));
       cluster.machines().act("shutdown", NODE);
@@ -59,7 +60,7 @@ final class FixtureGenerator {
           "--sort=name",
           "--exclude=*.sock",
           "-f",
-          Release.fixture(FixtureCluster.ARCHIVE),
+          release.fixture(FixtureCluster.ARCHIVE),
           "-C",
           cluster.directory(),
           "controller/state",
@@ -69,7 +70,7 @@ final class FixtureGenerator {
           "expected",
           "node1/added-disk");
       try (OutputStream out =
-          new GZIPOutputStream(Files.newOutputStream(Release.fixture("cluster.db.gz")))) {
+          new GZIPOutputStream(Files.newOutputStream(release.fixture("cluster.db.gz")))) {
         Files.copy(cluster.directory().resolve("controller/state/cluster.db"), out);
       }
     }
@@ -77,19 +78,25 @@ final class FixtureGenerator {
 
   @Test
   @Order(2)
-  void interfaces() throws Exception {
-    try (ProductClasses product = new ProductClasses(release)) {
-      InterfaceList.COMMANDS.write(CommandFacts.of(product));
-      InterfaceList.CONTROL_PROTOCOL.write(ProtocolFacts.of(product));
-      InterfaceList.JAVA_API.write(JavaApiFacts.of(product));
+  void declaredInterfaces() throws Exception {
+    try (ProductClasses product = new ProductClasses(tree)) {
+      InterfaceList.COMMANDS.write(release, CommandFacts.of(product));
+      InterfaceList.CONTROL_PROTOCOL.write(release, ProtocolFacts.of(product));
+      InterfaceList.JAVA_API.write(release, JavaApiFacts.of(product));
     }
-    InterfaceList.CHART_VALUES.write(SchemaFacts.ofChart(release));
-    run("cp", release.resolve("deploy/helm/ashlar/values.yaml"), Release.fixture("values.yaml"));
-    try (FixtureCluster cluster = FixtureCluster.restore(release, work.resolve("c"))) {
+    InterfaceList.CHART_VALUES.write(release, SchemaFacts.ofChart(tree));
+    run("cp", tree.resolve("deploy/helm/ashlar/values.yaml"), release.fixture("values.yaml"));
+  }
+
+  @Test
+  @Order(2)
+  void servedInterfaces() throws Exception {
+    Path archive = release.fixture(FixtureCluster.ARCHIVE);
+    try (FixtureCluster cluster = FixtureCluster.restore(archive, tree, work.resolve("c"))) {
       LiveFacts live = new LiveFacts(cluster);
-      InterfaceList.METRICS.write(live.metrics());
-      InterfaceList.JSON_API.write(live.jsonApi());
-      InterfaceList.PARAMETERS.write(live.parameters());
+      InterfaceList.METRICS.write(release, live.metrics());
+      InterfaceList.JSON_API.write(release, live.jsonApi());
+      InterfaceList.PARAMETERS.write(release, live.parameters());
     }
   }
 
@@ -108,7 +115,7 @@ final class FixtureGenerator {
             .getLast();
     String program = "io.ashlar.controller.store.kubernetes.CustomResourceCapture";
     String sources = "controller/src/test/java/";
-    String classPath = ProductClasses.classPath(release, "controller");
+    String classPath = ProductClasses.classPath(tree.resolve("controller"));
     Path jdk = Path.of(System.getProperty("java.home"), "bin");
     run(
         jdk.resolve("javac"),
@@ -118,18 +125,18 @@ final class FixtureGenerator {
         "-cp",
         classPath,
         "-sourcepath",
-        release.resolve(sources),
+        tree.resolve(sources),
         Release.checkout().resolve(sources + program.replace('.', '/') + ".java"));
     run(
         "env",
         "-C",
-        release.resolve("controller"),
+        tree.resolve("controller"),
         "ASHLAR_KUBERNETES_BIN=" + tools,
         jdk.resolve("java"),
         "-cp",
         classPath + ":" + work,
         program,
-        Release.fixture(""),
+        release.fixture(""),
         work);
   }
 }

@@ -51,25 +51,25 @@ enum InterfaceList {
     return Stream.concat(removed, required).sorted().toList();
   }
 
-  void assertKeptBy(Set<String> current) throws IOException {
-    Set<String> released = read();
+  void assertKept(Release release, Set<String> current) throws IOException {
+    Set<String> released = read(release);
     assertThat(released).as(file).isNotEmpty();
     assertThat(breakingChanges(released, current))
         .as(
             "Incompatible with %s. Keep the released form beside the new one.",
-            Release.fixture(file))
+            release.fixture(file))
         .isEmpty();
   }
 
-  private Set<String> read() throws IOException {
-    try (InputStream raw = Files.newInputStream(Release.fixture(file));
+  Set<String> read(Release release) throws IOException {
+    try (InputStream raw = Files.newInputStream(release.fixture(file));
         InputStream in = file.endsWith(".gz") ? new GZIPInputStream(raw) : raw) {
       return new String(in.readAllBytes(), UTF_8).lines().collect(Collectors.toSet());
     }
   }
 
-  void write(Set<String> facts) throws IOException {
-    try (OutputStream raw = Files.newOutputStream(Release.fixture(file));
+  void write(Release release, Set<String> facts) throws IOException {
+    try (OutputStream raw = Files.newOutputStream(release.fixture(file));
         OutputStream out = file.endsWith(".gz") ? new GZIPOutputStream(raw) : raw) {
       out.write((String.join("\n", new TreeSet<>(facts)) + "\n").getBytes(UTF_8));
     }

@@ -4,7 +4,10 @@ import static io.ashlar.sanity.compat.InterfaceList.breakingChanges;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.ashlar.sanity.compat.sample.Exposed;
+import io.ashlar.sanity.compat.sample.internal.Unsupported;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -30,6 +33,33 @@ final class InterfaceListTest {
         .isEmpty();
     assertThat(breakingChanges(released, JavaApiFacts.describe(Extended.class)))
         .containsExactly("removed: new(int)");
+  }
+
+  @Test
+  void aNewPublicTypeIsReportedUnlessItIsInternal() {
+    Set<String> released = JavaApiFacts.of(List.of(Release.class));
+    Set<String> current =
+        JavaApiFacts.of(
+            List.of(
+                Release.class,
+                Exposed.class,
+                Exposed.Nested.class,
+                Original.class, // public, but nested in a package-private class
+                Route.class,
+                Unsupported.class,
+                Unsupported.Nested.class));
+    assertThat(JavaApiFacts.newTypes(released, current))
+        .containsExactly(Exposed.class.getName(), Exposed.Nested.class.getName());
+    assertThat(JavaApiFacts.newTypes(JavaApiFacts.of(List.of(Exposed.class)), current))
+        .as("nested in a released type")
+        .contains(Exposed.Nested.class.getName());
+  }
+
+  @Test
+  void internalTypesAreNeverRecorded() {
+    assertThat(JavaApiFacts.of(List.of(Exposed.class, Unsupported.class)))
+        .map(fact -> fact.replace(Exposed.class.getName() + " ", ""))
+        .containsExactly("extensible", "interface", "internal(): int");
   }
 
   @Test

@@ -6,26 +6,45 @@ import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Lists the public Java API by erased signature, which is what compiled callers link against. */
 final class JavaApiFacts {
-  /** Generated protobuf classes are checked by their descriptors instead. */
-  private static final String NOT_GENERATED = "io\\.ashlar\\.(?!\\w+\\.v1\\.).*";
+  /** A product type in or below a package named "internal". */
+  private static final Pattern INTERNAL = Pattern.compile("\\bio\\.ashlar\\.(\\w+\\.)*internal\\.");
 
   private JavaApiFacts() {}
 
+  /** Omits generated protobuf classes, which {@link ProtocolFacts} checks by their descriptors. */
   static Set<String> of(ProductClasses product) throws IOException, ClassNotFoundException {
-    Set<String> facts = new TreeSet<>();
-    for (Class<?> type : product.matching(NOT_GENERATED)) {
-      if (isPublic(type)) {
-        describe(type).forEach(fact -> facts.add(type.getName() + " " + fact));
-      }
-    }
-    return facts;
+    return of(product.exceptProtobuf());
+  }
+
+  /** Omits internal types, and the members and supertypes that name one: they may change. */
+  static Set<String> of(List<Class<?>> types) {
+    return types.stream()
+        .filter(JavaApiFacts::isPublic)
+        .flatMap(type -> describe(type).stream().map(fact -> type.getName() + " " + fact))
+        .filter(fact -> !INTERNAL.matcher(fact).find())
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** The types that only the current facts describe. */
+  static Set<String> newTypes(Set<String> released, Set<String> current) {
+    Set<String> added = types(current);
+    added.removeAll(types(released));
+    return added;
+  }
+
+  private static Set<String> types(Set<String> facts) {
+    return facts.stream()
+        .map(fact -> fact.substring(0, fact.indexOf(' ')))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** Includes inherited members, so that moving one to a supertype is not a removal. */

@@ -7,39 +7,37 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Loads the compiled product modules of a built tree, isolated from the test's own class path. */
 final class ProductClasses extends URLClassLoader {
-  private static final List<String> MODULES =
-      List.of("controller", "cli", "node", "replication", "replication/server", "csi-proto");
+  private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");
+  private static final Set<String> NOT_PRODUCT = Set.of(".mvn/picocli", "sanity-tests");
 
-  private final Path tree;
+  private final List<Path> modules;
 
   ProductClasses(Path tree) throws IOException {
     super(new URL[0], ClassLoader.getPlatformClassLoader());
-    this.tree = tree;
-    for (String module : modules()) {
-      for (String entry : classPath(tree, module).split(":")) {
+    modules =
+        MODULE
+            .matcher(Files.readString(tree.resolve("pom.xml")))
+            .results()
+            .map(module -> module.group(1))
+            .filter(module -> !NOT_PRODUCT.contains(module))
+            .map(tree::resolve)
+            .toList();
+    for (Path module : modules) {
+      for (String entry : classPath(module).split(":")) {
         addURL(Path.of(entry).toUri().toURL());
       }
     }
   }
 
-  /** The first release has no server module. */
-  private List<String> modules() {
-    return MODULES.stream().filter(module -> Files.exists(folder(tree, module))).toList();
-  }
-
-  /** The first release has the CLI at the top level. */
-  private static Path folder(Path tree, String module) {
-    Path nested = tree.resolve("controller").resolve(module);
-    return Files.exists(nested) ? nested : tree.resolve(module);
-  }
-
-  static String classPath(Path tree, String module) throws IOException {
-    Path target = folder(tree, module).resolve("target");
+  static String classPath(Path module) throws IOException {
+    Path target = module.resolve("target");
     return target.resolve("classes") + ":" + Files.readString(target.resolve("classpath")).strip();
   }
 
@@ -50,16 +48,32 @@ final class ProductClasses extends URLClassLoader {
     return shared ? ProductClasses.class.getClassLoader().loadClass(name) : super.findClass(name);
   }
 
-  /** All product classes whose name matches, not initialized. */
-  List<Class<?>> matching(String regex) throws IOException, ClassNotFoundException {
-    Pattern pattern = Pattern.compile(regex);
+  /** The classes that protoc generated, not initialized. */
+  List<Class<?>> protobuf() throws IOException, ClassNotFoundException {
+    return matching(ProductClasses::isProtobuf);
+  }
+
+  /** All other classes, not initialized. */
+  List<Class<?>> exceptProtobuf() throws IOException, ClassNotFoundException {
+    return matching((module, name) -> !isProtobuf(module, name));
+  }
+
+  /** Its module has proto files, and no source file for it: a package name alone is no proof. */
+  private static boolean isProtobuf(Path module, String name) {
+    String source = name.replaceAll("\\$.*", "").replace('.', '/') + ".java";
+    return Files.exists(module.resolve("src/main/proto"))
+        && Files.notExists(module.resolve("src/main/java").resolve(source));
+  }
+
+  private List<Class<?>> matching(BiPredicate<Path, String> moduleAndName)
+      throws IOException, ClassNotFoundException {
     List<Class<?>> types = new ArrayList<>();
-    for (String module : modules()) {
-      Path root = folder(tree, module).resolve("target/classes");
+    for (Path module : modules) {
+      Path root = module.resolve("target/classes");
       try (Stream<Path> files = Files.walk(root)) {
         for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
           String name = root.relativize(file).toString().replace(".class", "").replace('/', '.');
-          if (pattern.matcher(name).matches()) {
+          if (moduleAndName.test(module, name)) {
             types.add(loadClass(name));
           }
         }

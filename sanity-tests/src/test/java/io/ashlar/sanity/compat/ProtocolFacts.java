@@ -3,6 +3,9 @@ package io.ashlar.sanity.compat;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Message;
+import java.io.IOException;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -12,10 +15,18 @@ final class ProtocolFacts {
 
   private ProtocolFacts() {}
 
-  static Set<String> of(ProductClasses product) throws ReflectiveOperationException {
-    Class<?> anyMessage = product.loadClass("io.ashlar.control.v1.RegisterRequest");
+  /** Covers all of Ashlar's own proto files. CSI and plugin registration are Kubernetes'. */
+  static Set<String> of(ProductClasses product) throws IOException, ReflectiveOperationException {
+    Set<FileDescriptor> files = new HashSet<>();
+    for (Class<?> type : product.protobuf()) {
+      if (Message.class.isAssignableFrom(type)) {
+        files.add(((Descriptor) type.getMethod("getDescriptor").invoke(null)).getFile());
+      }
+    }
     ProtocolFacts protocol = new ProtocolFacts();
-    protocol.addFile(((Descriptor) anyMessage.getMethod("getDescriptor").invoke(null)).getFile());
+    files.stream()
+        .filter(file -> file.getPackage().startsWith("ashlar."))
+        .forEach(protocol::addFile);
     return protocol.facts;
   }
 

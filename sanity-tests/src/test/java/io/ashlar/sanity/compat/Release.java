@@ -4,28 +4,63 @@ import io.ashlar.sanity.cluster.Commands;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
-/** Locates the release that this checkout stays compatible with. */
-public final class Release {
-  private static final String COMMIT = "92c968b";
+/** The releases that this checkout stays compatible with, oldest first. */
+public enum Release {
+  V0_1_0("92c968b", 1),
+  V0_2_0("ec534e11", 2);
+
   private static final long BUILD_SECONDS = 1800;
 
-  private Release() {}
+  private final String commit;
+  private final int featureLevel;
+
+  Release(String commit, int featureLevel) {
+    this.commit = commit;
+    this.featureLevel = featureLevel;
+  }
 
   /** The checkout under test. Maven runs tests in the module's directory. */
   public static Path checkout() {
     return Path.of(System.getProperty("ashlar.top", "..")).toAbsolutePath().normalize();
   }
 
+  static Release ofCommit(String commit) {
+    return Stream.of(values())
+        .filter(release -> release.commit.equals(commit))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "'%s' is not a release: expected one of %s"
+                        .formatted(commit, List.of(values()))));
+  }
+
+  /** The highest feature level that the release supports. */
+  public int featureLevel() {
+    return featureLevel;
+  }
+
+  /** Whether it has backups, the recovery catalog and the other features of level 2. */
+  public boolean hasLevel2() {
+    return featureLevel >= 2;
+  }
+
   /** The release's source tree, built on first use. */
-  public static Path tree() throws IOException, InterruptedException {
+  public Path tree() throws IOException, InterruptedException {
     String output =
-        Commands.run(BUILD_SECONDS, List.of(checkout() + "/deploy/dev/lib/release", COMMIT));
+        Commands.run(BUILD_SECONDS, List.of(checkout() + "/deploy/dev/lib/release", commit));
     return Path.of(output.lines().toList().getLast());
   }
 
   /** A file that {@link FixtureGenerator} captured from the release. */
-  static Path fixture(String name) {
-    return checkout().resolve("sanity-tests/fixtures").resolve(COMMIT).resolve(name);
+  Path fixture(String name) {
+    return checkout().resolve("sanity-tests/fixtures").resolve(commit).resolve(name);
+  }
+
+  @Override
+  public String toString() {
+    return commit;
   }
 }

@@ -44,7 +44,9 @@ final class ReleasedClusterTest {
 
   @BeforeAll
   static void restore(@TempDir Path work) throws Exception {
-    cluster = FixtureCluster.restore(Release.checkout(), work.resolve("c"));
+    cluster =
+        FixtureCluster.restore(
+            Release.V0_1_0.fixture(FixtureCluster.ARCHIVE), Release.checkout(), work.resolve("c"));
     Eventually.await(
         () ->
             cluster.get("/nodes/" + NODE).path("reachable").asBoolean()
@@ -152,17 +154,17 @@ final class ReleasedClusterTest {
 
   @Test
   void jsonApi() throws Exception {
-    InterfaceList.JSON_API.assertKeptBy(new LiveFacts(cluster).jsonApi());
+    InterfaceList.JSON_API.assertKept(Release.V0_1_0, new LiveFacts(cluster).jsonApi());
   }
 
   @Test
   void metrics() throws Exception {
-    InterfaceList.METRICS.assertKeptBy(new LiveFacts(cluster).metrics());
+    InterfaceList.METRICS.assertKept(Release.V0_1_0, new LiveFacts(cluster).metrics());
   }
 
   @Test
   void parameters() throws Exception {
-    InterfaceList.PARAMETERS.assertKeptBy(new LiveFacts(cluster).parameters());
+    InterfaceList.PARAMETERS.assertKept(Release.V0_1_0, new LiveFacts(cluster).parameters());
   }
 
   /** Runs last: inspection needs idle disks. It fails on any checksum mismatch. */

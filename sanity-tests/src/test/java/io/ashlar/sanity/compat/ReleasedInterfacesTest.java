@@ -1,10 +1,16 @@
 package io.ashlar.sanity.compat;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The compiled product and the chart keep every released interface. */
 @Tag("server") // needs the class paths that deploy/dev/build writes
@@ -21,23 +27,38 @@ final class ReleasedInterfacesTest {
     product.close();
   }
 
-  @Test
-  void commandsAndFlags() throws Exception {
-    InterfaceList.COMMANDS.assertKeptBy(CommandFacts.of(product));
+  @ParameterizedTest
+  @EnumSource
+  void commandsAndFlags(Release release) throws Exception {
+    InterfaceList.COMMANDS.assertKept(release, CommandFacts.of(product));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void controlProtocol(Release release) throws Exception {
+    InterfaceList.CONTROL_PROTOCOL.assertKept(release, ProtocolFacts.of(product));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void javaApi(Release release) throws Exception {
+    InterfaceList.JAVA_API.assertKept(release, JavaApiFacts.of(product));
   }
 
   @Test
-  void controlProtocol() throws Exception {
-    InterfaceList.CONTROL_PROTOCOL.assertKeptBy(ProtocolFacts.of(product));
+  void newPublicTypesAreInternal() throws Exception {
+    Set<String> released = new HashSet<>();
+    for (Release release : Release.values()) {
+      released.addAll(InterfaceList.JAVA_API.read(release));
+    }
+    assertThat(JavaApiFacts.newTypes(released, JavaApiFacts.of(product)))
+        .as("New public types. Make them package-private, or move them to an 'internal' package.")
+        .isEmpty();
   }
 
-  @Test
-  void javaApi() throws Exception {
-    InterfaceList.JAVA_API.assertKeptBy(JavaApiFacts.of(product));
-  }
-
-  @Test
-  void chartValues() throws Exception {
-    InterfaceList.CHART_VALUES.assertKeptBy(SchemaFacts.ofChart(Release.checkout()));
+  @ParameterizedTest
+  @EnumSource
+  void chartValues(Release release) throws Exception {
+    InterfaceList.CHART_VALUES.assertKept(release, SchemaFacts.ofChart(Release.checkout()));
   }
 }

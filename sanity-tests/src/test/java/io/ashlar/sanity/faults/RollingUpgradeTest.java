@@ -49,7 +49,7 @@ final class RollingUpgradeTest {
 
   @BeforeEach
   void startReleaseUnderLoad(@TempDir Path work) throws Exception {
-    release = Release.tree();
+    release = Release.V0_1_0.tree();
     cluster =
         DevCluster.up(
             current, work.resolve("c"), NODES.size(), "--tls", "--tree", release.toString());

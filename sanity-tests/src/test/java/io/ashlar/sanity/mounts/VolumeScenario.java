@@ -52,7 +52,7 @@ abstract class VolumeScenario {
 
   @BeforeAll
   static void startCluster() throws Exception {
-    Path tree = Boolean.getBoolean("ashlar.release") ? Release.tree() : Release.checkout();
+    Path tree = Boolean.getBoolean("ashlar.release") ? Release.V0_1_0.tree() : Release.checkout();
     cluster = DevCluster.up(Release.checkout(), folder.resolve("c"), 2, "--tree", tree.toString());
     cluster.cli(tree, "node", "cordon", OTHER); // or replicas would move away from a full pool
   }
