@@ -1,18 +1,24 @@
 package io.ashlar.cli;
 
 import static io.ashlar.model.Invariants.require;
+import static io.ashlar.model.VolumeParameter.SECTOR_SIZE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.cli.Failures.Failure;
+import io.ashlar.internal.image.ImageContainer;
+import io.ashlar.internal.image.ImageLayout;
 import io.ashlar.model.ByteSizes;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import picocli.CommandLine.Command;
@@ -25,11 +31,12 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = {
       "Creates a volume from a raw image or block device. Zeros take no space.",
+      "The sector size follows the image. Compressed files, archives and virtual disk formats are"
+          + " refused, with the command that unpacks them.",
       "Example: ashlar volume import data disk.raw --file-system ext4 replicas=1"
     })
 final class VolumeImport extends VolumeVerb {
   private static final int CHUNK_BYTES = 1 << 20;
-  private static final byte[] QCOW_MAGIC = {'Q', 'F', 'I', (byte) 0xfb};
 
   @Parameters(index = "1", paramLabel = "FILE", description = "The image, or - for standard input.")
   private Path file;
@@ -57,6 +64,11 @@ final class VolumeImport extends VolumeVerb {
               + " file.")
   private String keySecret;
 
+  @Option(
+      names = "--verbatim",
+      description = "Import the bytes as they are, without looking at their format or sector size.")
+  private boolean verbatim;
+
   @Override
   JsonNode result(Api api, String volume) throws Failure, InterruptedException {
     try {
@@ -64,6 +76,7 @@ final class VolumeImport extends VolumeVerb {
         return load(api, volume, System.in, 0);
       }
       try (FileChannel channel = FileChannel.open(file)) {
+        requireNoFooter(channel);
         return load(api, volume, Channels.newInputStream(channel), channel.size());
       }
     } catch (IOException failed) {
@@ -76,13 +89,15 @@ final class VolumeImport extends VolumeVerb {
 
   private JsonNode load(Api api, String volume, InputStream image, long fileBytes)
       throws Failure, InterruptedException, IOException {
+    byte[] first = image.readNBytes(CHUNK_BYTES);
+    requireRaw(first, 0);
     long sizeBytes = size == null ? fileBytes : ByteSizes.parse(size);
     require(sizeBytes > 0, "the size of the image is unknown or 0: give --size");
     require(sizeBytes >= fileBytes, "--size is less than the image's %s bytes", fileBytes);
-    byte[] first = image.readNBytes(CHUNK_BYTES);
-    require(
-        !Arrays.equals(Arrays.copyOf(first, QCOW_MAGIC.length), QCOW_MAGIC),
-        "this is a qcow2 image: convert it with 'qemu-img convert -O raw'");
+    long imageBytes = fileBytes > 0 ? fileBytes : sizeBytes;
+    if (!verbatim) {
+      ImageLayout.detect(first, imageBytes).ifPresent(this::follow);
+    }
     ObjectNode body =
         object()
             .put("name", volume)
@@ -93,8 +108,8 @@ final class VolumeImport extends VolumeVerb {
     putParameters(body, parameters);
     String id = api.ask("POST", "/imports", body).path("volumeId").asText();
     try {
-      send(api, id, first, image, fileBytes > 0 ? fileBytes : sizeBytes);
-    } catch (Failure failed) {
+      send(api, id, first, image, imageBytes);
+    } catch (Failure | IllegalArgumentException failed) {
       throw new Failure(
           Failures.NOT_DONE,
           failed.getMessage(),
@@ -102,6 +117,48 @@ final class VolumeImport extends VolumeVerb {
     }
     var _ = api.ask("POST", "/imports/" + id + "/finish", null);
     return api.get(VolumeCommands.path(id));
+  }
+
+  /** Finds the footer of a fixed VHD before anything is uploaded. */
+  private void requireNoFooter(FileChannel channel) throws IOException {
+    long offset = channel.size() - ImageContainer.FOOTER_BYTES;
+    if (offset > 0) {
+      ByteBuffer footer = ByteBuffer.allocate(ImageContainer.FOOTER_BYTES);
+      var _ = channel.read(footer, offset);
+      requireRaw(footer.array(), offset);
+    }
+  }
+
+  private void requireRaw(byte[] part, long offset) {
+    Optional<ImageContainer> container =
+        verbatim ? Optional.empty() : ImageContainer.detect(part, offset);
+    if (container.isPresent()) {
+      throw new IllegalArgumentException(
+          container.get().refusal(Files.isRegularFile(file) ? file.toString() : "FILE")
+              + ", or add --verbatim to import these bytes as they are");
+    }
+  }
+
+  /** Checks the options against the image, and sets the sector size unless the user has. */
+  private void follow(ImageLayout layout) {
+    Optional<String> chosen =
+        parameters.entrySet().stream()
+            .filter(it -> it.getKey().matches("(.*/)?" + SECTOR_SIZE.text()))
+            .map(Map.Entry::getValue)
+            .findFirst();
+    layout.requireCompatible(
+        chosen, fileSystem != null && fileSystem.matches("ext4|xfs") ? fileSystem : "");
+    String needed = String.valueOf(layout.sectorBytes());
+    if (chosen.isEmpty() && !needed.equals(SECTOR_SIZE.defaultValue())) {
+      parameters.put(SECTOR_SIZE.key(), needed);
+      notes().printf("The image holds %s: using sector-size=%s.%n", layout.description(), needed);
+    }
+    if (fileSystem == null && !layout.fileSystem().isEmpty()) {
+      notes()
+          .printf(
+              "This will be a raw block volume. To mount it, import with --file-system %s.%n",
+              layout.fileSystem());
+    }
   }
 
   private void send(Api api, String id, byte[] first, InputStream rest, long imageBytes)
@@ -113,10 +170,12 @@ final class VolumeImport extends VolumeVerb {
           chunk.length > 0 && offset <= imageBytes;
           chunk = rest.readNBytes(CHUNK_BYTES)) {
         api.restartTimeout(timeout());
+        requireRaw(chunk, offset);
         if (!Arrays.equals(chunk, 0, chunk.length, zeros, 0, chunk.length)) {
           // The volume's size is rounded up to a whole chunk.
           api.upload(
-              "/imports/%s/data/%s".formatted(id, offset), Arrays.copyOf(chunk, CHUNK_BYTES));
+              "/imports/%s/data/%s?verbatim=%s".formatted(id, offset, verbatim),
+              Arrays.copyOf(chunk, CHUNK_BYTES));
         }
         offset += chunk.length;
         progress.transfer("importing", offset, imageBytes);

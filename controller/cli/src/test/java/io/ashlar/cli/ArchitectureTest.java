@@ -7,8 +7,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
 /**
- * The command line knows the API, and of our own code only how sizes, parameters and certificates
- * are read.
+ * The command line knows the API, and of our own code only how sizes, parameters, images and
+ * certificates are read.
  */
 final class ArchitectureTest {
   @Test
@@ -23,7 +23,7 @@ final class ArchitectureTest {
                         && !type.getPackageName().startsWith("io.ashlar.cli")
                         && !type.getName()
                             .matches(
-                                "io.ashlar.(model.(ByteSizes|Durations|VolumeParameter.*|ParameterType|Invariants)|tls.Pem)")))
+                                "io.ashlar.(model.(ByteSizes|Durations|VolumeParameter.*|ParameterType|Invariants)|tls.Pem|internal.image.*)")))
         .check(
             new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())

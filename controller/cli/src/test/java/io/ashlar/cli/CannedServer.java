@@ -1,16 +1,20 @@
 package io.ashlar.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
@@ -20,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class CannedServer implements AutoCloseable {
   private final ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
   private final List<String> requests = new CopyOnWriteArrayList<>();
+  private final List<String> bodies = new CopyOnWriteArrayList<>();
 
   /**
    * @param answers status and body, as in {@code 200 {}}
@@ -42,15 +47,33 @@ final class CannedServer implements AutoCloseable {
   }
 
   private void answer(SocketChannel client, String answer) throws IOException {
-    ByteBuffer request = ByteBuffer.allocate(8192);
-    client.read(request);
-    requests.add(US_ASCII.decode(request.flip()).toString().lines().findFirst().orElse(""));
+    read(new BufferedReader(Channels.newReader(client, ISO_8859_1)));
     byte[] body = answer.substring(4).getBytes(UTF_8);
     String head =
         "HTTP/1.1 %s X\r\nConnection: close\r\nContent-Length: %d\r\n\r\n"
             .formatted(answer.substring(0, 3), body.length);
     client.write(ByteBuffer.wrap(head.getBytes(US_ASCII)));
     client.write(ByteBuffer.wrap(body));
+  }
+
+  private void read(BufferedReader request) throws IOException {
+    String first = request.readLine();
+    int length = 0;
+    for (String line = first; line != null && !line.isEmpty(); line = request.readLine()) {
+      if (line.startsWith("Content-Length: ")) {
+        length = Integer.parseInt(line.substring(line.indexOf(' ') + 1));
+      }
+    }
+    StringBuilder body = new StringBuilder();
+    while (body.length() < length) {
+      body.append((char) request.read());
+    }
+    requests.add(Objects.requireNonNullElse(first, ""));
+    bodies.add(body.toString());
+  }
+
+  List<String> bodies() {
+    return bodies;
   }
 
   /** First lines. */

@@ -1,0 +1,100 @@
+package io.ashlar.cli;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.cli.CannedCommands.Result;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What an import makes of its image before and while it uploads. */
+final class VolumeImportTest {
+  private static final String OK = "200 {'volumeId':'v'}";
+
+  @TempDir Path folder;
+
+  private Result fromFile(byte[] image, String options) throws IOException {
+    Path file = Files.write(folder.resolve("disk.img"), image);
+    return CannedCommands.run(folder, "volume import v " + file + options, OK);
+  }
+
+  private Result fromPipe(byte[] image, String options) throws IOException {
+    InputStream original = System.in;
+    System.setIn(new ByteArrayInputStream(image));
+    try {
+      return CannedCommands.run(folder, "volume import v -" + options, OK);
+    } finally {
+      System.setIn(original);
+    }
+  }
+
+  private static byte[] gzip() throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (GZIPOutputStream out = new GZIPOutputStream(bytes)) {
+      out.write(xfs());
+    }
+    return bytes.toByteArray();
+  }
+
+  private static byte[] xfs() {
+    return ByteBuffer.allocate(4096)
+        .put("XFSB".getBytes(US_ASCII))
+        .putShort(102, (short) 512)
+        .array();
+  }
+
+  private static void assertRefusedAtOnce(Result result, String... words) {
+    assertThat(result.exitCode()).isEqualTo(2);
+    assertThat(result.error()).contains(words);
+    assertThat(result.requests()).isEmpty();
+  }
+
+  @Test
+  void aContainerIsRefusedBeforeAVolumeExists() throws IOException {
+    assertRefusedAtOnce(fromFile(gzip(), ""), "gzip -dc " + folder, "--verbatim");
+    assertRefusedAtOnce(fromPipe(gzip(), ""), "gzip -dc FILE");
+  }
+
+  @Test
+  void verbatimImportsAContainer() throws IOException {
+    Result result = fromFile(gzip(), " --verbatim");
+    assertThat(result.exitCode()).isZero();
+    assertThat(result.requests()).contains("PUT /api/v1/imports/v/data/0?verbatim=true HTTP/1.1");
+  }
+
+  @Test
+  void aFixedVhdIsKnownByItsFooter() throws IOException {
+    int size = 1 << 20;
+    byte[] vhd =
+        ByteBuffer.allocate(size + 512)
+            .put(size, "conectix".getBytes(US_ASCII))
+            .putLong(size + 48, size)
+            .array();
+    assertRefusedAtOnce(fromFile(vhd, ""), "VHD", "qemu-img convert -f vpc");
+    Result piped = fromPipe(vhd, " --size " + vhd.length);
+    assertThat(piped.error()).contains("VHD", "Delete it");
+    assertThat(piped.requests()).noneMatch(it -> it.contains("finish"));
+  }
+
+  @Test
+  void theSectorSizeFollowsTheImage() throws IOException {
+    assertThat(fromFile(xfs(), " --file-system xfs").bodies().getFirst())
+        .contains("\"ashlar.io/sector-size\":\"512\"");
+    assertThat(fromPipe(xfs(), " --size 4096").bodies().getFirst())
+        .contains("\"ashlar.io/sector-size\":\"512\"");
+  }
+
+  @Test
+  void choicesThatCouldNeverMountAreRefused() throws IOException {
+    assertRefusedAtOnce(fromFile(xfs(), " sector-size=4096"), "XFS with 512-byte sectors");
+    assertRefusedAtOnce(fromFile(xfs(), " --file-system ext4"), "cannot be mounted as ext4");
+  }
+}
