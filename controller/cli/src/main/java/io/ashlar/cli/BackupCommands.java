@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.cli.Failures.Failure;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -112,12 +114,29 @@ final class BackupCommands {
         description = "Upload everything, sharing nothing with earlier backups.")
     private boolean full;
 
+    @Mixin private RepeatGuard repeat;
+
     @Override
     void run(Api api) throws Failure, InterruptedException {
       ObjectNode body = object().put("name", name).put("target", target).put("full", full);
       volumes.forEach(body.putArray("volumes")::add);
+      List<JsonNode> backups =
+          api.ask("POST", "/backups", body).path("items").valueStream().toList();
+      repeat.run(
+          "backup " + backups.stream().map(it -> it.path("id").asText()).toList(),
+          Optional.of(backups)
+              .filter(all -> all.stream().allMatch(it -> is(it, "state", "ready")))
+              .map(
+                  all ->
+                      "backup '%s' already exists: it was made at %s"
+                          .formatted(name, all.getFirst().path("createdAt").asText())),
+          notes(),
+          () -> await(api, backups));
+    }
+
+    private void await(Api api, List<JsonNode> backups) throws Failure, InterruptedException {
       ObjectNode all = object();
-      for (JsonNode begun : api.ask("POST", "/backups", body).path("items")) {
+      for (JsonNode begun : backups) {
         JsonNode backup =
             follow(api, path(begun), "backing up", it -> is(it, "state", "pending", "running"));
         if (is(backup, "state", "failed", "deleting")) {
@@ -125,6 +144,9 @@ final class BackupCommands {
               "the backup failed or was deleted",
               backup,
               "Fix the cause, delete this backup and create it again.");
+        }
+        if (is(backup, "verification", "damaged")) {
+          throw failure("the backup is damaged", backup, "Create a backup with another name.");
         }
         all.withArrayProperty("items").add(backup);
       }

@@ -1,5 +1,7 @@
 package io.ashlar.cli;
 
+import static io.ashlar.model.Invariants.require;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.cli.Failures.Failure;
@@ -59,6 +61,12 @@ final class ClusterRecover extends Verb {
 
   @Override
   void run(Api api) throws Failure, InterruptedException {
+    // The chart fixes both names. The kubelet would pass the Secret to every node that stages.
+    require(
+        !keySecret.matches(".*/ashlar-(cluster-key|ca)"),
+        "Secret %s must stay on the controllers: omit --key-secret for volumes that use the cluster"
+            + " key, or name a Secret of your own",
+        keySecret);
     if (yes) {
       recover(api);
     } else if (!manifests) {

@@ -5,8 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.cli.Failures.Failure;
 import io.ashlar.model.ByteSizes;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -82,6 +84,8 @@ final class RestoreCommands {
                 + " file.")
     private String keySecret;
 
+    @Mixin private RepeatGuard repeat;
+
     @Override
     void run(Api api) throws Failure, InterruptedException {
       ObjectNode body =
@@ -94,7 +98,30 @@ final class RestoreCommands {
       if (size != null) {
         body.put("sizeBytes", ByteSizes.parse(size));
       }
-      await(api, api.ask("POST", "/restores", body));
+      String backupId = api.get("/backups/" + Api.part(backup)).path("id").asText();
+      repeat.run(
+          "restore " + backupId + " " + name,
+          finished(api),
+          notes(),
+          () -> await(api, api.ask("POST", "/restores", body)));
+    }
+
+    /** A standby is unfinished until it is promoted. */
+    private Optional<String> finished(Api api) throws Failure, InterruptedException {
+      try {
+        return Optional.of(api.get("/restores/" + Api.part(name)))
+            .filter(it -> is(it, "state", "done") && !is(it, "applied", ""))
+            .map(
+                it ->
+                    ("volume '%s' already exists: it was restored from a backup made at %s, and may"
+                            + " have been written to since")
+                        .formatted(name, it.path("appliedAt").asText()));
+      } catch (Failure failed) {
+        if (failed.exitCode() != Failures.NOT_FOUND) {
+          throw failed;
+        }
+        return Optional.empty();
+      }
     }
   }
 

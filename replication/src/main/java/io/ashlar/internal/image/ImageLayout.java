@@ -61,7 +61,8 @@ public record ImageLayout(
   private static Optional<ImageLayout> gpt(ImageBytes bytes) {
     for (int sector : new int[] {SMALL, LARGE}) {
       if (bytes.hasHex(MBR_SIGNATURE, "55aa") && bytes.hasText(sector, "EFI PART")) {
-        return Optional.of(new ImageLayout("a GPT for " + sector + "-byte sectors", "", sector, true));
+        return Optional.of(
+            new ImageLayout("a GPT for " + sector + "-byte sectors", "", sector, true));
       }
     }
     return Optional.empty();
