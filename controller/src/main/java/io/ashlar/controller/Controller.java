@@ -285,7 +285,7 @@ public final class Controller implements AutoCloseable {
       case BackendConfig.Embedded embedded -> new EmbeddedBackend(embedded);
       case BackendConfig.Etcd etcd -> new EtcdBackend(etcd);
       case BackendConfig.Kubernetes kubernetes ->
-          new KubernetesBackend(kubernetes, config.automation().drainGuardTemplate());
+          new KubernetesBackend(kubernetes, config.automation().drainGuardTemplate(), config.integrations().clusterKeySecret());
     };
   }
 

@@ -32,8 +32,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Controllers in a Kubernetes cluster: its API. */
 final class KubernetesBackend implements Backend {
@@ -44,11 +47,14 @@ final class KubernetesBackend implements Backend {
   private final Optional<Trust> trust;
   private final KubernetesOrchestrator orchestrator;
 
-  KubernetesBackend(BackendConfig.Kubernetes config, Optional<String> drainGuardTemplate) {
+  KubernetesBackend(BackendConfig.Kubernetes config, Optional<String> drainGuardTemplate, Optional<String> clusterKeySecret) {
     this.config = config;
     CrdInstaller.upgrade(client);
     this.trust = config.tlsSecret().map(this::trust);
-    this.orchestrator = new KubernetesOrchestrator(client, config.namespace(), drainGuardTemplate);
+    Set<String> reserved =
+        Stream.concat(config.tlsSecret().stream(), clusterKeySecret.stream())
+            .collect(Collectors.toSet());
+    this.orchestrator = new KubernetesOrchestrator(client, config.namespace(), drainGuardTemplate, reserved);
   }
 
   private Trust trust(String secret) {

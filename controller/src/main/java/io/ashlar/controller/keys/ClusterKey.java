@@ -10,6 +10,7 @@ import io.ashlar.keys.WrappedKey;
 import io.ashlar.seal.DataKey;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -59,6 +60,12 @@ public final class ClusterKey {
   public Unwrapped unwrap(WrappedKey key) {
     String keys = store.read().orElseThrow(() -> missing("the volume needs " + key.wrappedBy()));
     return use(keys, keyring -> new Unwrapped(keyring.unwrap(key), keyring.renewed(key)));
+  }
+
+  /** Whether any line of these keys is one of the cluster's. */
+  boolean isAmong(String keys) {
+    List<String> own = store.read().orElse("").lines().map(String::strip).toList();
+    return keys.lines().map(String::strip).anyMatch(it -> !it.isEmpty() && own.contains(it));
   }
 
   private <T> T use(String keys, Function<Keyring, T> operation) {

@@ -1,5 +1,6 @@
 package io.ashlar.controller.kubernetes;
 
+import io.ashlar.controller.keys.internal.KeyEntries;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.model.VolumeId;
 import io.fabric8.kubernetes.api.model.ObjectReference;
@@ -81,7 +82,7 @@ final class Bindings implements AutoCloseable {
         .filter(it -> it.volume().equals(volume))
         .findFirst()
         .flatMap(Binding::stageSecret)
-        .map(secret -> NamedSecrets.read(client, secret))
+        .map(secret -> KeyEntries.of(NamedSecrets.read(client, secret)))
         .orElse(Map.of());
   }
 

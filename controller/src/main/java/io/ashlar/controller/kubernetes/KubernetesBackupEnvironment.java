@@ -11,13 +11,24 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
-/** Secrets of the installation's namespace, and claims by label. */
-record KubernetesBackupEnvironment(KubernetesClient client, String ownNamespace, Bindings bindings)
+/**
+ * Secrets of the installation's namespace, and claims by label.
+ *
+ * @param reserved the controllers' own Secrets, which they may read but users may not name
+ */
+record KubernetesBackupEnvironment(KubernetesClient client, String ownNamespace, Bindings bindings, Set<String> reserved)
     implements BackupEnvironment {
   @Override
   public Map<String, String> secret(String name) {
     require(name.matches("[a-z0-9][-a-z0-9.]*"), "'%s' is not the name of a Secret", name);
+    require(
+        !reserved.contains(name),
+        "Secret %s/%s must stay on the controllers: name a Secret of your own. The cluster key is"
+            + " used when no key Secret is named",
+        ownNamespace,
+        name);
     try {
       return Optional.ofNullable(client.secrets().inNamespace(ownNamespace).withName(name).get())
           .map(NamedSecrets::entries)

@@ -5,6 +5,7 @@ import io.ashlar.controller.orchestrator.DrainGuards;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.Optional;
+import java.util.Set;
 
 /** Opens and closes the Kubernetes adapters of the {@link Orchestrator} ports. */
 public final class KubernetesOrchestrator implements AutoCloseable {
@@ -23,9 +24,20 @@ public final class KubernetesOrchestrator implements AutoCloseable {
    */
   public KubernetesOrchestrator(
       KubernetesClient client, String namespace, Optional<String> guardTemplate) {
+    this(client, namespace, guardTemplate, Set.of());
+  }
+
+  /**
+   * @param reservedSecrets the controllers' own Secrets, which users may not name
+   */
+  public KubernetesOrchestrator(
+      KubernetesClient client,
+      String namespace,
+      Optional<String> guardTemplate,
+      Set<String> reservedSecrets) {
     machines = new KubernetesMachines(client, guardTemplate.isPresent());
     bindings = new Bindings(client);
-    backupEnvironment = new KubernetesBackupEnvironment(client, namespace, bindings);
+    backupEnvironment = new KubernetesBackupEnvironment(client, namespace, bindings, reservedSecrets);
     claims = new KubernetesClaims(client, bindings);
     guards = guardTemplate.map(name -> new KubernetesDrainGuards(client, namespace, name));
     events = new KubernetesEvents(client, bindings);

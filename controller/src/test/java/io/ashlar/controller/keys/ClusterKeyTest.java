@@ -239,6 +239,42 @@ final class ClusterKeyTest {
   }
 
   @Test
+  void aSavedClusterKeyRestoresWithoutKubernetes() throws IOException {
+    WrappedKey backup = cluster.newKey();
+    Optional<Path> file =
+        Optional.of(Files.writeString(folder.resolve("keys"), OTHER_KEY + "\n" + stored.get()));
+    WrappedKey restored =
+        new WrappingKeys(new KeySources(file, Optional.empty()), Optional.empty())
+            .inherit(backup, Map.of());
+    assertThat(restored.needsClusterKey()).isFalse();
+    assertThat(Keyring.of(NAMED, Optional.empty()).unwrap(restored).check())
+        .isEqualTo(backup.check());
+
+    WrappingKeys keyless =
+        new WrappingKeys(new KeySources(Optional.empty(), Optional.empty()), Optional.empty());
+    assertThatThrownBy(() -> keyless.inherit(backup, Map.of())).hasMessageContaining("saved key");
+    assertThatThrownBy(() -> keyless.inherit(backup, NAMED)).hasMessageContaining("wrapped by key");
+  }
+
+  @Test
+  void anotherClustersKeyCanBeNamed() {
+    WrappedKey backup = Keyring.ofCluster(OTHER_KEY, "other cluster").newKey();
+    cluster.ensureExists();
+    WrappedKey restored = keys.inherit(backup, NAMED);
+    assertThat(restored.needsClusterKey()).isFalse();
+    assertThat(restored.check()).isEqualTo(backup.check());
+  }
+
+  @Test
+  void aClassCannotPassTheClusterKeyOffAsItsOwn() {
+    WrappedKey source = cluster.newKey();
+    Map<String, String> copy = Map.of("encryption-key", OTHER_KEY + "\n" + stored.get());
+    assertThatThrownBy(() -> keys.newKey(copy)).hasMessageContaining("stay on the controllers");
+    assertThatThrownBy(() -> keys.inherit(source, copy))
+        .hasMessageContaining("stay on the controllers");
+  }
+
+  @Test
   void onlyTheClusterKeyNeedsFeatureLevelTwo() {
     level = 1;
     assertThatThrownBy(() -> keys.newKey(Map.of())).hasMessageContaining("feature level 2");
