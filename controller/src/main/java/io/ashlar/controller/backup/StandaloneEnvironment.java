@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Without Kubernetes, a secret is a file of KEY=VALUE lines on the controllers. */
 public final class StandaloneEnvironment implements BackupEnvironment {
@@ -21,13 +20,13 @@ public final class StandaloneEnvironment implements BackupEnvironment {
       if (!file.isAbsolute() || !Files.isRegularFile(file) || Files.size(file) > FILE_BYTES_MAX) {
         throw new RefusedException(
             Kind.WRONG_STATE,
-            "secret '%s' must be the absolute path of a small file on the controller",
+            "secret '%s' must be the absolute path of a file of up to 64 KiB on the controller",
             name);
       }
-      return Files.readAllLines(file).stream()
-          .map(line -> line.split("=", 2))
-          .filter(it -> it.length == 2)
-          .collect(Collectors.toMap(it -> it[0].strip(), it -> it[1].strip(), (_, last) -> last));
+      return SecretFile.parse(Files.readAllBytes(file));
+    } catch (IllegalArgumentException malformed) {
+      throw new RefusedException(
+          Kind.WRONG_STATE, "cannot use secret file %s: %s", name, malformed.getMessage());
     } catch (IOException failed) {
       throw new RefusedException(Kind.WRONG_STATE, "cannot read secret file %s: %s", name, failed);
     }
