@@ -72,10 +72,16 @@ record ImagesResource(ApiContext api, Images images) implements Resource {
     require(
         exchange.pathParam("offset").matches("[0-9]{1,18}"),
         "the offset must be a number of bytes");
+    String verbatim = Requests.query(exchange, "verbatim").orElse("false");
+    require(verbatim.matches("true|false"), "verbatim must be true or false");
+    long offset = Long.parseLong(exchange.pathParam("offset"));
     try {
       byte[] data = exchange.req().getInputStream().readNBytes(Images.CHUNK_BYTES_MAX + 1);
-      images.write(
-          RestoreJson.volumeIn(exchange, api), Long.parseLong(exchange.pathParam("offset")), data);
+      VolumeRecord volume = RestoreJson.volumeIn(exchange, api);
+      if (verbatim.equals("false")) {
+        images.inspect(volume, offset, data);
+      }
+      images.write(volume, offset, data);
     } catch (IOException broken) {
       throw new RefusedException(Kind.INVALID, "the request body is incomplete: %s", broken);
     }

@@ -15,6 +15,8 @@ import io.ashlar.controller.state.backup.BackupRecord.Verification;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -49,6 +51,7 @@ public record Backups(BackupContext context) {
       }
       RestoreChanges.requireConsistent(volume);
     }
+    requireNoPartialGroup(request, volumes);
     List<BackupRecord> created = new ArrayList<>();
     for (VolumeRecord volume : volumes) {
       // Random, so that a reused name never finds an old snapshot.
@@ -61,6 +64,29 @@ public record Backups(BackupContext context) {
                   : created.getFirst().manifest().group()));
     }
     return created;
+  }
+
+  /** A member cannot be added to a group whose instant has passed. */
+  private void requireNoPartialGroup(Request request, List<VolumeRecord> volumes) {
+    if (volumes.size() == 1) {
+      return;
+    }
+    List<BackupRecord> existing =
+        volumes.stream()
+            .map(it -> VolumeKeys.ofName(nameFor(request.name(), it)))
+            .flatMap(key -> context.catalog().backups.get(key).stream())
+            .map(Versioned::value)
+            .toList();
+    for (BackupRecord member : existing) {
+      if (member.phase() == Phase.READY
+          && (existing.size() < volumes.size() || member.manifest().groupSize() != volumes.size())) {
+        throw new RefusedException(
+            Kind.CONFLICT,
+            "backup '%s' already exists, of another set of volumes: it was made at %s",
+            request.name(),
+            Instant.ofEpochMilli(member.createdMillis()).truncatedTo(ChronoUnit.SECONDS));
+      }
+    }
   }
 
   static String nameFor(String name, VolumeRecord volume) {
@@ -92,6 +118,12 @@ public record Backups(BackupContext context) {
                     new RefusedException(
                         Kind.IN_PROGRESS, "an earlier backup '%s' is being deleted", name));
     requireSame(backup, volume.id().value(), request.target());
+    if (request.options().full()
+        && !backup.options().full()
+        && (backup.unfinished() || !backup.manifest().content().parent().isEmpty())) {
+      throw new RefusedException(
+          Kind.CONFLICT, "backup '%s' already exists, and was not requested as a full one", name);
+    }
     return backup;
   }
 

@@ -2,6 +2,7 @@ package io.ashlar.controller.backup;
 
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 import static io.ashlar.model.Invariants.require;
+import static io.ashlar.model.VolumeParameter.SECTOR_SIZE;
 
 import com.google.protobuf.ByteString;
 import io.ashlar.backup.BackupException;
@@ -24,6 +25,8 @@ import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.internal.image.ImageContainer;
+import io.ashlar.internal.image.ImageLayout;
 import io.ashlar.keys.KeyException;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Blocks;
@@ -36,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -77,6 +81,44 @@ public record Images(BackupContext context) {
                     Phase.IMPORTING),
                 Optional.empty(),
                 Map.of()));
+  }
+
+  /**
+   * To be called before a chunk is written. Refuses containers and choices that do not fit the
+   * image, and gives the volume the image's sector size: no device exists until the import ends.
+   */
+  public void inspect(VolumeRecord volume, long offset, byte[] data) {
+    var _ = requireImporting(volume);
+    Optional<ImageContainer> container = ImageContainer.detect(data, offset);
+    if (container.isPresent()) {
+      throw new RefusedException(
+          Kind.INVALID,
+          "%s, or add ?verbatim=true to import these bytes as they are",
+          container.get().refusal("FILE"));
+    }
+    if (offset == 0) {
+      ImageLayout.detect(data, volume.spec().sizeBytes()).ifPresent(it -> follow(volume, it));
+    }
+  }
+
+  private void follow(VolumeRecord volume, ImageLayout layout) {
+    Optional<String> chosen =
+        Optional.ofNullable(volume.spec().parameters().get(SECTOR_SIZE.key()));
+    layout.requireCompatible(chosen, volume.spec().uses().getFirst().fsType());
+    String needed = String.valueOf(layout.sectorBytes());
+    if (chosen.isEmpty() && !needed.equals(SECTOR_SIZE.in(volume.spec().settings()))) {
+      var _ =
+          new Restores(context)
+              .update(
+                  volume,
+                  now -> {
+                    var _ = requireImporting(now);
+                    Map<String, String> settings = new TreeMap<>(now.spec().settings());
+                    settings.put(SECTOR_SIZE.key(), needed);
+                    settings.remove(SECTOR_SIZE.key(), SECTOR_SIZE.defaultValue());
+                    return now.withSpec(now.spec().withSettings(settings));
+                  });
+    }
   }
 
   /** Durable on return. Zeros are skipped, so each range is to be written once. */

@@ -10,6 +10,7 @@ import io.ashlar.control.v1.VolumeAccess;
 import io.ashlar.controller.csi.VolumeCreation;
 import io.ashlar.controller.csi.VolumeSeed;
 import io.ashlar.controller.csi.VolumeWork;
+import io.ashlar.controller.keys.internal.KeyEntries;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
@@ -52,6 +53,13 @@ public record Restores(BackupContext context) {
             backup,
             restore,
             backup.manifest().volume().parameters());
+    if (RestoreChanges.of(volume).phase() == (standby ? Phase.RESTORING : Phase.STANDBY)) {
+      throw new RefusedException(
+          Kind.CONFLICT,
+          "volume '%s' already exists, and is %s",
+          volume.spec().name(),
+          standby ? "not a standby" : "a standby: promote it to use it");
+    }
     return update(
         volume,
         now ->
@@ -153,7 +161,7 @@ public record Restores(BackupContext context) {
         VolumeAccess.newBuilder()
             .setVolumeId(volume.id().value())
             .setGeneration(restore.generation())
-            .putAllSecrets(secrets);
+            .putAllSecrets(volume.key().isPresent() ? KeyEntries.of(secrets) : Map.of());
     if (restore.phase() == Phase.IMPORTING) {
       return JobSpec.newBuilder().setImportImage(access);
     }

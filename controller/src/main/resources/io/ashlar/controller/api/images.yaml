@@ -18,6 +18,9 @@ paths:
     put:
       operationId: writeImport
       summary: Durably writes up to 1 MiB, aligned to 4 KiB. Write each range once.
+      description: Refuses compressed files, archives and virtual disk formats. The chunk at offset 0 sets the sector size, unless that was given.
+      parameters:
+        - {name: verbatim, in: query, description: Write the bytes without looking at them., schema: {type: boolean, default: false}}
       requestBody:
         required: true
         content: {application/octet-stream: {schema: {type: string, format: binary}}}
