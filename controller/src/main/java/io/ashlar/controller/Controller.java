@@ -285,7 +285,10 @@ public final class Controller implements AutoCloseable {
       case BackendConfig.Embedded embedded -> new EmbeddedBackend(embedded);
       case BackendConfig.Etcd etcd -> new EtcdBackend(etcd);
       case BackendConfig.Kubernetes kubernetes ->
-          new KubernetesBackend(kubernetes, config.automation().drainGuardTemplate(), config.integrations().clusterKeySecret());
+          new KubernetesBackend(
+              kubernetes,
+              config.automation().drainGuardTemplate(),
+              config.integrations().clusterKeySecret());
     };
   }
 

@@ -47,14 +47,18 @@ final class KubernetesBackend implements Backend {
   private final Optional<Trust> trust;
   private final KubernetesOrchestrator orchestrator;
 
-  KubernetesBackend(BackendConfig.Kubernetes config, Optional<String> drainGuardTemplate, Optional<String> clusterKeySecret) {
+  KubernetesBackend(
+      BackendConfig.Kubernetes config,
+      Optional<String> drainGuardTemplate,
+      Optional<String> clusterKeySecret) {
     this.config = config;
     CrdInstaller.upgrade(client);
     this.trust = config.tlsSecret().map(this::trust);
     Set<String> reserved =
         Stream.concat(config.tlsSecret().stream(), clusterKeySecret.stream())
             .collect(Collectors.toSet());
-    this.orchestrator = new KubernetesOrchestrator(client, config.namespace(), drainGuardTemplate, reserved);
+    this.orchestrator =
+        new KubernetesOrchestrator(client, config.namespace(), drainGuardTemplate, reserved);
   }
 
   private Trust trust(String secret) {

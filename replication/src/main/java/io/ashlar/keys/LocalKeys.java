@@ -99,7 +99,8 @@ final class LocalKeys implements WrappingKey {
   public byte[] unwrap(String text) {
     String[] parts = text.split(":", -1);
     // The prefix says where the key was kept. A saved cluster key is the same key in a key file.
-    if (parts.length != 3 || !(text.startsWith(prefix) || text.startsWith(WrappedKey.CLUSTER_PREFIX))) {
+    if (parts.length != 3
+        || !(text.startsWith(prefix) || text.startsWith(WrappedKey.CLUSTER_PREFIX))) {
       throw new KeyException(
           Kind.WRONG,
           "the data key is wrapped by %s, and what is given is %s",

@@ -2,12 +2,14 @@ package io.ashlar.controller.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.controller.csi.Snapshots;
+import io.ashlar.controller.state.internal.RecoveredSnapshots;
 import java.time.Instant;
 
 /**
  * A snapshot as the API shows it; snapshots.yaml says what the fields mean.
  *
  * @param group null if it was taken by itself
+ * @param recovered true or null
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record SnapshotJson(
@@ -19,7 +21,8 @@ record SnapshotJson(
     long sizeBytes,
     String created,
     String group,
-    ClaimJson claim) {
+    ClaimJson claim,
+    Boolean recovered) {
 
   static SnapshotJson of(Snapshots.Taken taken, VolumeLookup volumes) {
     return new SnapshotJson(
@@ -31,6 +34,7 @@ record SnapshotJson(
         taken.snapshot().sizeBytes(),
         Instant.ofEpochMilli(taken.snapshot().createdMillis()).toString(),
         taken.snapshot().isOfGroup() ? taken.snapshot().group() : null,
-        volumes.claim(taken.volume()).orElse(null));
+        volumes.claim(taken.volume()).orElse(null),
+        RecoveredSnapshots.isRecovered(taken.snapshot()) ? true : null);
   }
 }

@@ -90,6 +90,7 @@ record StatusResource(ApiContext context) implements Resource {
         new ArrayList<>(
             Findings.ofCluster(context.status().get(), nodes, cluster.nodes().isLivenessKnown()));
     all.addAll(BackupFindings.of(context.backups()));
+    RecoveredSnapshotFindings.of(context).ifPresent(all::add);
     nodes.forEach(
         node -> all.addAll(Findings.ofNode(node, !cluster.volumesOn(node.id()).isEmpty())));
     context

@@ -12,6 +12,7 @@ import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.BackupRecord.Phase;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.RecoveredSnapshots;
 import io.ashlar.controller.store.Records.Versioned;
 import java.time.Duration;
 import java.util.HashSet;
@@ -86,7 +87,7 @@ final class BackupSnapshots {
   List<VolumeSnapshot> unneeded(VolumeRecord volume) {
     List<VolumeSnapshot> ours =
         volume.snapshots().all().stream()
-            .filter(it -> !it.hidden() && OURS.matcher(it.name()).matches())
+            .filter(it -> !it.hidden() && OURS.matcher(originalName(volume, it)).matches())
             .toList();
     if (ours.isEmpty()) {
       return ours;
@@ -102,7 +103,7 @@ final class BackupSnapshots {
               ours.reversed().stream()
                   .filter(it -> it.number() < backup.snapshot())
                   .findFirst()
-                  .ifPresent(it -> needed.add(it.name()));
+                  .ifPresent(it -> needed.add(originalName(volume, it)));
             });
     if (volume.visible()) {
       RestoreChanges.fallbackName(volume).ifPresent(needed::add);
@@ -115,7 +116,16 @@ final class BackupSnapshots {
                       .base(volume.id().value(), target)
                       .ifPresent(it -> needed.add(it.snapshotName())));
     }
-    return ours.stream().filter(it -> !needed.contains(it.name())).toList();
+    return ours.stream().filter(it -> !needed.contains(originalName(volume, it))).toList();
+  }
+
+  /** A snapshot that lost its name in a metadata recovery is known by its backup's manifest. */
+  private String originalName(VolumeRecord volume, VolumeSnapshot snapshot) {
+    return RecoveredSnapshots.isRecovered(snapshot)
+        ? RecoveredSnapshots.backupOf(volume, snapshot, catalog.ofVolume(volume.id().value()))
+            .map(BackupRecord::snapshotName)
+            .orElse(snapshot.name())
+        : snapshot.name();
   }
 
   void release(VolumeRecord volume) {

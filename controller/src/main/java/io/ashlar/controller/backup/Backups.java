@@ -79,7 +79,8 @@ public record Backups(BackupContext context) {
             .toList();
     for (BackupRecord member : existing) {
       if (member.phase() == Phase.READY
-          && (existing.size() < volumes.size() || member.manifest().groupSize() != volumes.size())) {
+          && (existing.size() < volumes.size()
+              || member.manifest().groupSize() != volumes.size())) {
         throw new RefusedException(
             Kind.CONFLICT,
             "backup '%s' already exists, of another set of volumes: it was made at %s",

@@ -41,7 +41,8 @@ final class SecretFile {
   private static final Pattern BRACED = Pattern.compile("\\$\\{[A-Za-z_].*}");
   private static final Pattern COMPUTED =
       Pattern.compile("\\$\\(.*\\)|`.*`|\\$[A-Z][A-Z_]*+(?=[\\s\";]|\\z)");
-  private static final Pattern USED = Pattern.compile("AWS_.*KEY.*|AWS_SESSION_TOKEN|encryption-key|vault-.*");
+  private static final Pattern USED =
+      Pattern.compile("AWS_.*KEY.*|AWS_SESSION_TOKEN|encryption-key|vault-.*");
   private static final Pattern WRAPPING_KEY = Pattern.compile("[A-Za-z0-9+/]{43}=");
 
   /** Expansion can double a value on every line. */
@@ -64,7 +65,8 @@ final class SecretFile {
   static Map<String, String> parse(byte[] file) {
     String text = decode(file).replace("\r\n", "\n").replace('\r', '\n');
     if (!text.isBlank()
-        && text.lines().allMatch(it -> it.isBlank() || WRAPPING_KEY.matcher(it.strip()).matches())) {
+        && text.lines()
+            .allMatch(it -> it.isBlank() || WRAPPING_KEY.matcher(it.strip()).matches())) {
       return Map.of(KeyEntries.LOCAL, text);
     }
     SecretFile parser = new SecretFile(text);
@@ -126,7 +128,8 @@ final class SecretFile {
     String word = word();
     skip(SEPARATORS);
     failUnless(
-        sees(EXPORT) || sees(AFTER_WORD), "has text after its value: put the whole value in quotes");
+        sees(EXPORT) || sees(AFTER_WORD),
+        "has text after its value: put the whole value in quotes");
     return word;
   }
 

@@ -18,7 +18,8 @@ import java.util.Set;
  *
  * @param reserved the controllers' own Secrets, which they may read but users may not name
  */
-record KubernetesBackupEnvironment(KubernetesClient client, String ownNamespace, Bindings bindings, Set<String> reserved)
+record KubernetesBackupEnvironment(
+    KubernetesClient client, String ownNamespace, Bindings bindings, Set<String> reserved)
     implements BackupEnvironment {
   @Override
   public Map<String, String> secret(String name) {

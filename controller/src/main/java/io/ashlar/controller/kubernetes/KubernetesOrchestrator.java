@@ -37,7 +37,8 @@ public final class KubernetesOrchestrator implements AutoCloseable {
       Set<String> reservedSecrets) {
     machines = new KubernetesMachines(client, guardTemplate.isPresent());
     bindings = new Bindings(client);
-    backupEnvironment = new KubernetesBackupEnvironment(client, namespace, bindings, reservedSecrets);
+    backupEnvironment =
+        new KubernetesBackupEnvironment(client, namespace, bindings, reservedSecrets);
     claims = new KubernetesClaims(client, bindings);
     guards = guardTemplate.map(name -> new KubernetesDrainGuards(client, namespace, name));
     events = new KubernetesEvents(client, bindings);

@@ -68,7 +68,8 @@ public final class RecordRecovery {
       return;
     }
     Map<NodeId, Testimony> heard = ask();
-    unsure.forEach(volume -> recover(volume, heard, era));
+    SavedSnapshots saved = new SavedSnapshots(cluster.agents()::catalog);
+    unsure.forEach(volume -> recover(volume, heard, saved, era));
   }
 
   private Map<NodeId, Testimony> ask() {
@@ -87,10 +88,12 @@ public final class RecordRecovery {
 
   /** Reconciles one record now, if every replica that may be newer responds. */
   public void recover(Versioned<VolumeRecord> volume) {
-    recover(volume, ask(), cluster.clock().age().era());
+    recover(
+        volume, ask(), new SavedSnapshots(cluster.agents()::catalog), cluster.clock().age().era());
   }
 
-  private void recover(Versioned<VolumeRecord> volume, Map<NodeId, Testimony> heard, int era) {
+  private void recover(
+      Versioned<VolumeRecord> volume, Map<NodeId, Testimony> heard, SavedSnapshots saved, int era) {
     VolumeRecord record = volume.value();
     if (record.operations().deleting().isPresent()) {
       cluster.volumes().swap(volume, record.withEra(era));
@@ -100,7 +103,7 @@ public final class RecordRecovery {
     switch (MembershipRecovery.recover(record.membership(), about)) {
       case Missing missing -> problems.put(record.id(), describe(record, missing.replicas()));
       case Known known -> {
-        VolumeRecord next = corrected(record, known, about.copies(), era);
+        VolumeRecord next = saved.named(corrected(record, known, about.copies(), era));
         if (cluster.volumes().swap(volume, next).isPresent()) {
           problems.remove(record.id());
           log.info(

@@ -1,5 +1,6 @@
 package io.ashlar.controller.state;
 
+import io.ashlar.controller.state.internal.RecoveredSnapshots;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRecovery.Copy;
@@ -114,7 +115,7 @@ public final class RecordRecovered {
   private static VolumeSnapshot nameless(VolumeRecord old, int number, long nowMillis) {
     return new VolumeSnapshot(
         number,
-        "recovered-" + number,
+        RecoveredSnapshots.name(number),
         old.spec().sizeBytes(),
         nowMillis,
         old.format(),

@@ -89,3 +89,4 @@ components:
         sizeBytes: {type: integer, description: Of the volume at that time.}
         created: {type: string, format: date-time, description: When it was asked for.}
         group: {type: string, description: Of the snapshots that are of the same moment; missing if there are none.}
+        recovered: {type: boolean, description: "True if it lost its name in a metadata recovery, else missing. Its creation time is that of the recovery."}

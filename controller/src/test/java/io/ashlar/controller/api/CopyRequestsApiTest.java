@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Requests for backups, restores and imports that must not succeed with the wrong data. */
 final class CopyRequestsApiTest {
-  private static final String VOLUME = "'sizeBytes':33554432,'parameters':{'ashlar.io/replicas':'0'";
+  private static final String VOLUME =
+      "'sizeBytes':33554432,'parameters':{'ashlar.io/replicas':'0'";
   private static final String XFS_512 = "XFSB" + "\0".repeat(98) + "\2\0";
 
   @TempDir static Path folder;
@@ -75,7 +76,8 @@ final class CopyRequestsApiTest {
   @Test
   void aFinishedGroupGetsNoNewMember() throws Exception {
     backUp("{'name':'g','target':'t','volumes':['a','b']}");
-    assertThat(ask("POST", "/backups", "{'name':'g','target':'t','volumes':['a','c']}").text("detail"))
+    assertThat(
+            ask("POST", "/backups", "{'name':'g','target':'t','volumes':['a','c']}").text("detail"))
         .contains("another set of volumes");
   }
 
@@ -109,14 +111,18 @@ final class CopyRequestsApiTest {
 
   @Test
   void theFirstChunkSetsTheSectorSize() throws Exception {
-    ok("/imports", "{'name':'xfs','token':'2','fileSystem':'xfs','sizeBytes':536870912,'parameters':{'ashlar.io/replicas':'0'}}");
+    ok(
+        "/imports",
+        "{'name':'xfs','token':'2','fileSystem':'xfs','sizeBytes':536870912,'parameters':{'ashlar.io/replicas':'0'}}");
     assertThat(upload("xfs", "", XFS_512).status()).isNotEqualTo(400);
     await(() -> api.get("/volumes/xfs").body().toString().contains("sector-size\":\"512\""));
   }
 
   @Test
   void aConflictingSectorSizeIsRefused() throws Exception {
-    ok("/imports", "{'name':'big','token':'3',%s,'ashlar.io/sector-size':'4096'}}".formatted(VOLUME));
+    ok(
+        "/imports",
+        "{'name':'big','token':'3',%s,'ashlar.io/sector-size':'4096'}}".formatted(VOLUME));
     Answer refused = upload("big", "", XFS_512);
     assertThat(refused.status()).isEqualTo(400);
     assertThat(refused.text("detail")).contains("XFS with 512-byte sectors");

@@ -1,0 +1,2 @@
+/** Pure rules about records that other packages of the controller share. Unsupported API. */
+package io.ashlar.controller.state.internal;
