@@ -9,6 +9,8 @@ const STATES: Record<Volume["state"], Condition> = {
   Blocked: { label: "Blocked", tone: "critical" },
   OutOfSpace: { label: "Out of space", tone: "critical" },
   Degraded: { label: "Degraded", tone: "warning" },
+  CorruptBlocks: { label: "Corrupt blocks", tone: "warning" },
+  Unverified: { label: "Unverified", tone: "warning" },
   Fencing: { label: "Fencing", tone: "warning" },
   Creating: { label: "Creating", tone: "busy" },
   Deleting: { label: "Deleting", tone: "busy" },

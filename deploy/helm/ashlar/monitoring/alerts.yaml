@@ -48,9 +48,29 @@ groups:
         annotations:
           summary: A volume has lost data
           description: >-
-            Some blocks of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
-            have no intact replica.
-          runbook_url: docs/guides/troubleshooting.md#blocks-are-lost
+            Volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
+            has lost every in-sync replica, or some of its blocks have no intact replica.
+          runbook_url: docs/guides/troubleshooting.md#data-is-lost
+      - alert: AshlarVolumeCorrupt
+        expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="CorruptBlocks"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Corrupt blocks are not being repaired
+          description: >-
+            A replica of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
+            has corrupt blocks that no other replica has repaired.
+          runbook_url: docs/guides/troubleshooting.md#a-disk-fails-or-corrupts-data
+      - alert: AshlarVolumeUnverified
+        expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="Unverified"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The state of a replica is unknown
+          description: >-
+            A node with a replica of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
+            sends heartbeats, but does not report its replicas.
+          runbook_url: docs/guides/troubleshooting.md#a-volume-is-unverified
       - alert: AshlarVolumeDeadMount
         expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="DeadMount"})
         for: 5m

@@ -7,6 +7,8 @@ import io.ashlar.controller.failover.PodFailover;
 import io.ashlar.controller.health.HealthMonitor;
 import io.ashlar.controller.health.PoolWarnings;
 import io.ashlar.controller.health.RolloutGate;
+import io.ashlar.controller.internal.observe.LossRecorder;
+import io.ashlar.controller.internal.observe.ReplicaSurvey;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.reconcile.Cluster;
@@ -75,13 +77,21 @@ final class Supervision {
   /** The work of every controller. */
   void observe(Periodic periodic) {
     periodic.every(TICK, "node-records", cluster.nodes()::readScheduling);
+    ReconcileLoop surveys = new ReconcileLoop("replica-survey", new ReplicaSurvey(cluster)::step);
+    cluster.nodes().observations().onDue(node -> surveys.kick(node.value()));
+    periodic.onClose(surveys::close);
     periodic.every(TICK, "rollout-gate", rollouts::step);
     detector.ifPresent(it -> periodic.every(TICK, "node-loss", it::step));
   }
 
   /** The work of one term as the leader. */
   void lead(Periodic term) {
-    term.every(TICK, "health", new HealthMonitor(cluster, events, status)::step);
+    HealthMonitor health = new HealthMonitor(cluster, events, status, clock);
+    term.onClose(health::close);
+    term.every(TICK, "health", health::step);
+    LossRecorder losses = new LossRecorder(cluster, clock);
+    term.onClose(losses::close);
+    term.every(TICK, "data-loss", losses::step);
     term.every(
         TICK.multipliedBy(5), "rebalance", new Rebalancer(cluster, events, clock, rebalance)::step);
     term.every(

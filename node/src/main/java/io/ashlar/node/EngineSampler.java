@@ -27,8 +27,12 @@ final class EngineSampler {
     this.metrics = metrics;
   }
 
-  void start(NodeDisks disks, ReplicaHost replicas, PerLoop<Coordinators> coordinators) {
-    schedule(disks, replicas, coordinators);
+  void start(
+      NodeDisks disks,
+      ReplicaHost replicas,
+      PerLoop<Coordinators> coordinators,
+      Runnable inventory) {
+    schedule(disks, replicas, coordinators, inventory);
     metrics.pool(POOL, () -> space.totalBytes(), () -> space.freeBytes());
   }
 
@@ -53,18 +57,23 @@ final class EngineSampler {
     diskFailed = disks.pool().failed() && !computeOnly;
   }
 
-  private void schedule(NodeDisks disks, ReplicaHost replicas, PerLoop<Coordinators> coordinators) {
+  private void schedule(
+      NodeDisks disks,
+      ReplicaHost replicas,
+      PerLoop<Coordinators> coordinators,
+      Runnable inventory) {
     loop.after(
         TimeUnit.SECONDS.toNanos(1),
         () -> {
           samplePool(disks);
+          inventory.run();
           disks.observe(metrics);
           metrics.observe(disks.pool().replicas());
           metrics.observeResyncs(replicas.resyncBudget());
           for (Coordinators each : coordinators.all()) {
             each.loop().execute(() -> each.all().forEach(this::sample));
           }
-          schedule(disks, replicas, coordinators);
+          schedule(disks, replicas, coordinators, inventory);
         });
   }
 

@@ -207,6 +207,8 @@ final class NodeDaemon implements AutoCloseable {
     this.catalog = new CatalogService(disks, loop);
     this.backups =
         new BackupAgentService(new DataMover(loop, replicas, coordinators, controller, keySources));
+    NodeAgentService agentService =
+        new NodeAgentService(loop, replicas, coordinators, attachments::resized, clock::nanos);
     this.agent =
         controlPlane
             .agentServer(agentLoops, tls)
@@ -226,13 +228,13 @@ final class NodeDaemon implements AutoCloseable {
             .addService(nodeService.pageCacheService())
             .addService(new ShareAgentService(shares))
             .addService(backups)
-            .addService(
-                new NodeAgentService(
-                    loop, replicas, coordinators, attachments::resized, clock::nanos))
+            .addService(agentService)
             .build()
             .start();
     serveNbd();
     onLoop(() -> sampler.samplePool(disks));
+    onLoop(agentService::sampleInventory);
+    status.announceInventory(agentService::inventoryVersion);
     controller.reportNow();
     makeSocketFolder();
     this.csi =
@@ -241,7 +243,7 @@ final class NodeDaemon implements AutoCloseable {
                 List.of(new IdentityService(VERSION, () -> ready), sharedService),
                 new CallInterceptor(new StatusMapper(), metrics::csiCall))
             .start();
-    sampler.start(disks, replicas, coordinators);
+    sampler.start(disks, replicas, coordinators, agentService::sampleInventory);
     metrics.node(level::current);
     this.http =
         new HttpEndpoint(

@@ -11,6 +11,12 @@ import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.store.ReplicaStore;
+import io.ashlar.store.ReplicaStore.Callback;
+import io.ashlar.store.ReplicaStore.ExtentVersions;
+import io.ashlar.store.ReplicaStore.ExtentsCallback;
+import io.ashlar.store.ReplicaStore.ReadCallback;
+import io.ashlar.store.ReplicaStore.Result;
+import io.ashlar.store.ReplicaStore.TailCallback;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -228,6 +234,11 @@ final class ClonedStore implements ReplicaStore {
   @Override
   public boolean isComplete() {
     return own.isComplete() && (filled() || sourceState() != SourceState.GONE);
+  }
+
+  @Override
+  public List<Long> corruptBlocks() {
+    return own.corruptBlocks();
   }
 
   @Override

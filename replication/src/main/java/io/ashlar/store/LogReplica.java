@@ -323,6 +323,11 @@ public final class LogReplica implements ReplicaStore {
   }
 
   @Override
+  public List<Long> corruptBlocks() {
+    return state.corruptBlocks();
+  }
+
+  @Override
   public OptionalLong damagedExtent() {
     return state.repairQueue().take();
   }

@@ -136,6 +136,15 @@ public interface ReplicaStore {
    */
   OptionalLong damagedExtent();
 
+  /**
+   * The addresses of blocks that a read or the scrubber found corrupt, ascending and bounded in
+   * number. A block is listed until it is read intact, which needs no caller while {@link
+   * #damagedExtent} is polled. Not persistent.
+   */
+  default List<Long> corruptBlocks() {
+    return List.of();
+  }
+
   /** Makes everything applied before this call durable. Concurrent calls share syncs. */
   void sync(Callback done);
 

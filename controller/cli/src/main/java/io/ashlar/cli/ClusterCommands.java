@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
     name = "cluster",
     mixinStandardHelpOptions = true,
     description = "The cluster as a whole.",
-    subcommands = {ClusterCommands.Get.class, ClusterRecover.class})
+    subcommands = {ClusterCommands.Get.class, ClusterRecover.class, ClusterDiscard.class})
 final class ClusterCommands {
   @Command(
       name = "get",

@@ -142,7 +142,7 @@ final class ClusterRecover extends Verb {
         .filter(it -> List.of(states).contains(it.path("state").asText()));
   }
 
-  private static String query(String name, List<String> values) {
+  static String query(String name, List<String> values) {
     return values.stream()
         .map(value -> "&" + name + "=" + Api.part(value))
         .collect(Collectors.joining());

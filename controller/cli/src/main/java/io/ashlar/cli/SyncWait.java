@@ -8,7 +8,7 @@ import java.util.Set;
 /** Waits until all copies of a volume are in sync, and shows how far that is. */
 final class SyncWait {
   /** The states in which all replicas are in sync. */
-  private static final Set<String> IN_SYNC = Set.of("Healthy", "OutOfSpace", "DataLost");
+  private static final Set<String> IN_SYNC = Set.of("Healthy", "OutOfSpace", "CorruptBlocks");
 
   private final Api api;
   private final PrintWriter notes;
@@ -22,7 +22,7 @@ final class SyncWait {
   JsonNode until(JsonNode volume) throws Failure, InterruptedException {
     JsonNode now = volume;
     try (ProgressLine progress = new ProgressLine(notes)) {
-      while (!IN_SYNC.contains(now.path("state").asText())) {
+      while (!isInSync(now)) {
         progress.show(line(now));
         api.pauseUnlessOver(now.path("message").asText());
         now = api.get(VolumeCommands.path(volume.path("id").asText()));
@@ -30,6 +30,12 @@ final class SyncWait {
       }
     }
     return now;
+  }
+
+  private static boolean isInSync(JsonNode volume) {
+    String state = volume.path("state").asText();
+    return IN_SYNC.contains(state)
+        || (state.equals("DataLost") && VolumeView.inSync(volume) >= VolumeView.copies(volume));
   }
 
   /** Copies that are in sync fill their part of the bar; a resync fills a part of its own. */

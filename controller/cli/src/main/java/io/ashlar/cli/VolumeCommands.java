@@ -24,6 +24,7 @@ import picocli.CommandLine.Option;
       VolumeRollback.class,
       VolumeCancelRollback.class,
       VolumePromote.class,
+      VolumeAcknowledgeLoss.class,
       VolumeAttach.class,
       VolumeDetach.class,
       VolumeMount.class,

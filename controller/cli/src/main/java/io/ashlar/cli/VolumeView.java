@@ -127,6 +127,7 @@ final class VolumeView implements View {
     String state =
         copy.path("state").asText()
             + (isReachable(copy) ? "" : ", unreachable")
+            + (copy.has("problem") ? ", " + copy.path("problem").asText() : "")
             + (copy.path("leaving").asBoolean() ? ", leaving" : "");
     return resync.isMissingNode()
         ? state

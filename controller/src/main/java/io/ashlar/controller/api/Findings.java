@@ -2,6 +2,7 @@ package io.ashlar.controller.api;
 
 import io.ashlar.control.v1.Disk;
 import io.ashlar.controller.api.Finding.Severity;
+import io.ashlar.controller.internal.observe.UnrecordedReplicas;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.store.UnreadableRecordException;
@@ -57,6 +58,22 @@ final class Findings {
               "ashlar cluster get"));
     }
     return findings;
+  }
+
+  static Optional<Finding> ofUnrecorded(UnrecordedReplicas found) {
+    return found.volumes() == 0
+        ? Optional.empty()
+        : Optional.of(
+            new Finding(
+                Severity.WARNING,
+                "UnrecordedReplicas",
+                "The disks hold %d MiB in replicas of %s that the metadata store does not know."
+                    .formatted(
+                        Math.ceilDiv(found.bytes(), 1 << 20),
+                        found.volumes() == 1 ? "1 volume" : found.volumes() + " volumes"),
+                "They are from an earlier installation, or metadata was lost. If the data is not"
+                    + " wanted, 'ashlar cluster discard' frees the space. To get the volumes back:",
+                "ashlar cluster recover"));
   }
 
   static List<Finding> ofNode(NodeStatus node, boolean hasVolumes) {

@@ -32,6 +32,8 @@ record RecoveryResource(ApiContext context) implements Resource {
         new Resource.Route(
             HandlerType.POST, "/recovery", "the recovery did not finish", this::apply),
         new Resource.Route(
+            HandlerType.POST, "/recovery/discard", "nothing was discarded", this::discard),
+        new Resource.Route(
             HandlerType.GET,
             "/recovery/manifests",
             "the manifests were not generated",
@@ -68,6 +70,15 @@ record RecoveryResource(ApiContext context) implements Resource {
     Requests.requireOnly(exchange, Set.of());
     Json.answer(
         exchange, 200, Json.TYPE, recovery().apply(Json.read(exchange, Request.class).scope()));
+  }
+
+  private record Discard(List<String> volumes) {}
+
+  private void discard(Context exchange) {
+    Requests.requireOnly(exchange, Set.of());
+    Set<String> ids =
+        new Request(null, Json.read(exchange, Discard.class).volumes()).scope().volumes();
+    Json.answer(exchange, 200, Json.TYPE, new Discard(recovery().discard(ids)));
   }
 
   private void manifests(Context exchange) {

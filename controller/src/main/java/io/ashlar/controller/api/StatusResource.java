@@ -1,6 +1,7 @@
 package io.ashlar.controller.api;
 
 import io.ashlar.controller.api.Finding.Severity;
+import io.ashlar.controller.internal.observe.UnrecordedReplicas;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.PoolState;
@@ -79,7 +80,7 @@ record StatusResource(ApiContext context) implements Resource {
             it ->
                 new VolumeFindings.Volume(
                     new Finding.Subject(it.id().value(), lookup.displayName(it)),
-                    cluster.health().of(it),
+                    cluster.health().assess(it),
                     !cluster.nodes().haveSpoken() || cluster.isSure(it)))
         .toList();
   }
@@ -101,6 +102,7 @@ record StatusResource(ApiContext context) implements Resource {
               Findings.ofFrontEnd(node, stats.getFrontEndWarning()).ifPresent(all::add);
             });
     all.addAll(VolumeFindings.of(volumes));
+    Findings.ofUnrecorded(UnrecordedReplicas.of(cluster)).ifPresent(all::add);
     all.sort(Comparator.comparing(Finding::severity));
     return all;
   }
@@ -112,15 +114,25 @@ record StatusResource(ApiContext context) implements Resource {
     if (worst == Severity.CRITICAL) {
       return "Some data cannot be read or written.";
     }
-    if (!context.cluster().nodes().isLivenessKnown()) {
+    if (!context.cluster().nodes().isLivenessKnown()
+        || volumes.stream().anyMatch(it -> it.health().has(VolumeFault.Kind.UNVERIFIED))) {
       return "The state of the replicas is not known yet.";
     }
     if (volumes.stream().anyMatch(it -> it.health().available() < it.health().copies())) {
       return "No data is lost, but redundancy is reduced.";
     }
-    return volumes.isEmpty()
+    if (volumes.stream().anyMatch(it -> it.health().has(VolumeFault.Kind.CORRUPT_BLOCKS))) {
+      return "Some replicas have corrupt blocks, which are being repaired.";
+    }
+    if (volumes.stream().anyMatch(it -> it.assessed().loss().acknowledged())) {
+      return "All replicas are in sync, but some blocks were lost.";
+    }
+    if (!volumes.isEmpty()) {
+      return "Data is safe: all replicas are in sync.";
+    }
+    return UnrecordedReplicas.of(context.cluster()).volumes() == 0
         ? "There are no volumes yet."
-        : "Data is safe: all replicas are in sync.";
+        : "The disks hold volumes that have no record.";
   }
 
   private static Capacity capacity(List<NodeStatus> nodes, List<VolumeRecord> volumes) {

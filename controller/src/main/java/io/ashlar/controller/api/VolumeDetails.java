@@ -3,11 +3,14 @@ package io.ashlar.controller.api;
 import com.google.common.base.Suppliers;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.control.v1.ReplicaUsage;
+import io.ashlar.controller.internal.health.Observations;
+import io.ashlar.controller.internal.health.Presence;
 import io.ashlar.controller.nodes.NodeAgents;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.telemetry.NodeStats;
+import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +43,19 @@ final class VolumeDetails {
 
   HealthReport health(VolumeRecord volume) {
     return context.cluster().health().of(volume);
+  }
+
+  boolean isDefective(Member member) {
+    return context.cluster().health().isDefective(member);
+  }
+
+  Optional<String> replicaProblem(VolumeRecord volume, Member member) {
+    Observations observations = context.cluster().nodes().observations();
+    Presence presence = observations.presence(member);
+    long corrupt = observations.corruption(member.node(), volume.id()).count();
+    return presence.isDefect()
+        ? Optional.of(presence.text())
+        : Optional.of("corrupt blocks: " + corrupt).filter(_ -> corrupt > 0);
   }
 
   Optional<ClaimJson> claim(VolumeRecord volume) {

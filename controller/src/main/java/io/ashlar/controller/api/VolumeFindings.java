@@ -1,6 +1,7 @@
 package io.ashlar.controller.api;
 
 import io.ashlar.controller.api.Finding.Severity;
+import io.ashlar.controller.internal.health.VolumeHealth;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeSummary.State;
@@ -20,9 +21,20 @@ final class VolumeFindings {
   /**
    * @param verified false while the record may predate a restore of the metadata store
    */
-  record Volume(Finding.Subject subject, HealthReport health, boolean verified) {}
+  record Volume(Finding.Subject subject, VolumeHealth assessed, boolean verified) {
+    HealthReport health() {
+      return assessed.report();
+    }
 
-  /** In {@code command}, VOLUME stands for the first volume that matches. */
+    boolean lostAllReplicas() {
+      return !assessed.loss().replicas().isEmpty();
+    }
+  }
+
+  /**
+   * In {@code command}, VOLUME stands for the first volume that matches, and NODE for its
+   * promotable replica.
+   */
   private record Rule(
       Severity severity,
       String code,
@@ -37,9 +49,26 @@ final class VolumeFindings {
           new Rule(
               Severity.CRITICAL,
               "DataLost",
+              it -> it.lostAllReplicas() && it.assessed().promotable().isPresent(),
+              "lost every in-sync replica; an outdated one survives",
+              "Bring back the missing disks. If they are gone, detach the volume and promote the"
+                  + " outdated replica, which loses the newer writes:",
+              "ashlar volume promote VOLUME NODE"),
+          new Rule(
+              Severity.CRITICAL,
+              "DataLost",
+              Volume::lostAllReplicas,
+              "lost every in-sync replica",
+              "Bring back the missing disks or nodes. Otherwise restore from a backup and delete"
+                  + " the volume.",
+              INSPECT),
+          new Rule(
+              Severity.CRITICAL,
+              "DataLost",
               it -> it.health().has(VolumeFault.Kind.DATA_LOST),
-              "lost data",
-              "Bring back any absent replica. Otherwise restore from a backup.",
+              "lost data in blocks that no replica has intact",
+              "Bring back any absent replica. Otherwise restore from a backup, overwrite the"
+                  + " blocks, or accept the loss with 'ashlar volume acknowledge-loss'.",
               INSPECT),
           new Rule(
               Severity.CRITICAL,
@@ -86,6 +115,22 @@ final class VolumeFindings {
               INSPECT),
           new Rule(
               Severity.WARNING,
+              "ResyncStalled",
+              it -> it.health().impaired() && it.assessed().resyncStalled(),
+              "a resync that has made no progress for five minutes",
+              "Check the disks, free space and log of the target node, and the network to it."
+                  + " Draining that node rebuilds the replica elsewhere.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
+              "ReplicaMissing",
+              it -> it.health().has(VolumeFault.Kind.REPLICA_MISSING),
+              "a replica that is missing from its node",
+              "It is rebuilt from another replica if a node has space. Check the node for an absent"
+                  + " or failed disk.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
               "VolumeResyncing",
               it -> it.health().impaired() && !it.health().resyncing().isEmpty(),
               "a replica that is resyncing",
@@ -106,6 +151,29 @@ final class VolumeFindings {
               "fewer replicas than requested",
               "Each replica needs its own eligible node with free space. Add or uncordon a node, or"
                   + " lower 'replicas'.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
+              "CorruptBlocks",
+              it -> it.health().has(VolumeFault.Kind.CORRUPT_BLOCKS),
+              "corrupt blocks on a replica",
+              "They are repaired from the other replicas. If this persists or recurs, replace the"
+                  + " disk.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
+              "ReplicasUnverified",
+              it -> it.health().has(VolumeFault.Kind.UNVERIFIED),
+              "a replica that its node has not reported",
+              "This is normal while a node daemon starts. Otherwise check its log, and that the"
+                  + " controller can reach its agent port.",
+              INSPECT),
+          new Rule(
+              Severity.INFO,
+              "LossAcknowledged",
+              it -> it.assessed().loss().acknowledged(),
+              "lost blocks whose loss was acknowledged",
+              "Reading them fails until they are overwritten.",
               INSPECT),
           new Rule(
               Severity.INFO,
@@ -132,20 +200,28 @@ final class VolumeFindings {
   }
 
   private static Finding finding(Rule rule, List<Volume> volumes) {
-    List<Finding.Subject> listed =
+    List<Volume> listed =
         volumes.stream()
-            .map(Volume::subject)
-            .sorted(Comparator.comparing(Finding.Subject::name))
+            .sorted(Comparator.comparing(it -> it.subject().name()))
             .limit(LISTED_MAX)
             .toList();
+    Volume first = listed.getFirst();
     String subject = volumes.size() == 1 ? "1 volume has " : volumes.size() + " volumes have ";
     return new Finding(
         rule.severity(),
         rule.code(),
         subject + rule.problem() + ".",
         rule.remedy(),
-        rule.command().replace("VOLUME", shellWord(listed.getFirst())),
-        listed,
+        Stream.of(rule.command().split(" "))
+            .map(
+                word ->
+                    switch (word) {
+                      case "VOLUME" -> shellWord(first.subject());
+                      case "NODE" -> first.assessed().promotable().orElseThrow().value();
+                      default -> word;
+                    })
+            .collect(Collectors.joining(" ")),
+        listed.stream().map(Volume::subject).toList(),
         volumes.size());
   }
 

@@ -12,9 +12,11 @@ import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.VolumeSummary;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.ReplicaState;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -65,7 +67,13 @@ record VolumeJson(
    * @param resync null if it is not being brought in sync, or that is not known
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record Copy(String node, String state, boolean reachable, Boolean leaving, Progress resync) {}
+  record Copy(
+      String node,
+      String state,
+      boolean reachable,
+      Boolean leaving,
+      Progress resync,
+      String problem) {}
 
   record ShareJson(List<String> clients, boolean serving) {
     private static ShareJson of(VolumeRecord record) {
@@ -115,13 +123,15 @@ record VolumeJson(
                     .or(() -> RecoveredRollback.obstacle(record))
                     .map(it -> "The volume cannot be attached: " + it + ".")
                     .stream(),
-                spec.warnings().stream())
+                Stream.concat(acknowledgedLoss(record).stream(), spec.warnings().stream()))
             .toList(),
         summary.node().map(NodeId::value).orElse(null),
         record.membership().rollback() == 0
             ? null
             : SnapshotIds.of(record.id(), record.membership().rollback()),
-        record.replicas().stream().map(member -> copy(member, health, resyncs)).toList(),
+        record.replicas().stream()
+            .map(member -> copy(record, member, details, health, resyncs))
+            .toList(),
         spec.copiesToWrite(),
         health.faults().stream().map(it -> new Fault(it.kind().reason(), it.detail())).toList(),
         details.claim(record).orElse(null),
@@ -132,21 +142,35 @@ record VolumeJson(
         record.shared() ? ShareJson.of(record) : null);
   }
 
+  private static Optional<String> acknowledgedLoss(VolumeRecord record) {
+    return record
+        .loss()
+        .filter(DataLoss::acknowledged)
+        .map(loss -> "Acknowledged loss: " + loss.describeBlocks() + ".");
+  }
+
   static String fileSystem(VolumeRecord record) {
     VolumeUse use = record.spec().uses().getFirst();
     return use.block() ? RAW : use.fsType();
   }
 
-  private static Copy copy(Member member, HealthReport health, List<Resync> resyncs) {
+  private static Copy copy(
+      VolumeRecord record,
+      Member member,
+      VolumeDetails details,
+      HealthReport health,
+      List<Resync> resyncs) {
+    ReplicaState state = details.isDefective(member) ? ReplicaState.FAILED : member.state();
     return new Copy(
         member.node().value(),
-        member.state().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+        state.name().toLowerCase(Locale.ROOT).replace('_', '-'),
         !health.unreachable().contains(member.node()),
         member.leaving() ? true : null,
         resyncs.stream()
             .filter(resync -> resync.replica() == member.replica() && !member.inSync())
             .findFirst()
             .map(Progress::of)
-            .orElse(null));
+            .orElse(null),
+        details.replicaProblem(record, member).orElse(null));
   }
 }

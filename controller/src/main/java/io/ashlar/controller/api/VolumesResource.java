@@ -1,6 +1,7 @@
 package io.ashlar.controller.api;
 
 import io.ashlar.controller.api.Problems.StaleException;
+import io.ashlar.controller.api.Resource.Route;
 import io.ashlar.controller.api.VolumeRequests.NewVolume;
 import io.ashlar.controller.api.VolumeRequests.VolumeChange;
 import io.ashlar.controller.csi.Pages;
@@ -41,7 +42,11 @@ final class VolumesResource implements Resource {
       Stream.concat(
               Arrays.stream(VolumeSummary.State.values()).map(VolumeSummary.State::text),
               Stream.of(
-                  VolumeFault.Kind.OUT_OF_SPACE.reason(), VolumeFault.Kind.DATA_LOST.reason()))
+                      VolumeFault.Kind.OUT_OF_SPACE,
+                      VolumeFault.Kind.DATA_LOST,
+                      VolumeFault.Kind.CORRUPT_BLOCKS,
+                      VolumeFault.Kind.UNVERIFIED)
+                  .map(VolumeFault.Kind::reason))
           .toList();
 
   private final ApiContext context;
@@ -82,6 +87,11 @@ final class VolumesResource implements Resource {
             "/volumes/{volume}/cancel-rollback",
             "the rollback was not cancelled",
             this::cancelRollback),
+        new Route(
+            HandlerType.POST,
+            "/volumes/{volume}/acknowledge-loss",
+            "the loss was not acknowledged",
+            this::acknowledgeLoss),
         new Route(
             HandlerType.DELETE, "/volumes/{volume}", "the volume was not deleted", this::delete));
   }
@@ -172,6 +182,12 @@ final class VolumesResource implements Resource {
     boolean force = Boolean.TRUE.equals(Json.read(exchange, Cancellation.class).force());
     unlessStale(
         volumeId, () -> changes.cancelRollback(volumeId, force, Requests.revision(exchange)));
+    answer(exchange, volumeId);
+  }
+
+  private void acknowledgeLoss(Context exchange) {
+    String volumeId = id(exchange);
+    unlessStale(volumeId, () -> changes.acknowledgeLoss(volumeId, Requests.revision(exchange)));
     answer(exchange, volumeId);
   }
 

@@ -1,11 +1,14 @@
 package io.ashlar.controller.csi;
 
+import io.ashlar.controller.internal.health.Presence;
+import io.ashlar.controller.internal.observe.ReplicaSurvey;
 import io.ashlar.controller.reconcile.RecordRecovery;
 import io.ashlar.controller.state.Operations.Expanding;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.ControllerExpandVolumeRequest;
@@ -155,8 +158,31 @@ public final class VolumeChanges {
       new RecordRecovery(work.cluster()).choose(old.get(), node);
       return;
     }
-    var _ = work.require(volumeId);
+    ReplicaSurvey survey = new ReplicaSurvey(work.cluster());
+    // A disk may have returned since the last report, and with it the newer data.
+    work.require(volumeId).value().replicas().forEach(member -> survey.survey(member.node()));
     var _ = work.update(volumeId, atRevision, record -> promoted(record, node, userIsGone));
+  }
+
+  /** Accepts the loss of the blocks that are known to be lost. Idempotent. */
+  public void acknowledgeLoss(String volumeId, OptionalLong atRevision) {
+    var _ = work.require(volumeId);
+    var _ = work.update(volumeId, atRevision, this::acknowledged);
+  }
+
+  private VolumeRecord acknowledged(VolumeRecord record) {
+    DataLoss loss = work.cluster().health().assess(record).loss();
+    if (!loss.replicas().isEmpty()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "volume %s has no in-sync replica: bring one back, promote an outdated one, or delete the"
+              + " volume",
+          record.id());
+    }
+    if (!loss.hasLostBlocks()) {
+      throw new RefusedException(Kind.WRONG_STATE, "volume %s has no known loss", record.id());
+    }
+    return record.withLoss(loss.withBlocksAcknowledged());
   }
 
   private VolumeRecord promoted(VolumeRecord record, NodeId node, boolean userIsGone) {
@@ -168,14 +194,14 @@ public final class VolumeChanges {
                 () ->
                     new RefusedException(
                         Kind.NOT_FOUND, "volume %s has no copy on %s", record.id(), node));
-    if (chosen.inSync()) {
+    if (chosen.inSync() && !work.cluster().health().isDefective(chosen)) {
       return record;
     }
     String obstacle = obstacle(record, chosen, userIsGone);
     if (!obstacle.isEmpty()) {
       throw new RefusedException(
           Kind.WRONG_STATE,
-          "the copy of volume %s on %s does not become the volume: %s",
+          "the replica of volume %s on %s cannot be promoted: %s",
           record.id(),
           node,
           obstacle);
@@ -185,15 +211,20 @@ public final class VolumeChanges {
   }
 
   private String obstacle(VolumeRecord record, Member chosen, boolean userIsGone) {
+    Presence presence = work.cluster().nodes().observations().presence(chosen);
+    if (presence.isDefect()) {
+      return "it is " + presence.text();
+    }
     if (chosen.state() != ReplicaState.OUTDATED) {
-      return "it is a part of one only, " + chosen.state();
+      return "it is incomplete (" + chosen.state() + ")";
     }
     Optional<Member> better =
         record.membership().members().stream()
             .filter(member -> member.inSync() && isReachable(member))
+            .filter(member -> !work.cluster().health().isDefective(member))
             .findFirst();
     if (better.isPresent()) {
-      return "the one on " + better.get().node() + " is in sync, and there";
+      return "the replica on " + better.get().node() + " is in sync and reachable";
     }
     if (record.membership().attachment().isPresent()) {
       return "it is attached to " + record.membership().attachment().get().node() + ": detach it";

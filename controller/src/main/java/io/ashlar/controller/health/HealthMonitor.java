@@ -1,64 +1,75 @@
 package io.ashlar.controller.health;
 
+import io.ashlar.controller.internal.health.VolumeHealth;
+import io.ashlar.controller.internal.observe.ChangedVolumes;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
-import io.ashlar.controller.reconcile.ScanSkipper;
 import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSummary.State;
-import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.env.Clock;
 import io.ashlar.model.VolumeId;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /** Publishes changes of volume health as events and status. Runs on the leader, in one thread. */
-public final class HealthMonitor {
+public final class HealthMonitor implements AutoCloseable {
   private final Cluster cluster;
   private final Events events;
-  private final ScanSkipper skipper;
+  private final ChangedVolumes changes;
   private final BiConsumer<String, HealthReport> status;
-  private Map<VolumeId, HealthReport> reported = Map.of();
+  private final Map<String, Reported> reported = new HashMap<>();
+
+  /** A name can be reused by a new volume. */
+  private record Reported(VolumeId volume, HealthReport health) {}
 
   /**
-   * @param status called with every volume's key at every scan; rewrites a status that is outdated
+   * @param status called with the key of each volume that may have changed; rewrites a status that
+   *     is outdated
    */
   public HealthMonitor(Cluster cluster, Events events, BiConsumer<String, HealthReport> status) {
+    this(cluster, events, status, System::nanoTime);
+  }
+
+  public HealthMonitor(
+      Cluster cluster, Events events, BiConsumer<String, HealthReport> status, Clock clock) {
     this.cluster = cluster;
     this.events = events;
-    this.skipper = new ScanSkipper(cluster, System::nanoTime);
+    this.changes = new ChangedVolumes(cluster, clock);
     this.status = status;
   }
 
   public void step() {
     if (cluster.nodes().isLivenessKnown()) {
-      skipper.run(this::scan);
+      changes.forEach(
+          (key, record) ->
+              record.ifPresentOrElse(it -> publish(key, it), () -> reported.remove(key)));
     }
   }
 
-  private boolean scan(List<Versioned<VolumeRecord>> volumes) {
-    Map<VolumeId, HealthReport> next = new HashMap<>();
-    Map<String, HealthReport> byKey = new LinkedHashMap<>();
-    for (Versioned<VolumeRecord> volume : volumes) {
-      VolumeRecord record = volume.value();
-      HealthReport now = cluster.health().of(record);
-      Optional<HealthReport> before = Optional.ofNullable(reported.get(record.id()));
-      byKey.put(volume.key(), now);
-      if (!record.visible() || now.state() == State.FENCING) {
-        before.ifPresent(old -> next.put(record.id(), old));
-        continue;
-      }
-      next.put(record.id(), now);
-      if (!before.equals(Optional.of(now))) {
-        HealthTransitions.between(before, now)
-            .forEach(notice -> events.volume(record.id(), notice));
-      }
+  private void publish(String key, VolumeRecord record) {
+    VolumeHealth health = cluster.health().assess(record);
+    HealthReport now = health.report();
+    boolean lost = now.has(VolumeFault.Kind.DATA_LOST);
+    if (health.awaitingReports() && !lost && !now.impaired()) {
+      return; // every restart of a daemon would raise two events for each of its volumes
     }
-    reported = next;
-    byKey.forEach(status); // last: a failure here must not repeat events
-    return true;
+    if (record.visible() && (lost || now.state() != State.FENCING)) {
+      Optional<HealthReport> before =
+          Optional.ofNullable(reported.put(key, new Reported(record.id(), now)))
+              .filter(old -> old.volume.equals(record.id()))
+              .map(Reported::health);
+      HealthTransitions.between(before, now, health.awaitingReports())
+          .forEach(notice -> events.volume(record.id(), notice));
+    }
+    status.accept(key, now); // last: a failure here must not repeat events
+  }
+
+  @Override
+  public void close() {
+    changes.close();
   }
 }

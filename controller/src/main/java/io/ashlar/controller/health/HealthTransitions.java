@@ -4,10 +4,12 @@ import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Events.Notice;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.VolumeFault;
+import io.ashlar.controller.state.VolumeFault.Kind;
 import io.ashlar.controller.state.VolumeSummary.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The events that a change of a volume's health deserves. Pure. */
 final class HealthTransitions {
@@ -15,8 +17,10 @@ final class HealthTransitions {
 
   /**
    * @param before empty if the volume was healthy or unknown
+   * @param awaitingReports an unverified replica is expected, and no news
    */
-  static List<Notice> between(Optional<HealthReport> before, HealthReport now) {
+  static List<Notice> between(
+      Optional<HealthReport> before, HealthReport now, boolean awaitingReports) {
     List<Notice> notices = new ArrayList<>();
     String count = "%d of %d replicas are in sync".formatted(now.available(), now.copies());
     if (now.impaired()
@@ -33,15 +37,30 @@ final class HealthTransitions {
       notices.add(
           Events.normal("VolumeResyncing", "Resyncing to %s", HealthReport.names(now.receiving())));
     }
-    if (now.state() == State.HEALTHY && before.filter(HealthReport::impaired).isPresent()) {
+    if (now.state() == State.HEALTHY
+        && isSound(now)
+        && before.filter(old -> !isSound(old)).isPresent()) {
       notices.add(Events.normal("VolumeRecovered", "%s", count));
     }
     for (VolumeFault fault : now.faults()) {
-      if (before.filter(old -> old.has(fault.kind())).isEmpty()) {
+      boolean expected = awaitingReports && fault.kind() == Kind.UNVERIFIED;
+      if (!expected && before.filter(old -> old.has(fault.kind())).isEmpty()) {
         notices.add(
-            new Notice(Events.Severity.ERROR, "Volume" + fault.kind().reason(), fault.detail()));
+            new Notice(severity(fault.kind()), "Volume" + fault.kind().reason(), fault.detail()));
       }
     }
     return notices;
+  }
+
+  private static boolean isSound(HealthReport health) {
+    return !health.impaired()
+        && Stream.of(Kind.DATA_LOST, Kind.CORRUPT_BLOCKS, Kind.UNVERIFIED).noneMatch(health::has);
+  }
+
+  private static Events.Severity severity(Kind kind) {
+    return switch (kind) {
+      case REPLICA_MISSING, CORRUPT_BLOCKS, UNVERIFIED -> Events.Severity.WARNING;
+      default -> Events.Severity.ERROR;
+    };
   }
 }

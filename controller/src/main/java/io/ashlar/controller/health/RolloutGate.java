@@ -12,6 +12,7 @@ import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
+import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -80,6 +81,7 @@ public final class RolloutGate {
   public void step() {
     Map<Long, Wait> pending = new HashMap<>();
     Map<NodeId, String> reasons = new HashMap<>();
+    Set<VolumeId> stalled = new HashSet<>();
     String forAll = null;
     for (Versioned<VolumeRecord> volume : cluster.volumes().cached().all()) {
       VolumeRecord record = volume.value();
@@ -98,10 +100,13 @@ public final class RolloutGate {
           if (health.available() <= record.spec().copiesToWrite()) {
             forAll = reason;
           }
+        } else {
+          stalled.add(record.id());
         }
       }
     }
     waits = pending;
+    cluster.nodes().observations().resyncsStalled(stalled);
     publish(reasons, forAll);
   }
 

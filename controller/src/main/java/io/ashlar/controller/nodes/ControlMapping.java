@@ -3,11 +3,15 @@ package io.ashlar.controller.nodes;
 import io.ashlar.control.HostPort;
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.control.v1.FormatState;
+import io.ashlar.control.v1.ListReplicasReply;
 import io.ashlar.control.v1.Membership;
 import io.ashlar.control.v1.Pool;
 import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.control.v1.VolumeView;
+import io.ashlar.controller.internal.health.Corruption;
+import io.ashlar.controller.internal.health.Inventory;
+import io.ashlar.controller.internal.health.ObservedReplica;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.Publication;
@@ -18,6 +22,7 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.IoLimits;
 import io.ashlar.model.MembershipRecovery.Copy;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeParameter;
 import java.util.List;
 import java.util.TreeMap;
@@ -54,6 +59,26 @@ final class ControlMapping {
 
   static StoreAge age(io.ashlar.control.v1.StoreAge age) {
     return new StoreAge(age.getEra(), age.getTicks());
+  }
+
+  static Inventory inventory(ListReplicasReply reply) {
+    return new Inventory(
+        reply.getInventoryVersion(),
+        reply.getChangesOnly(),
+        reply.getReplicasList().stream().map(ControlMapping::observed).toList());
+  }
+
+  private static ObservedReplica observed(ReplicaInfo info) {
+    return new ObservedReplica(
+        new VolumeId(info.getVolumeId()),
+        info.getIncarnation(),
+        info.getPromisedEpoch(),
+        info.getIncomplete(),
+        info.hasShardMissing() ? info.getShardMissing() : info.getIncomplete(),
+        info.getMappedBytes(),
+        info.getStoredBytes(),
+        info.getSnapshotBytes(),
+        new Corruption(info.getCorruptBlocks(), info.getCorruptAddressesList()));
   }
 
   static Copy copy(NodeId node, ReplicaInfo info) {

@@ -28,7 +28,13 @@ import io.ashlar.control.v1.ShareAgentGrpc;
 import io.ashlar.control.v1.ShareReport;
 import io.ashlar.control.v1.SyncRequest;
 import io.ashlar.control.v1.TakeSnapshotRequest;
+import io.ashlar.control.v1.VerifyBlocksRequest;
 import io.ashlar.control.v1.VolumeStatusRequest;
+import io.ashlar.controller.internal.health.Inventory;
+import io.ashlar.controller.nodes.NodeAgents.Promise;
+import io.ashlar.controller.nodes.NodeAgents.Replica;
+import io.ashlar.controller.nodes.NodeAgents.Resync;
+import io.ashlar.controller.nodes.NodeAgents.Testimony;
 import io.ashlar.grpc.Channels;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.CoordinatorRef;
@@ -104,6 +110,23 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
   @Override
   public List<Replica> listReplicas(NodeId node) throws AgentException {
     return replicaInfos(node).stream().map(GrpcNodeAgents::replica).toList();
+  }
+
+  @Override
+  public Inventory inventory(NodeId node, long changedSince) throws AgentException {
+    ListReplicasRequest request =
+        ListReplicasRequest.newBuilder().setChangedSince(changedSince).build();
+    return ControlMapping.inventory(
+        call(node, "listing replicas", stub -> stub.listReplicas(request)));
+  }
+
+  @Override
+  public List<Long> verifyBlocks(NodeId node, VolumeId volume, List<Long> blocks)
+      throws AgentException {
+    VerifyBlocksRequest request =
+        VerifyBlocksRequest.newBuilder().setVolumeId(volume.value()).addAllBlocks(blocks).build();
+    return call(node, "verifying blocks", stub -> stub.verifyBlocks(request))
+        .getCorruptBlocksList();
   }
 
   @Override

@@ -5,6 +5,9 @@ import io.ashlar.control.v1.CatalogEntry;
 import io.ashlar.control.v1.ListBlocksReply;
 import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.control.v1.ShareReport;
+import io.ashlar.controller.internal.health.Corruption;
+import io.ashlar.controller.internal.health.Inventory;
+import io.ashlar.controller.internal.health.ObservedReplica;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
@@ -59,6 +62,38 @@ public interface NodeAgents {
       throws AgentException;
 
   List<Replica> listReplicas(NodeId node) throws AgentException;
+
+  /**
+   * The node's replicas with their sizes and defects.
+   *
+   * @param changedSince the version of an earlier inventory, or 0
+   */
+  default Inventory inventory(NodeId node, long changedSince) throws AgentException {
+    return new Inventory(
+        0,
+        false,
+        listReplicas(node).stream()
+            .map(
+                it ->
+                    new ObservedReplica(
+                        it.volume(),
+                        it.incarnation(),
+                        it.promisedEpoch(),
+                        !it.whole(),
+                        !it.whole(),
+                        0,
+                        0,
+                        0,
+                        Corruption.NONE))
+            .toList());
+  }
+
+  /** Reads blocks in the volume and its snapshots, and returns those that are corrupt. */
+  default List<Long> verifyBlocks(NodeId node, VolumeId volume, List<Long> blocks)
+      throws AgentException {
+    throw new AgentException(
+        AgentException.Kind.REFUSED, node, "verifying blocks", "not supported", null);
+  }
 
   /** True only if the replica is known to have no coordinator that holds a lease. */
   default boolean leaseExpired(Member member) throws AgentException {

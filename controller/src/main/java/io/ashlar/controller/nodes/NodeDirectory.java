@@ -1,5 +1,7 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.controller.internal.health.NodeLiveness;
+import io.ashlar.controller.internal.health.Observations;
 import io.ashlar.controller.orchestrator.Machine;
 import io.ashlar.controller.orchestrator.Machines;
 import io.ashlar.controller.state.NodeRecord;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * time and some more, so that a restart of the controller marks nobody. Safe to call from any
  * thread.
  */
-public final class NodeDirectory {
+public final class NodeDirectory implements NodeLiveness {
   private static final Logger log = LoggerFactory.getLogger(NodeDirectory.class);
 
   /** Nodes may have to learn first where this controller is. */
@@ -44,6 +46,7 @@ public final class NodeDirectory {
   private final Duration replaceGrace;
   private final Optional<Machines> machines;
   private final ReportedFaults faults = new ReportedFaults();
+  private final Observations observations;
   private final Map<NodeId, Heard> heard = new ConcurrentSkipListMap<>();
 
   /** Nodes of the records that have not spoken to this controller yet. */
@@ -84,6 +87,7 @@ public final class NodeDirectory {
     this.records = records;
     this.clock = clock;
     this.silence = silence;
+    this.observations = new Observations(clock);
     this.findUsNanos = clock.nanos() + TIME_TO_FIND_US.toNanos();
     this.heardAllAtNanos = clock.nanos() + TIME_TO_BE_HEARD.toNanos();
     records
@@ -119,6 +123,7 @@ public final class NodeDirectory {
                   node.stateDirId());
             });
     NodeRecord kept = store(node);
+    observations.registered(node.id(), node.instance());
     heard.put(node.id(), new Heard(kept, clock.nanos()));
     log.info(
         "node registered node={} instance={} boot={} agent={}",
@@ -187,6 +192,8 @@ public final class NodeDirectory {
         heard.keySet().stream().filter(id -> !there.contains(id) && !isReachable(id)).toList();
     deleted.forEach(heard::remove);
     deleted.forEach(this::heardOut);
+    deleted.forEach(observations::forget);
+    deleted.forEach(id -> faults.report(id, List.of()));
     for (Versioned<NodeRecord> node : all) {
       heard.computeIfPresent(
           node.value().id(),
@@ -259,6 +266,7 @@ public final class NodeDirectory {
     return heard.values().stream().map(this::status).toList();
   }
 
+  @Override
   public boolean isReachable(NodeId id) {
     Heard known = heard.get(id);
     return known != null && isReachable(known);
@@ -308,6 +316,7 @@ public final class NodeDirectory {
   }
 
   /** Unreachable and removed from the orchestrator, so not worth waiting for. */
+  @Override
   public boolean isDeleted(NodeId id) {
     return !isReachable(id) && machine(id).isEmpty() && isOrchestrated();
   }
@@ -321,6 +330,11 @@ public final class NodeDirectory {
 
   public ReportedFaults faults() {
     return faults;
+  }
+
+  /** What the nodes have reported of their replicas. */
+  public Observations observations() {
+    return observations;
   }
 
   private NodeStatus status(Heard known) {

@@ -16,6 +16,7 @@ import io.ashlar.model.NodeId;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -95,6 +96,14 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
             caller, request.getInstance(), ControlMapping.pools(request.getPoolsList()));
     if (known) {
       nodes.faults().report(caller, request.getProblemsList());
+      nodes
+          .observations()
+          .heartbeat(
+              caller,
+              request.getInstance(),
+              request.hasInventoryVersion()
+                  ? OptionalLong.of(request.getInventoryVersion())
+                  : OptionalLong.empty());
     }
     HeartbeatReply.Builder reply =
         HeartbeatReply.newBuilder()

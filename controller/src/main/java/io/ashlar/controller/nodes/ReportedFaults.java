@@ -49,6 +49,11 @@ public final class ReportedFaults {
     };
   }
 
+  /** By volume id. */
+  public Map<String, List<VolumeFault>> on(NodeId node) {
+    return byNode.getOrDefault(node, Map.of());
+  }
+
   public boolean hasAny(NodeId node) {
     return byNode.containsKey(node);
   }

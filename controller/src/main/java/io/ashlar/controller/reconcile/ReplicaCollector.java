@@ -110,7 +110,7 @@ public final class ReplicaCollector {
   }
 
   private boolean isCompleteElsewhere(Member member, NodeId node) {
-    return member.inSync() && !member.node().equals(node) && cluster.nodes().isHeard(member.node());
+    return !member.node().equals(node) && cluster.health().isIntact(member);
   }
 
   private void reportUnknown(NodeId node, Replica replica) {
@@ -131,6 +131,7 @@ public final class ReplicaCollector {
   private boolean delete(NodeId node, VolumeId volume, long replica, long incarnation) {
     try {
       cluster.agents().deleteReplica(node, volume, replica, incarnation);
+      cluster.nodes().observations().replicaDeleted(node, volume);
       log.info(
           "orphan replica deleted volume={} node={} replica={}",
           volume,

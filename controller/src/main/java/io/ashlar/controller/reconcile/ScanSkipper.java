@@ -31,7 +31,11 @@ public final class ScanSkipper {
   private record Inputs(List<Versioned<VolumeRecord>> volumes, List<NodeInput> nodes, int era) {}
 
   private record NodeInput(
-      NodeId id, long instance, Scheduling scheduling, Optional<Machine> machine) {}
+      NodeId id,
+      long instance,
+      Scheduling scheduling,
+      Optional<Machine> machine,
+      Object replicas) {}
 
   public ScanSkipper(Cluster cluster, Clock clock) {
     this.cluster = cluster;
@@ -56,11 +60,6 @@ public final class ScanSkipper {
     }
   }
 
-  /** Has the next scan run. */
-  synchronized void invalidate() {
-    settled = Optional.empty();
-  }
-
   /** Empty while a node is in trouble: grace periods then make time an input. */
   private Optional<Inputs> inputs(List<Versioned<VolumeRecord>> volumes) {
     NodeDirectory directory = cluster.nodes();
@@ -76,7 +75,8 @@ public final class ScanSkipper {
               node.id(),
               node.record().instance(),
               node.record().scheduling(),
-              directory.machine(node.id())));
+              directory.machine(node.id()),
+              directory.observations().fingerprint(node.id())));
     }
     return Optional.of(new Inputs(volumes, nodes, cluster.clock().age().era()));
   }

@@ -21,7 +21,7 @@ public final class Sweeper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Sweeper.class);
 
   /** Each has a thread: a slow node delays no other sweep. */
-  private static final int SWEEPS = 7;
+  private static final int SWEEPS = 5;
 
   private final Cluster cluster;
   private final VolumeReconciler reconciler;
@@ -53,10 +53,10 @@ public final class Sweeper implements AutoCloseable {
     every(volumesEvery, this::sweepVolumes);
     every(volumesEvery, reconciler::recoverRecords);
     every(volumesEvery, collector::emptyGraves);
-    every(volumesEvery, reconciler::scanRestartedNodes);
+
     every(orphansEvery, this::forgetDeletedNodes);
     every(orphansEvery, this::sweepOrphans);
-    every(orphansEvery, reconciler::scanReplicas);
+
     return this;
   }
 
@@ -87,9 +87,7 @@ public final class Sweeper implements AutoCloseable {
         .awaitAllSpoken(); // until then every record is in doubt, and would be read again
 
     cluster.nodes().readScheduling();
-    if (reconciler.knowsOfLostReplicas()) {
-      skipper.invalidate();
-    }
+
     skipper.run(this::kickPending);
   }
 

@@ -2,7 +2,6 @@ package io.ashlar.controller.reconcile;
 
 import io.ashlar.controller.reconcile.replica.AttachedRepair;
 import io.ashlar.controller.reconcile.replica.DetachedRepair;
-import io.ashlar.controller.reconcile.replica.MissingReplicaScanner;
 import io.ashlar.controller.reconcile.replica.MoveProgress;
 import io.ashlar.controller.reconcile.replica.ReplicaAddition;
 import io.ashlar.controller.reconcile.replica.ReplicaEviction;
@@ -33,7 +32,7 @@ public final class VolumeReconciler {
   private final ExpansionReconciler expansion;
   private final ReplicaReplacement replacement;
   private final ReplicaEviction eviction;
-  private final MissingReplicaScanner loss;
+
   private final DetachedRepair repair;
   private final AttachedRepair attachedRepair;
   private final SnapshotReconciler snapshots;
@@ -54,8 +53,8 @@ public final class VolumeReconciler {
     this.expansion = new ExpansionReconciler(cluster);
     this.replacement = new ReplicaReplacement(cluster, clock, replaceGrace);
     this.eviction = new ReplicaEviction(cluster, replacement::mayStay);
-    this.loss = new MissingReplicaScanner(cluster);
-    this.repair = new DetachedRepair(cluster, clock, repairDelay, loss);
+
+    this.repair = new DetachedRepair(cluster, clock, repairDelay);
     this.attachedRepair = new AttachedRepair(cluster);
     this.snapshots = new SnapshotReconciler(cluster, clock);
     this.cloning = new CloneProgress(cluster);
@@ -157,19 +156,6 @@ public final class VolumeReconciler {
   /** Reconciles records that were restored from a backup. */
   void recoverRecords() {
     recovery.sweep();
-  }
-
-  /** Checks that the replicas of detached volumes exist. */
-  void scanReplicas() {
-    loss.scan();
-  }
-
-  boolean knowsOfLostReplicas() {
-    return loss.foundAny();
-  }
-
-  void scanRestartedNodes() {
-    loss.scanRestarted();
   }
 
   /** Whether the sweep should enqueue this volume. */

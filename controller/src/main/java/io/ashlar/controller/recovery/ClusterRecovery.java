@@ -4,7 +4,7 @@ import io.ashlar.controller.keys.ClusterKey;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.recovery.RecoveryPlan.State;
-import io.ashlar.controller.state.ContentSource;
+import io.ashlar.controller.state.Grave;
 import io.ashlar.controller.state.RecordRecovered;
 import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.RefusedException;
@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Plans and applies a recovery. It only creates records, so it is idempotent and can run on any
- * controller.
+ * Plans and applies a recovery. It only creates records and tombstones, so it is idempotent and can
+ * run on any controller.
  */
 public final class ClusterRecovery {
   private static final Logger log = LoggerFactory.getLogger(ClusterRecovery.class);
@@ -62,6 +62,42 @@ public final class ClusterRecovery {
     return run(scope, RECORDS_PER_REQUEST);
   }
 
+  /**
+   * Has the replicas of volumes without a record deleted, on the nodes that respond. A volume of
+   * which none is left is ignored, so the request can be repeated.
+   *
+   * @return the ids of the volumes that had replicas
+   * @throws RefusedException if one of them has a record, is in use, or is read by a clone; nothing
+   *     is deleted then
+   */
+  public List<String> discard(Set<String> volumes) {
+    if (volumes.isEmpty() || volumes.stream().map(VolumeKeys::ofId).anyMatch(Optional::isEmpty)) {
+      throw new RefusedException(
+          RefusedException.Kind.INVALID,
+          "expected the ids of the volumes to discard; 'ashlar cluster recover' lists them");
+    }
+    cluster.nodes().awaitAllSpoken();
+    DiskSurvey survey = DiskSurvey.take(cluster);
+    for (String id : volumes) {
+      Optional<String> obstacle = survey.obstacleToDiscarding(cluster, new VolumeId(id), volumes);
+      if (obstacle.isPresent()) {
+        throw new RefusedException(
+            RefusedException.Kind.WRONG_STATE, "volume %s %s", id, obstacle.get());
+      }
+    }
+    List<Evidence> discarded =
+        survey.volumes().stream().filter(it -> volumes.contains(it.volume().value())).toList();
+    for (Evidence evidence : discarded) {
+      for (Copy copy : evidence.copies()) {
+        Grave tombstone =
+            new Grave(evidence.volume(), copy.replica(), copy.incarnation(), copy.node());
+        cluster.graves().create(tombstone.key(), tombstone);
+      }
+      log.warn("unrecorded volume discarded by an operator volume={}", evidence.volume());
+    }
+    return discarded.stream().map(it -> it.volume().value()).toList();
+  }
+
   private RecoveryPlan run(Scope scope, int budget) {
     cluster.nodes().awaitAllSpoken();
     DiskSurvey survey = DiskSurvey.take(cluster);
@@ -75,7 +111,7 @@ public final class ClusterRecovery {
     for (Evidence evidence :
         survey.volumes().stream()
             .filter(scope::includes)
-            .sorted(Comparator.comparing(it -> neededSource(it).isEmpty()))
+            .sorted(Comparator.comparing(it -> it.neededSource().isEmpty()))
             .toList()) {
       Verdict verdict = verdicts.get(evidence.volume());
       if (verdict.membership().isPresent() && created++ < budget) {
@@ -130,7 +166,8 @@ public final class ClusterRecovery {
                     .orElseGet(() -> rules.judge(it))));
     for (Evidence clone : survey.volumes()) {
       if (!scope.includes(clone) || verdicts.get(clone.volume()).membership().isEmpty()) {
-        neededSource(clone)
+        clone
+            .neededSource()
             .filter(source -> !scope.volumes().contains(source.value()))
             .ifPresent(
                 source ->
@@ -224,12 +261,5 @@ public final class ClusterRecovery {
 
   private static Optional<VolumeRecord> record(Evidence evidence) {
     return evidence.newest().map(SavedRecord::record);
-  }
-
-  private static Optional<VolumeId> neededSource(Evidence evidence) {
-    return record(evidence)
-        .filter(VolumeRecord::needsSource)
-        .flatMap(VolumeRecord::source)
-        .map(ContentSource::volume);
   }
 }

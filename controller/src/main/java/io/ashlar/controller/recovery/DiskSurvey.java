@@ -4,17 +4,21 @@ import io.ashlar.controller.nodes.Fanout;
 import io.ashlar.controller.nodes.NodeAgents.Testimony;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.MembershipRecovery.Copy;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The replicas that have neither a record nor a tombstone, as the reachable nodes report them. */
 record DiskSurvey(Set<NodeId> responding, List<Evidence> volumes) {
@@ -59,5 +63,33 @@ record DiskSurvey(Set<NodeId> responding, List<Evidence> volumes) {
         .values()
         .removeIf(it -> it.copies().stream().map(Copy::incarnation).allMatch(tombstoned::contains));
     return new DiskSurvey(Set.copyOf(reports.keySet()), List.copyOf(found.values()));
+  }
+
+  /**
+   * Why the replicas of this volume must stay.
+   *
+   * @param discarded the ids of all volumes that would go
+   */
+  Optional<String> obstacleToDiscarding(Cluster cluster, VolumeId volume, Set<String> discarded) {
+    if (cluster.volume(volume).isPresent()) { // also fails if the record is unreadable
+      return Optional.of("has a record: use 'ashlar volume delete'");
+    }
+    if (volumes.stream()
+        .anyMatch(it -> it.volume().equals(volume) && !it.coordinators().isEmpty())) {
+      return Optional.of("is still in use on a node: stop its workload, or recover it");
+    }
+    Stream<VolumeId> recordedClones =
+        cluster.volumes().listFor("source", volume.value()).stream()
+            .map(Versioned::value)
+            .filter(it -> it.needsSource() && it.source().orElseThrow().volume().equals(volume))
+            .map(VolumeRecord::id);
+    Stream<VolumeId> unrecordedClones =
+        volumes.stream()
+            .filter(it -> it.neededSource().equals(Optional.of(volume)))
+            .map(Evidence::volume);
+    return Stream.concat(recordedClones, unrecordedClones)
+        .filter(clone -> !discarded.contains(clone.value()))
+        .findFirst()
+        .map(clone -> "is still read by its clone " + clone + ": discard both, or recover both");
   }
 }

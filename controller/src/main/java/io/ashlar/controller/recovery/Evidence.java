@@ -1,5 +1,7 @@
 package io.ashlar.controller.recovery;
 
+import io.ashlar.controller.state.ContentSource;
+import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRecovery.Copy;
 import io.ashlar.model.VolumeId;
@@ -15,5 +17,14 @@ record Evidence(
     VolumeId volume, List<SavedRecord> saved, List<Copy> copies, List<Membership> coordinators) {
   Optional<SavedRecord> newest() {
     return saved.stream().max(SavedRecord.OLDEST_FIRST);
+  }
+
+  /** The volume that this clone still reads from. */
+  Optional<VolumeId> neededSource() {
+    return newest()
+        .map(SavedRecord::record)
+        .filter(VolumeRecord::needsSource)
+        .flatMap(VolumeRecord::source)
+        .map(ContentSource::volume);
   }
 }

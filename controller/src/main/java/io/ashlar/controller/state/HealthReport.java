@@ -68,13 +68,19 @@ public record HealthReport(
         faults);
   }
 
-  /** The state as users see it: a volume that lost data or refuses writes is not Healthy. */
+  /** The state as users see it: a volume is Healthy only if its replicas were observed intact. */
   public String stateText() {
     return overridingFault().map(VolumeFault.Kind::reason).orElse(state.text());
   }
 
   private Optional<VolumeFault.Kind> overridingFault() {
-    return Stream.of(VolumeFault.Kind.DATA_LOST, VolumeFault.Kind.OUT_OF_SPACE)
+    if (has(VolumeFault.Kind.DATA_LOST) && (state == State.HEALTHY || impaired())) {
+      return Optional.of(VolumeFault.Kind.DATA_LOST);
+    }
+    return Stream.of(
+            VolumeFault.Kind.OUT_OF_SPACE,
+            VolumeFault.Kind.CORRUPT_BLOCKS,
+            VolumeFault.Kind.UNVERIFIED)
         .filter(kind -> state == State.HEALTHY && has(kind))
         .findFirst();
   }

@@ -6,7 +6,13 @@ public record VolumeFault(Kind kind, String detail) {
   public enum Kind {
     DEAD_MOUNT("DeadMount"),
     OUT_OF_SPACE("OutOfSpace"),
-    DATA_LOST("DataLost");
+    DATA_LOST("DataLost"),
+    /** A node does not hold a replica that the record counts as in sync. */
+    REPLICA_MISSING("ReplicaMissing"),
+    /** Blocks that another replica may repair. */
+    CORRUPT_BLOCKS("CorruptBlocks"),
+    /** A reachable node has not reported its replicas. */
+    UNVERIFIED("Unverified");
 
     private final String reason;
 

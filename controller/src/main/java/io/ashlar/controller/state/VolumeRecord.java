@@ -7,6 +7,7 @@ import io.ashlar.controller.state.Operations.Creating;
 import io.ashlar.controller.state.Operations.Deleting;
 import io.ashlar.controller.state.Operations.Expanding;
 import io.ashlar.controller.state.Operations.Fencing;
+import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.IoLimits;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * One volume: wanted (spec, publication), as it is (membership, format), in progress (operations).
@@ -48,7 +50,8 @@ public record VolumeRecord(
     @StoredAs("snapshots") SnapshotBook snapshots,
     @StoredAs("source") Optional<ContentSource> source,
     @StoredAs("era") Integer era,
-    @StoredAs(value = "share", since = Share.LEVEL) Optional<Share> share)
+    @StoredAs(value = "share", since = Share.LEVEL) Optional<Share> share,
+    @StoredAs(value = "loss", since = DataLoss.LEVEL) Optional<DataLoss> loss)
     implements Indexed {
 
   public VolumeRecord {
@@ -57,6 +60,37 @@ public record VolumeRecord(
     source = Objects.requireNonNullElse(source, Optional.empty());
     era = Objects.requireNonNullElse(era, 0);
     share = Objects.requireNonNullElse(share, Optional.empty());
+    loss = Objects.requireNonNullElse(loss, Optional.empty());
+  }
+
+  /** With no recorded loss. */
+  public VolumeRecord(
+      VolumeId id,
+      VolumeSpec spec,
+      Membership membership,
+      FormatState format,
+      String fsType,
+      Optional<Publication> publication,
+      Operations operations,
+      Optional<WrappedKey> key,
+      SnapshotBook snapshots,
+      Optional<ContentSource> source,
+      Integer era,
+      Optional<Share> share) {
+    this(
+        id,
+        spec,
+        membership,
+        format,
+        fsType,
+        publication,
+        operations,
+        key,
+        snapshots,
+        source,
+        era,
+        share,
+        Optional.empty());
   }
 
   /** With no NFS clients. */
@@ -111,19 +145,13 @@ public record VolumeRecord(
   public VolumeRecord from(ContentSource content, VolumeSnapshot info) {
     long settled = content.forCopies().settled();
     Membership above = membership.withEpoch(Version.epoch(settled)).withSettled(settled);
-    return new VolumeRecord(
-        id,
-        spec,
-        above,
-        info.format(),
-        info.fsType(),
-        publication,
-        operations,
-        key,
-        snapshots,
-        Optional.of(content),
-        era,
-        share);
+    return with(
+        copy -> {
+          copy.membership = above;
+          copy.format = info.format();
+          copy.fsType = info.fsType();
+          copy.source = Optional.of(content);
+        });
   }
 
   /** Created and not being deleted: what users see. */
@@ -285,19 +313,11 @@ public record VolumeRecord(
   public VolumeRecord respecified(VolumeSpec next) {
     check(next.sizeBytes() >= spec.sizeBytes(), "%s can only grow", id);
     List<Long> all = replicas().stream().map(Member::replica).toList();
-    return new VolumeRecord(
-        id,
-        next,
-        membership,
-        format,
-        fsType,
-        publication,
-        operations.withExpanding(Optional.of(new Expanding(all))),
-        key,
-        snapshots,
-        source,
-        era,
-        share);
+    return with(
+        copy -> {
+          copy.spec = next;
+          copy.operations = operations.withExpanding(Optional.of(new Expanding(all)));
+        });
   }
 
   /** These replicas have yet to be told; none: everybody was, the coordinator too. */
@@ -308,70 +328,26 @@ public record VolumeRecord(
   }
 
   public VolumeRecord withMembership(Membership next) {
-    return new VolumeRecord(
-        id,
-        spec,
-        next,
-        format,
-        fsType,
-        publication,
-        operations,
-        key,
-        snapshots,
-        source,
-        era,
-        share);
+    return with(copy -> copy.membership = next);
   }
 
   public VolumeRecord withFormat(FormatState next, String nextFsType) {
-    return new VolumeRecord(
-        id,
-        spec,
-        membership,
-        next,
-        nextFsType,
-        publication,
-        operations,
-        key,
-        snapshots,
-        source,
-        era,
-        share);
+    return with(
+        copy -> {
+          copy.format = next;
+          copy.fsType = nextFsType;
+        });
   }
 
   /** The same data key under another wrapping key. */
   public VolumeRecord withKey(WrappedKey next) {
     check(key.isPresent() && key.get().check().equals(next.check()), "%s has another key", id);
-    return new VolumeRecord(
-        id,
-        spec,
-        membership,
-        format,
-        fsType,
-        publication,
-        operations,
-        Optional.of(next),
-        snapshots,
-        source,
-        era,
-        share);
+    return with(copy -> copy.key = Optional.of(next));
   }
 
   /** All copies have everything that it was made from. */
   public VolumeRecord takenOver() {
-    return new VolumeRecord(
-        id,
-        spec,
-        membership,
-        format,
-        fsType,
-        publication,
-        operations,
-        key,
-        snapshots,
-        source.map(ContentSource::takenOver),
-        era,
-        share);
+    return with(copy -> copy.source = source.map(ContentSource::takenOver));
   }
 
   /**
@@ -392,6 +368,7 @@ public record VolumeRecord(
                     membership.snapshot(each.number()).isEmpty()
                         || next.snapshot(each.number()).isPresent()))
         .withPublication(Optional.empty())
+        .withLoss(DataLoss.of(this).withReplicaFound())
         .withOperations(operations.withFencing(Optional.empty()));
   }
 
@@ -411,35 +388,11 @@ public record VolumeRecord(
   }
 
   public VolumeRecord withSnapshots(SnapshotBook next) {
-    return new VolumeRecord(
-        id,
-        spec,
-        membership,
-        format,
-        fsType,
-        publication,
-        operations,
-        key,
-        next,
-        source,
-        era,
-        share);
+    return with(copy -> copy.snapshots = next);
   }
 
   public VolumeRecord withEra(int next) {
-    return new VolumeRecord(
-        id,
-        spec,
-        membership,
-        format,
-        fsType,
-        publication,
-        operations,
-        key,
-        snapshots,
-        source,
-        next,
-        share);
+    return with(copy -> copy.era = next);
   }
 
   /** Whether nodes use it over NFS. Fixed at creation. */
@@ -448,39 +401,57 @@ public record VolumeRecord(
   }
 
   public VolumeRecord withShare(Share next) {
-    return new VolumeRecord(
-        id,
-        spec,
-        membership,
-        format,
-        fsType,
-        publication,
-        operations,
-        key,
-        snapshots,
-        source,
-        era,
-        Optional.of(next).filter(it -> !it.clients().isEmpty()));
+    return with(copy -> copy.share = Optional.of(next).filter(it -> !it.clients().isEmpty()));
   }
 
   VolumeRecord withPublication(Optional<Publication> next) {
-    return new VolumeRecord(
-        id, spec, membership, format, fsType, next, operations, key, snapshots, source, era, share);
+    return with(copy -> copy.publication = next);
   }
 
   VolumeRecord withOperations(Operations next) {
-    return new VolumeRecord(
-        id,
-        spec,
-        membership,
-        format,
-        fsType,
-        publication,
-        next,
-        key,
-        snapshots,
-        source,
-        era,
-        share);
+    return with(copy -> copy.operations = next);
+  }
+
+  public VolumeRecord withLoss(DataLoss next) {
+    return with(copy -> copy.loss = Optional.of(next).filter(it -> !it.equals(DataLoss.NONE)));
+  }
+
+  private VolumeRecord with(Consumer<Builder> change) {
+    Builder copy = new Builder();
+    change.accept(copy);
+    return copy.build();
+  }
+
+  /** Starts as a copy of this record. */
+  private final class Builder {
+    VolumeSpec spec = spec();
+    Membership membership = membership();
+    FormatState format = format();
+    String fsType = fsType();
+    Optional<Publication> publication = publication();
+    Operations operations = operations();
+    Optional<WrappedKey> key = key();
+    SnapshotBook snapshots = snapshots();
+    Optional<ContentSource> source = source();
+    Integer era = era();
+    Optional<Share> share = share();
+    Optional<DataLoss> loss = loss();
+
+    VolumeRecord build() {
+      return new VolumeRecord(
+          id,
+          spec,
+          membership,
+          format,
+          fsType,
+          publication,
+          operations,
+          key,
+          snapshots,
+          source,
+          era,
+          share,
+          loss);
+    }
   }
 }

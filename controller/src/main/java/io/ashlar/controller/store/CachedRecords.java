@@ -40,6 +40,11 @@ public final class CachedRecords<T> implements AutoCloseable {
     return this;
   }
 
+  /** Whether {@link #onChange} reports changes. */
+  public boolean isLoaded() {
+    return loaded.isPresent();
+  }
+
   /** Has the next {@link #reloadIfStale} rebuild the cache. */
   public void invalidate() {
     cache().ifPresent(RecordCache::invalidate);

@@ -29,6 +29,18 @@ paths:
           description: The plan, with the volumes that this request recovered.
           content: {application/json: {schema: {$ref: "#/components/schemas/RecoveryPlan"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /recovery/discard:
+    post:
+      operationId: discardUnrecorded
+      summary: Deletes the replicas of volumes that have no record, on the nodes that respond. This cannot be undone.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Discard"}}}
+      responses:
+        "200":
+          description: The volumes that had replicas. Their space is freed in the background.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Discard"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /recovery/manifests:
     get:
       operationId: getRecoveryManifests
@@ -44,6 +56,12 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
 components:
   schemas:
+    Discard:
+      type: object
+      additionalProperties: false
+      required: [volumes]
+      properties:
+        volumes: {type: array, items: {type: string}, description: Volume ids.}
     RecoveryPlan:
       type: object
       additionalProperties: false

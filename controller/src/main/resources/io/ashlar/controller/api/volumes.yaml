@@ -68,6 +68,16 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Volume"}
         default: {$ref: "#/components/responses/Problem"}
+  /volumes/{volume}/acknowledge-loss:
+    parameters:
+      - {name: volume, in: path, required: true, description: "Its id, its name, or namespace:claim.", schema: {type: string}}
+    post:
+      operationId: acknowledgeLoss
+      summary: Accepts the loss of blocks that no replica has intact. A further loss is reported again.
+      parameters: [{$ref: "#/components/parameters/IfMatch"}]
+      responses:
+        "200": {$ref: "#/components/responses/Volume"}
+        default: {$ref: "#/components/responses/Problem"}
 components:
   responses:
     Volume:
@@ -77,7 +87,7 @@ components:
       content: {application/json: {schema: {$ref: "#/components/schemas/Volume"}}}
   schemas:
     VolumeState:
-      enum: [Creating, Deleting, Deleted, Fencing, Blocked, Degraded, OutOfSpace, DataLost, Healthy]
+      enum: [Creating, Deleting, Deleted, Fencing, Blocked, Degraded, OutOfSpace, DataLost, CorruptBlocks, Unverified, Healthy]
     NewVolume:
       type: object
       additionalProperties: false
@@ -175,7 +185,7 @@ components:
       additionalProperties: false
       required: [kind, detail]
       properties:
-        kind: {enum: [DeadMount, OutOfSpace, DataLost]}
+        kind: {enum: [DeadMount, OutOfSpace, DataLost, ReplicaMissing, CorruptBlocks, Unverified]}
         detail: {type: string}
     Copy:
       type: object
@@ -183,7 +193,8 @@ components:
       required: [node, state]
       properties:
         node: {type: string}
-        state: {enum: [empty, syncing, in-sync, outdated, failed]}
+        state: {enum: [empty, syncing, in-sync, outdated, failed], description: "A replica that its node does not hold is failed."}
+        problem: {type: string, description: "What its node reports, if the replica is missing or has corrupt blocks."}
         reachable: {type: boolean, description: "Whether its node responds. If not, the replica does not count as in sync."}
         leaving: {type: boolean, description: It goes as soon as the others are as many as wanted.}
         resync:

@@ -2,12 +2,15 @@ package io.ashlar.controller.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.controller.internal.health.VolumeHealth;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeSummary.State;
+import io.ashlar.controller.state.internal.DataLoss;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -16,14 +19,21 @@ final class VolumeFindingsTest {
       String name, State state, int available, VolumeFault.Kind... faults) {
     return new VolumeFindings.Volume(
         new Finding.Subject("vol-1", name),
-        new HealthReport(
-            state,
-            available,
-            2,
-            List.of(),
-            List.of(),
-            List.of(),
-            Stream.of(faults).map(it -> new VolumeFault(it, "")).toList()),
+        new VolumeHealth(
+            new HealthReport(
+                state,
+                available,
+                2,
+                List.of(),
+                List.of(),
+                List.of(),
+                Stream.of(faults).map(it -> new VolumeFault(it, "")).toList()),
+            DataLoss.NONE,
+            DataLoss.NONE,
+            Optional.empty(),
+            false,
+            false,
+            false),
         true);
   }
 

@@ -3,8 +3,13 @@ package io.ashlar.controller.reconcile;
 import io.ashlar.control.v1.ApplyShareRequest;
 import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.control.v1.ShareReport;
+import io.ashlar.controller.internal.observe.ReplicaSurvey;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents;
+import io.ashlar.controller.nodes.NodeAgents.Promise;
+import io.ashlar.controller.nodes.NodeAgents.Replica;
+import io.ashlar.controller.nodes.NodeAgents.Resync;
+import io.ashlar.controller.nodes.NodeAgents.Testimony;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.placement.PlacementRequest;
@@ -147,6 +152,7 @@ final class CopyBench implements AutoCloseable {
             "a:2",
             0,
             ""));
+    new ReplicaSurvey(cluster).survey(node(number));
   }
 
   void pass(Duration time) {

@@ -115,17 +115,17 @@ final class VolumeReconcilerTest {
   @Test
   void aCopyThatIsLostWhileNobodyUsesTheVolumeIsNoticed() {
     bench.create(FailureMode.SOFT);
-    reconciler.scanReplicas();
+    bench.hear(1, 2);
     assertThat(reconciler.needsWork(bench.volume().value())).isFalse();
 
     bench.loseDisk(1);
-    reconciler.scanReplicas();
+    bench.hear(1, 2);
     assertThat(reconciler.needsWork(bench.volume().value())).isTrue();
     assertThat(reconciler.step(KEY)).isInstanceOf(Step.After.class);
     assertThat(bench.opened).containsExactly(node(2));
 
     bench.loseDisk(2);
-    reconciler.scanReplicas();
+    bench.hear(1, 2);
     assertThat(reconciler.needsWork(bench.volume().value())).as("nothing to do it with").isFalse();
   }
 

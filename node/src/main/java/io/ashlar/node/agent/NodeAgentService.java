@@ -20,12 +20,13 @@ import io.ashlar.control.v1.OpenCoordinatorReply;
 import io.ashlar.control.v1.OpenCoordinatorRequest;
 import io.ashlar.control.v1.ReleaseAnswersReply;
 import io.ashlar.control.v1.ReleaseAnswersRequest;
-import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.control.v1.ResizeReply;
 import io.ashlar.control.v1.ResizeRequest;
 import io.ashlar.control.v1.ResyncProgress;
 import io.ashlar.control.v1.TakeSnapshotReply;
 import io.ashlar.control.v1.TakeSnapshotRequest;
+import io.ashlar.control.v1.VerifyBlocksReply;
+import io.ashlar.control.v1.VerifyBlocksRequest;
 import io.ashlar.control.v1.VolumeStatusReply;
 import io.ashlar.control.v1.VolumeStatusRequest;
 import io.ashlar.model.Blocks;
@@ -35,7 +36,6 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.protocol.CoordinatorMachine.Progress;
-import io.ashlar.protocol.ReplicaMachine;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.runtime.SnapshotBlocks;
 import io.ashlar.runtime.VolumeCoordinator;
@@ -47,6 +47,7 @@ import io.ashlar.wire.Message.Sealed;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -66,6 +67,7 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
   private final PerLoop<Coordinators> loops;
   private final BiConsumer<VolumeId, Long> resized;
   private final LongSupplier nanos;
+  private final ReplicaInventory inventory;
 
   /**
    * @param resized told on the loop when a volume has a new size, for its device
@@ -90,6 +92,17 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
     this.loops = loops;
     this.resized = resized;
     this.nanos = nanos;
+    this.inventory = new ReplicaInventory(replicas, nanos);
+  }
+
+  /** Looks for changes of the replicas that controllers should fetch. Call on the store loop. */
+  public void sampleInventory() {
+    inventory.sample(false);
+  }
+
+  /** For heartbeats; 0 before the first sample. Any thread. */
+  public long inventoryVersion() {
+    return inventory.announcedVersion();
   }
 
   private static <T> void answer(StreamObserver<T> observer, T reply) {
@@ -170,17 +183,7 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
     onLoop(
         observer,
         () -> {
-          ListReplicasReply.Builder reply = ListReplicasReply.newBuilder();
-          for (ReplicaMachine machine : replicas.all()) {
-            ReplicaInfo.Builder info = info(machine);
-            if (request.getDetailed()) {
-              replicas
-                  .store(machine.meta().volume())
-                  .ifPresent(
-                      store -> info.addAllSnapshots(MembershipMapping.messages(store.snapshots())));
-            }
-            reply.addReplicas(info);
-          }
+          ListReplicasReply.Builder reply = inventory.list(request);
           if (request.getDetailed()) {
             var _ =
                 Coordinators.visitAll(loops, each -> addCoordinator(each, reply))
@@ -211,24 +214,35 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
                     .setMembership(MembershipMapping.message(view.membership())));
   }
 
-  private ReplicaInfo.Builder info(ReplicaMachine machine) {
-    ReplicaStore store = replicas.store(machine.meta().volume()).orElseThrow();
-    ReplicaMeta meta = store.meta(); // what is durable: a source that is not needed may go
-    return ReplicaInfo.newBuilder()
-        .setVolumeId(meta.volume().value())
-        .setReplica(meta.replica())
-        .setIncarnation(meta.incarnation())
-        .setPromisedEpoch(machine.promise())
-        .setView(MembershipMapping.message(meta.promise().view()))
-        .setIncomplete(!machine.whole())
-        .setClean(machine.clean())
-        .setLeaseExpired(machine.leaseExpired(nanos.getAsLong()))
-        .setMappedBytes(store.mappedBlocks() * Blocks.BLOCK_BYTES)
-        .setStoredBytes(store.storedBytes())
-        .setSnapshotBytes(store.snapshotBlocks() * Blocks.BLOCK_BYTES)
-        .setDurableVersion(machine.durableVersion())
-        .setSizeBytes(meta.sizeBytes())
-        .setNeedsSource(meta.source().isPresent());
+  @Override
+  public void verifyBlocks(
+      VerifyBlocksRequest request, StreamObserver<VerifyBlocksReply> observer) {
+    Consumer<Optional<Set<Long>>> respond =
+        corrupt ->
+            corrupt.ifPresentOrElse(
+                blocks ->
+                    answer(
+                        observer,
+                        VerifyBlocksReply.newBuilder().addAllCorruptBlocks(blocks).build()),
+                () ->
+                    observer.onError(
+                        Status.FAILED_PRECONDITION
+                            .withDescription("no complete replica is readable here")
+                            .asException()));
+    onLoop(
+        observer,
+        () ->
+            trustedStore(request.getVolumeId())
+                .ifPresentOrElse(
+                    store -> new BlockVerification(store, request.getBlocksList(), respond).run(),
+                    () -> respond.accept(Optional.empty())));
+  }
+
+  private Optional<ReplicaStore> trustedStore(String volume) {
+    return replicas
+        .replica(new VolumeId(volume))
+        .filter(machine -> machine.clean() && machine.whole())
+        .flatMap(machine -> replicas.store(machine.meta().volume()));
   }
 
   @Override
@@ -422,11 +436,7 @@ public final class NodeAgentService extends NodeAgentGrpc.NodeAgentImplBase {
     onLoop(
         observer,
         () -> {
-          Optional<ReplicaStore> store =
-              replicas
-                  .replica(new VolumeId(request.getVolumeId()))
-                  .filter(machine -> machine.clean() && machine.whole())
-                  .flatMap(machine -> replicas.store(machine.meta().volume()));
+          Optional<ReplicaStore> store = trustedStore(request.getVolumeId());
           Optional<Snapshot> base =
               store.flatMap(
                   its ->

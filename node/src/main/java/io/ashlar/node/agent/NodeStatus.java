@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,7 @@ public final class NodeStatus implements HeartbeatListener {
   private final ClusterFeatureLevel featureLevel;
   private final VolumeProblems problems;
   private volatile Supplier<Map<VolumeId, String>> deadMounts = Map::of;
+  private volatile LongSupplier inventoryVersion = () -> 0;
   private volatile boolean started;
   private volatile String notReadyReason = "starting";
 
@@ -47,6 +49,11 @@ public final class NodeStatus implements HeartbeatListener {
     started = true;
   }
 
+  /** The node agent lists replicas from now on; the supplier must not block. */
+  public void announceInventory(LongSupplier version) {
+    inventoryVersion = version;
+  }
+
   /** Why a rollout must wait for this node; empty once it is ready. */
   public Optional<String> notReadyReason() {
     return Optional.of(notReadyReason).filter(reason -> !reason.isEmpty());
@@ -56,8 +63,10 @@ public final class NodeStatus implements HeartbeatListener {
   public Consumer<HeartbeatReply> sending(HeartbeatRequest.Builder request) {
     boolean sentAfterStart = started;
     request.addAllProblems(problems.current(deadMounts.get()));
+    request.setInventoryVersion(inventoryVersion.getAsLong());
     return reply -> {
       featureLevel.raiseTo(FeatureLevel.ofWire(reply.getFeatureLevel()));
+      problems.featureLevel(featureLevel.current());
       if (sentAfterStart) {
         updateReadiness(reason(reply));
       }

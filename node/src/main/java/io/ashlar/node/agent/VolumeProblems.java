@@ -21,8 +21,12 @@ public final class VolumeProblems {
 
   static final int DETAIL_CHARS_MAX = 200;
 
-  private static final Duration OUT_OF_SPACE_RETENTION = Duration.ofSeconds(75);
-  private static final Duration DATA_LOST_RETENTION = Duration.ofMinutes(15);
+  private static final Duration RETENTION = Duration.ofSeconds(75);
+
+  /** From this feature level the controller records a loss, and verifies its repair. */
+  private static final int LOSS_RECORDED_LEVEL = 3;
+
+  private static final Duration UNRECORDED_LOSS_RETENTION = Duration.ofMinutes(15);
 
   private record Report(VolumeProblem problem, long expiresAt) {}
 
@@ -30,17 +34,22 @@ public final class VolumeProblems {
   private final Map<VolumeId, Report> outOfSpace = new ConcurrentSkipListMap<>();
   private final Map<VolumeId, Report> dataLost = new ConcurrentSkipListMap<>();
 
+  private volatile Duration lossRetention = UNRECORDED_LOSS_RETENTION;
+
   public VolumeProblems(Clock clock) {
     this.clock = clock;
   }
 
+  void featureLevel(int level) {
+    lossRetention = level >= LOSS_RECORDED_LEVEL ? RETENTION : UNRECORDED_LOSS_RETENTION;
+  }
+
   void outOfSpace(VolumeId volume, String detail) {
-    outOfSpace.put(
-        volume, report(problem(volume, Kind.OUT_OF_SPACE, detail), OUT_OF_SPACE_RETENTION));
+    outOfSpace.put(volume, report(problem(volume, Kind.OUT_OF_SPACE, detail), RETENTION));
   }
 
   void dataLost(VolumeId volume, String detail) {
-    dataLost.put(volume, report(problem(volume, Kind.DATA_LOST, detail), DATA_LOST_RETENTION));
+    dataLost.put(volume, report(problem(volume, Kind.DATA_LOST, detail), lossRetention));
   }
 
   private Report report(VolumeProblem problem, Duration retention) {

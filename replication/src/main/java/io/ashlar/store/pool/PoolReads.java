@@ -184,6 +184,14 @@ final class PoolReads {
     return OptionalLong.empty();
   }
 
+  List<Long> corruptBlocks() {
+    return parts.all().stream()
+        .flatMap(part -> part.corruptBlocks().stream())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
   /** A moving shard counts twice. */
   long mappedBlocks() {
     return parts.all().stream().mapToLong(LogReplica::mappedBlocks).sum();

@@ -11,6 +11,11 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.Spread;
 import io.ashlar.store.LogReplica;
 import io.ashlar.store.ReplicaStore;
+import io.ashlar.store.ReplicaStore.Callback;
+import io.ashlar.store.ReplicaStore.ExtentsCallback;
+import io.ashlar.store.ReplicaStore.ReadCallback;
+import io.ashlar.store.ReplicaStore.Result;
+import io.ashlar.store.ReplicaStore.TailCallback;
 import io.ashlar.store.UnderWay;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -535,6 +540,11 @@ public final class PoolReplica implements ReplicaStore {
   @Override
   public void extentsAbove(long version, long fromExtent, int limit, ExtentsCallback done) {
     reads.extentsAbove(version, fromExtent, limit, done);
+  }
+
+  @Override
+  public List<Long> corruptBlocks() {
+    return reads.corruptBlocks();
   }
 
   @Override

@@ -211,7 +211,22 @@ public final class OpenReplica {
   }
 
   public void read(long firstBlock, int count, ReadCallback done) {
-    lookUp(firstBlock, count, done, located -> io.read(located, done));
+    ReadCallback observed =
+        (result, run) -> {
+          if (result == Result.OK) {
+            repairQueue.blocksRead(run);
+          }
+          done.done(result, run);
+        };
+    lookUp(firstBlock, count, done, located -> io.read(located, observed));
+  }
+
+  /** See {@link io.ashlar.store.ReplicaStore#corruptBlocks}. */
+  public List<Long> corruptBlocks() {
+    return repairQueue
+        .corruptBlocks()
+        .filter(address -> content.map(Address.snapshot(address)) != null)
+        .toList();
   }
 
   public void lookUp(long first, int count, ReadCallback done, Consumer<BlockLookup> then) {

@@ -1,9 +1,13 @@
 package io.ashlar.store.replica;
 
+import io.ashlar.block.BlockKind;
+import io.ashlar.block.BlockRun;
+import io.ashlar.model.Blocks;
 import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /**
  * A replica's extents that await repair. Each is read again before it is reported. Bounded: the
@@ -11,8 +15,10 @@ import java.util.function.LongConsumer;
  */
 public final class RepairQueue {
   private static final int EXTENTS_MAX = 4096;
+  private static final int BLOCKS_MAX = 4096;
 
   private final NavigableSet<Long> extents = new TreeSet<>();
+  private final NavigableSet<Long> corruptBlocks = new TreeSet<>();
   private final LongConsumer verify;
   private OptionalLong confirmed = OptionalLong.empty();
   private long at = -1;
@@ -38,6 +44,40 @@ public final class RepairQueue {
       again |= firstExtent + i == at;
     }
     verifyNext();
+  }
+
+  /** The block at this address has failed its check. */
+  public void addBlock(long address) {
+    long extent = address >>> Blocks.EXTENT_SHIFT;
+    // Only the verification of a queued extent is certain to clear the block again.
+    if (extents.contains(extent) || extents.size() < EXTENTS_MAX) {
+      corruptBlocks.add(address);
+      if (corruptBlocks.size() > BLOCKS_MAX) {
+        corruptBlocks.removeLast();
+      }
+      add(extent);
+    }
+  }
+
+  /** Updates the known corruption from the result of any read. */
+  void blocksRead(BlockRun run) {
+    forget(run.firstBlock(), run.endBlock());
+    for (int i = 0; i < run.count(); i++) {
+      if (run.kinds()[i] == BlockKind.CORRUPT) {
+        addBlock(run.firstBlock() + i);
+      }
+    }
+  }
+
+  private void forget(long firstAddress, long endAddress) {
+    if (!corruptBlocks.isEmpty()) {
+      corruptBlocks.subSet(firstAddress, endAddress).clear();
+    }
+  }
+
+  /** The addresses of the blocks that were corrupt when last read. */
+  Stream<Long> corruptBlocks() {
+    return corruptBlocks.stream();
   }
 
   /** An extent that was recently confirmed corrupt, in round-robin order. */
@@ -66,6 +106,7 @@ public final class RepairQueue {
     } else {
       if (!again) {
         extents.remove(extent);
+        forget(extent << Blocks.EXTENT_SHIFT, (extent + 1) << Blocks.EXTENT_SHIFT);
       }
       verifyNext();
     }

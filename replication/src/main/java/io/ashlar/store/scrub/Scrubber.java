@@ -243,8 +243,7 @@ public final class Scrubber {
             () -> {
               if (map.place(entry.block()) == place) {
                 counters.corrupt(1);
-                long address = Address.of(map.snapshot(), entry.block());
-                replica.repairQueue().add(address >>> Blocks.EXTENT_SHIFT);
+                replica.repairQueue().addBlock(Address.of(map.snapshot(), entry.block()));
               }
             });
       }

@@ -4,6 +4,7 @@ import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.env.Clock;
 import io.ashlar.model.CoordinatorRef;
@@ -20,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a coordinator without a front-end while a detached volume needs a resync, an eviction or a
- * snapshot change. It waits after a detach, because the next attachment would have to wait for this
- * coordinator's leases; a pending snapshot skips the wait. Runs on the volume's reconcile thread.
+ * Opens a coordinator without a front-end while a detached volume needs a resync, a repair of
+ * corrupt blocks, an eviction or a snapshot change. It waits after a detach, because the next
+ * attachment would have to wait for this coordinator's leases; a pending snapshot and corruption,
+ * which a backup may be waiting on, skip the wait. Runs on the volume's reconcile thread.
  */
 public final class DetachedRepair {
   private static final Logger log = LoggerFactory.getLogger(DetachedRepair.class);
@@ -31,14 +33,22 @@ public final class DetachedRepair {
   private final Cluster cluster;
   private final Clock clock;
   private final Duration delay;
-  private final MissingReplicaScanner loss;
+
   private final Map<VolumeId, Long> detachedSinceNanos = new ConcurrentHashMap<>();
 
-  public DetachedRepair(Cluster cluster, Clock clock, Duration delay, MissingReplicaScanner loss) {
+  /**
+   * @deprecated the scanner is not used
+   */
+  @Deprecated
+  public DetachedRepair(
+      Cluster cluster, Clock clock, Duration delay, MissingReplicaScanner unused) {
+    this(cluster, clock, delay);
+  }
+
+  public DetachedRepair(Cluster cluster, Clock clock, Duration delay) {
     this.cluster = cluster;
     this.clock = clock;
     this.delay = delay;
-    this.loss = loss;
   }
 
   /** Whether the volume needs work, now or after the delay. */
@@ -59,7 +69,7 @@ public final class DetachedRepair {
 
   private boolean needsCoordinator(VolumeRecord record) {
     return SnapshotChanges.needCoordinator(record)
-        || loss.canBeRepaired(record)
+        || cluster.health().assess(record).repairable()
         || record.membership().members().stream()
             .anyMatch(member -> member.leaving() && member.inSync() && record.canSpareLeaving())
         || record.membership().members().stream()
@@ -73,7 +83,10 @@ public final class DetachedRepair {
   public Step step(VolumeRecord record) {
     long sinceNanos = detachedSinceNanos.getOrDefault(record.id(), clock.nanos());
     Duration left = delay.minusNanos(clock.nanos() - sinceNanos);
-    if (left.isPositive() && SnapshotChanges.next(record).isEmpty()) {
+    boolean urgent =
+        SnapshotChanges.next(record).isPresent()
+            || cluster.health().of(record).has(VolumeFault.Kind.CORRUPT_BLOCKS);
+    if (left.isPositive() && !urgent) {
       return Step.after(left, "detached a moment ago");
     }
     try {
@@ -103,7 +116,7 @@ public final class DetachedRepair {
     return recorded.isPresent()
         ? recorded
         : membership.members().stream()
-            .filter(member -> member.inSync() && !loss.concerns(member))
+            .filter(member -> member.inSync() && !cluster.health().isDefective(member))
             .map(Member::node)
             .filter(cluster.nodes()::isReachable)
             .findFirst();

@@ -1,0 +1,189 @@
+package io.ashlar.controller.internal.health;
+
+import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.VolumeFault;
+import io.ashlar.controller.state.VolumeFault.Kind;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.DataLoss;
+import io.ashlar.model.Address;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.ReplicaState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+
+/**
+ * Decides a volume's health from its record and from what the nodes hold, in the same way whether
+ * it is attached or not. Everything that shows or acts on health starts here. Does not block.
+ */
+public final class HealthRules {
+  private final VolumeRecord record;
+  private final NodeLiveness nodes;
+  private final Observations observations;
+
+  /** The record's in-sync set, read once so that a concurrent report cannot split the verdict. */
+  private final Map<Member, Presence> inSync = new LinkedHashMap<>();
+
+  private HealthRules(VolumeRecord record, NodeLiveness nodes, Observations observations) {
+    this.record = record;
+    this.nodes = nodes;
+    this.observations = observations;
+    if (record.exists()) {
+      record.membership().members().stream()
+          .filter(Member::inSync)
+          .forEach(member -> inSync.put(member, observations.presence(member)));
+    }
+  }
+
+  /**
+   * @param reported by the volume's coordinator and mounts; at most one of each kind
+   */
+  public static VolumeHealth assess(
+      VolumeRecord record,
+      NodeLiveness nodes,
+      Observations observations,
+      List<VolumeFault> reported) {
+    return new HealthRules(record, nodes, observations).assess(reported);
+  }
+
+  private VolumeHealth assess(List<VolumeFault> reported) {
+    List<Member> defective = members((_, presence) -> presence.isDefect());
+    List<Member> remaining =
+        members((member, presence) -> !presence.isDefect() && !nodes.isDeleted(member.node()));
+    List<Member> verified =
+        members(
+            (member, presence) -> presence == Presence.PRESENT && nodes.isReachable(member.node()));
+    List<Member> unverified =
+        members(
+            (member, presence) -> presence == Presence.UNKNOWN && nodes.isReachable(member.node()));
+    List<Corruption> corruption = remaining.stream().map(this::corruption).toList();
+
+    DataLoss observed = observedLoss(remaining, corruption, reported);
+    DataLoss recorded = DataLoss.of(record);
+    DataLoss loss = (verified.isEmpty() ? recorded : recorded.withReplicaFound()).plus(observed);
+    Optional<NodeId> promotable =
+        verified.isEmpty() && unverified.isEmpty() ? promotable() : Optional.empty();
+    // Replicas agree on the corrupt blocks once all that can be repaired has been.
+    boolean corruptionDiffers = corruption.stream().distinct().count() > 1;
+
+    List<VolumeFault> faults = new ArrayList<>();
+    reported.stream().filter(fault -> fault.kind() != Kind.DATA_LOST).forEach(faults::add);
+    describe(loss, promotable)
+        .ifPresent(detail -> faults.add(new VolumeFault(Kind.DATA_LOST, detail)));
+    if (!defective.isEmpty() && loss.replicas().isEmpty()) {
+      faults.add(new VolumeFault(Kind.REPLICA_MISSING, describe(defective)));
+    }
+    if (corruptionDiffers) {
+      faults.add(new VolumeFault(Kind.CORRUPT_BLOCKS, describeCorruption(remaining)));
+    }
+    if (!unverified.isEmpty()) {
+      faults.add(new VolumeFault(Kind.UNVERIFIED, describe(unverified)));
+    }
+    // A coordinator would evict an absent replica, which may have the only intact copy of a block.
+    boolean repairable =
+        !verified.isEmpty()
+            && (!defective.isEmpty() || (corruptionDiffers && verified.equals(remaining)));
+    return new VolumeHealth(
+        HealthReport.of(withoutReplicas(defective), nodes::isReachable, faults),
+        observed,
+        loss,
+        promotable,
+        repairable,
+        !unverified.isEmpty()
+            && unverified.stream().map(Member::node).allMatch(observations::isAwaited),
+        observations.isResyncStalled(record.id()));
+  }
+
+  private List<Member> members(BiPredicate<Member, Presence> which) {
+    return inSync.keySet().stream()
+        .filter(member -> which.test(member, inSync.get(member)))
+        .toList();
+  }
+
+  private Corruption corruption(Member member) {
+    return observations.corruption(member.node(), record.id());
+  }
+
+  /** The record as a coordinator would correct it. */
+  private VolumeRecord withoutReplicas(List<Member> defective) {
+    VolumeRecord corrected = record;
+    for (Member member : defective) {
+      corrected =
+          corrected.withMembership(
+              corrected
+                  .membership()
+                  .withMember(member.replica(), it -> it.withState(ReplicaState.FAILED)));
+    }
+    return corrected;
+  }
+
+  private DataLoss observedLoss(
+      List<Member> remaining, List<Corruption> corruption, List<VolumeFault> reported) {
+    String replicas = remaining.isEmpty() ? describe(List.copyOf(inSync.keySet())) : "";
+    String readError =
+        reported.stream()
+            .filter(it -> it.kind() == Kind.DATA_LOST)
+            .map(VolumeFault::detail)
+            .findFirst()
+            .orElse("");
+    Corruption first = corruption.isEmpty() ? Corruption.NONE : corruption.getFirst();
+    List<Long> blocks =
+        first.addresses().stream()
+            .filter(address -> corruption.stream().allMatch(it -> it.addresses().contains(address)))
+            .map(Address::block)
+            .distinct()
+            .sorted()
+            .toList();
+    boolean truncated =
+        first.count() > first.addresses().size() && corruption.stream().allMatch(first::equals);
+    return new DataLoss(
+        replicas, readError, blocks, truncated ? first.count() : blocks.size(), false);
+  }
+
+  private Optional<NodeId> promotable() {
+    return record.membership().members().stream()
+        .filter(
+            member -> member.state() == ReplicaState.OUTDATED && nodes.isReachable(member.node()))
+        .filter(member -> observations.presence(member) == Presence.PRESENT)
+        .max(Comparator.comparingLong(Member::lastInSync))
+        .map(Member::node);
+  }
+
+  private static Optional<String> describe(DataLoss loss, Optional<NodeId> promotable) {
+    if (!loss.replicas().isEmpty()) {
+      return Optional.of(
+          "no in-sync replica is left: "
+              + loss.replicas()
+              + promotable
+                  .map(node -> "; 'ashlar volume promote' can use the outdated replica on " + node)
+                  .orElse(""));
+    }
+    return loss.hasLostBlocks() && !loss.acknowledged()
+        ? Optional.of(loss.describeBlocks())
+        : Optional.empty();
+  }
+
+  private String describe(List<Member> members) {
+    return members.stream()
+        .map(
+            member ->
+                nodes.isDeleted(member.node())
+                    ? "node " + member.node() + " was deleted"
+                    : inSync.get(member).describe(member.node()))
+        .collect(Collectors.joining("; "));
+  }
+
+  private String describeCorruption(List<Member> members) {
+    return members.stream()
+        .filter(member -> corruption(member).count() > 0)
+        .map(member -> corruption(member).count() + " on " + member.node())
+        .collect(
+            Collectors.joining(", ", "corrupt blocks await repair from another replica: ", ""));
+  }
+}

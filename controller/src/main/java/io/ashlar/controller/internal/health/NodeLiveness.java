@@ -1,0 +1,11 @@
+package io.ashlar.controller.internal.health;
+
+import io.ashlar.model.NodeId;
+
+/** What a controller knows of a node apart from its replicas. */
+public interface NodeLiveness {
+  boolean isReachable(NodeId node);
+
+  /** Removed from the orchestrator, and not expected to return. */
+  boolean isDeleted(NodeId node);
+}

@@ -1,0 +1,262 @@
+package io.ashlar.controller.internal.health;
+
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.env.Clock;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+
+/**
+ * What each node last reported of its replicas, compared with the records. A defect stays known
+ * while its node is down; that a replica is present expires. Thread-safe.
+ */
+public final class Observations {
+  /**
+   * A node is asked this often even if it announces no change, which shows that it still responds.
+   */
+  static final Duration REFRESH = Duration.ofSeconds(20);
+
+  static final Duration EXPIRY = Duration.ofSeconds(50);
+
+  /** How long a starting daemon or controller is given before a missing report is news. */
+  static final Duration FIRST_REPORT_GRACE = Duration.ofSeconds(30);
+
+  /**
+   * From a heartbeat.
+   *
+   * @param version empty from a node that does not version its inventory; 0 while it starts
+   */
+  private record Announcement(long instance, OptionalLong version, long sinceNanos) {}
+
+  private record Report(
+      long instance,
+      long version,
+      long atNanos,
+      Map<VolumeId, ObservedReplica> replicas,
+      Anomalies anomalies) {
+    Report withNamed(VolumeId volume) {
+      Set<VolumeId> unnamed = new HashSet<>(anomalies.unnamed);
+      unnamed.remove(volume);
+      return new Report(
+          instance,
+          version,
+          atNanos,
+          replicas,
+          new Anomalies(anomalies.defects, anomalies.corruption, unnamed));
+    }
+  }
+
+  /**
+   * @param defects by incarnation
+   * @param unnamed replicas that no record named on this node
+   */
+  private record Anomalies(
+      Map<Long, Presence> defects, Map<VolumeId, Corruption> corruption, Set<VolumeId> unnamed) {}
+
+  private record Fingerprint(
+      boolean current,
+      boolean awaited,
+      Map<Long, Presence> defects,
+      Map<VolumeId, Corruption> corruption) {}
+
+  private static final Report NO_REPORT =
+      new Report(0, 0, 0, Map.of(), new Anomalies(Map.of(), Map.of(), Set.of()));
+
+  private final Clock clock;
+  private final long startNanos;
+  private final Map<NodeId, Announcement> announcements = new ConcurrentHashMap<>();
+  private final Map<NodeId, Report> reports = new ConcurrentHashMap<>();
+  private final Map<NodeId, Lock> locks = new ConcurrentHashMap<>();
+  private volatile Set<VolumeId> stalledResyncs = Set.of();
+  private volatile Consumer<NodeId> onDue = _ -> {};
+
+  public Observations(Clock clock) {
+    this.clock = clock;
+    this.startNanos = clock.nanos();
+  }
+
+  /** The listener is called, and must not block, when a heartbeat finds {@link #isDue} true. */
+  public void onDue(Consumer<NodeId> listener) {
+    onDue = listener;
+  }
+
+  /** A process has registered. If it is a new one, it may have other disks. */
+  public void registered(NodeId node, long instance) {
+    announcements.compute(
+        node,
+        (_, old) ->
+            old != null && old.instance == instance
+                ? old
+                : new Announcement(instance, OptionalLong.of(0), clock.nanos()));
+  }
+
+  public void heartbeat(NodeId node, long instance, OptionalLong version) {
+    announcements.compute(
+        node,
+        (_, old) ->
+            new Announcement(
+                instance,
+                version,
+                old != null && old.instance == instance ? old.sinceNanos : clock.nanos()));
+    if (isDue(node)) {
+      onDue.accept(node);
+    }
+  }
+
+  /** Whether the node should be asked for its inventory. */
+  public boolean isDue(NodeId node) {
+    Announcement announced = announcements.get(node);
+    if (announced == null || announced.version.equals(OptionalLong.of(0))) {
+      return false;
+    }
+    Report report = report(node);
+    if (!isFresh(node, REFRESH)) {
+      return true;
+    }
+    // An older node does not announce that a defect was repaired.
+    return announced.version.isPresent()
+        ? announced.version.getAsLong() > report.version
+        : !report.anomalies.defects.isEmpty();
+  }
+
+  /** To be held from {@link #version} to {@link #update}, so that inventories apply in order. */
+  public Lock lock(NodeId node) {
+    return locks.computeIfAbsent(node, _ -> new ReentrantLock());
+  }
+
+  /** The version that the node's next inventory may be relative to; 0 if none. */
+  public long version(NodeId node) {
+    return report(node).version;
+  }
+
+  /**
+   * @param records with a replica on the node, read before the inventory was requested: a member
+   *     exists on its node before a record names it
+   */
+  public void update(NodeId node, long instance, List<VolumeRecord> records, Inventory inventory) {
+    Map<VolumeId, ObservedReplica> replicas =
+        new HashMap<>(inventory.changesOnly() ? report(node).replicas : Map.of());
+    inventory.replicas().forEach(replica -> replicas.put(replica.volume(), replica));
+    Map<VolumeId, Corruption> corruption = new HashMap<>();
+    replicas.values().stream()
+        .filter(it -> it.corruption().count() > 0)
+        .forEach(it -> corruption.put(it.volume(), it.corruption()));
+    Map<Long, Presence> defects = new HashMap<>();
+    Set<VolumeId> unnamed = new HashSet<>(replicas.keySet());
+    for (VolumeRecord record : records) {
+      unnamed.remove(record.id());
+      Optional<Member> member = record.membership().memberOn(node).filter(_ -> record.exists());
+      member
+          .map(
+              it ->
+                  Presence.of(
+                      it,
+                      record.membership().settled(),
+                      Optional.ofNullable(replicas.get(record.id()))))
+          .filter(Presence::isDefect)
+          .ifPresent(defect -> defects.put(member.get().incarnation(), defect));
+    }
+    reports.put(
+        node,
+        new Report(
+            instance,
+            inventory.version(),
+            clock.nanos(),
+            Collections.unmodifiableMap(replicas),
+            new Anomalies(defects, corruption, unnamed)));
+  }
+
+  /** Replaces the volumes whose resync has made no progress for minutes. */
+  public void resyncsStalled(Set<VolumeId> volumes) {
+    stalledResyncs = Set.copyOf(volumes);
+  }
+
+  public boolean isResyncStalled(VolumeId volume) {
+    return stalledResyncs.contains(volume);
+  }
+
+  /** This controller has deleted a replica, which the node's last report still lists. */
+  public void replicaDeleted(NodeId node, VolumeId volume) {
+    reports.computeIfPresent(node, (_, report) -> report.withNamed(volume));
+  }
+
+  /** The node was deleted. */
+  public void forget(NodeId node) {
+    announcements.remove(node);
+    reports.remove(node);
+    locks.remove(node);
+  }
+
+  /** A member that is newer than its node's report is present: the node has just created it. */
+  public Presence presence(Member member) {
+    Presence defect = report(member.node()).anomalies.defects.get(member.incarnation());
+    return defect != null
+        ? defect
+        : isFresh(member.node(), EXPIRY) ? Presence.PRESENT : Presence.UNKNOWN;
+  }
+
+  public Corruption corruption(NodeId node, VolumeId volume) {
+    return report(node).anomalies.corruption.getOrDefault(volume, Corruption.NONE);
+  }
+
+  /** Whether it is normal that the node has not reported yet. */
+  public boolean isAwaited(NodeId node) {
+    Announcement announced = announcements.get(node);
+    long sinceNanos = announced == null ? startNanos : announced.sinceNanos;
+    return !isFresh(node, EXPIRY) && clock.nanos() - sinceNanos < FIRST_REPORT_GRACE.toNanos();
+  }
+
+  /** Whether the node's present process has reported recently. */
+  public boolean isCurrent(NodeId node) {
+    return isFresh(node, EXPIRY);
+  }
+
+  /** Equal for as long as the node's reports say the same about the health of its replicas. */
+  public Object fingerprint(NodeId node) {
+    Anomalies anomalies = report(node).anomalies;
+    return new Fingerprint(
+        isCurrent(node), isAwaited(node), anomalies.defects, anomalies.corruption);
+  }
+
+  /** The replicas that no record named on this node at its last report. */
+  public List<ObservedReplica> unnamed(NodeId node) {
+    Report report = report(node);
+    return report.anomalies.unnamed.stream().sorted().map(report.replicas::get).toList();
+  }
+
+  /** As last reported, also if the node is down. */
+  public Optional<ObservedReplica> replica(String nodeId, String volumeId) {
+    return Optional.ofNullable(report(new NodeId(nodeId)).replicas.get(new VolumeId(volumeId)));
+  }
+
+  /** As last reported, also if the node is down. */
+  public Collection<ObservedReplica> on(String nodeId) {
+    return report(new NodeId(nodeId)).replicas.values();
+  }
+
+  private Report report(NodeId node) {
+    return reports.getOrDefault(node, NO_REPORT);
+  }
+
+  private boolean isFresh(NodeId node, Duration age) {
+    Report report = reports.get(node);
+    Announcement announced = announcements.get(node);
+    return report != null
+        && (announced == null || announced.instance == report.instance)
+        && clock.nanos() - report.atNanos < age.toNanos();
+  }
+}

@@ -1,0 +1,22 @@
+package io.ashlar.controller.internal.health;
+
+import io.ashlar.model.VolumeId;
+
+/**
+ * A replica as its node last reported it.
+ *
+ * @param incomplete a resync is unfinished, or a shard is missing
+ * @param shardMissing a disk with one of its shards is absent or has failed
+ * @param storedBytes on the disks, after compression, without snapshots
+ * @param snapshotBytes held only by snapshots, before compression
+ */
+public record ObservedReplica(
+    VolumeId volume,
+    long incarnation,
+    int promisedEpoch,
+    boolean incomplete,
+    boolean shardMissing,
+    long mappedBytes,
+    long storedBytes,
+    long snapshotBytes,
+    Corruption corruption) {}

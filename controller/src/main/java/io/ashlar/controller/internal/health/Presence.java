@@ -1,0 +1,52 @@
+package io.ashlar.controller.internal.health;
+
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.Version;
+import java.util.Optional;
+
+/** Whether a node holds a replica that the record names. */
+public enum Presence {
+  PRESENT("present"),
+  /** The node has not reported since it started, or not for a minute. */
+  UNKNOWN("not reported by its node"),
+  MISSING("not on the node's disks"),
+  SHARD_MISSING("partly on a disk that is absent or has failed"),
+  /** Recorded as in sync, but its disk was reset to an earlier state. */
+  STALE("older than its last recorded writes");
+
+  private final String text;
+
+  Presence(String text) {
+    this.text = text;
+  }
+
+  /**
+   * @param settled from a record that was read before the node listed its replicas
+   */
+  static Presence of(Member member, long settled, Optional<ObservedReplica> listed) {
+    Optional<ObservedReplica> replica =
+        listed.filter(it -> it.incarnation() == member.incarnation());
+    if (replica.isEmpty()) {
+      return MISSING;
+    }
+    if (replica.get().shardMissing()) {
+      return SHARD_MISSING;
+    }
+    return member.inSync() && replica.get().promisedEpoch() < Version.epoch(settled)
+        ? STALE
+        : PRESENT;
+  }
+
+  public boolean isDefect() {
+    return this != PRESENT && this != UNKNOWN;
+  }
+
+  public String text() {
+    return text;
+  }
+
+  public String describe(NodeId node) {
+    return "the replica on " + node + " is " + text;
+  }
+}

@@ -1,0 +1,56 @@
+package io.ashlar.controller.internal.observe;
+
+import io.ashlar.controller.internal.health.Inventory;
+import io.ashlar.controller.internal.health.Observations;
+import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.Step;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Fetches a node's inventory into {@code Observations}. Runs on every controller. Thread-safe. */
+public final class ReplicaSurvey {
+  private static final Logger log = LoggerFactory.getLogger(ReplicaSurvey.class);
+
+  private final Cluster cluster;
+
+  public ReplicaSurvey(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Needs no retry of its own: the node's next heartbeat finds the survey due again. */
+  public Step step(String nodeId) {
+    NodeId node = new NodeId(nodeId);
+    if (cluster.nodes().observations().isDue(node)) {
+      survey(node);
+    }
+    return Step.DONE;
+  }
+
+  /** Asks the node now, if it is reachable. Blocks. */
+  public void survey(NodeId node) {
+    Optional<NodeStatus> status = cluster.nodes().find(node).filter(NodeStatus::reachable);
+    if (status.isEmpty()) {
+      return;
+    }
+    Observations observations = cluster.nodes().observations();
+    Lock lock = observations.lock(node);
+    lock.lock();
+    try {
+      List<VolumeRecord> records = cluster.volumesOn(node).stream().map(Versioned::value).toList();
+      Inventory inventory = cluster.agents().inventory(node, observations.version(node));
+      observations.update(node, status.get().record().instance(), records, inventory);
+    } catch (AgentException failed) {
+      log.debug("replicas not listed node={} error={}", node, failed.getMessage());
+    } finally {
+      lock.unlock();
+    }
+  }
+}
