@@ -121,6 +121,7 @@ test("predicts a power-off, then shows the volume degrade and recover", async ({
   await navigate(page, "What if");
   await page.getByLabel("zone3").check();
   await expect(page.getByRole("row", { name: "shop/postgres" })).toContainText("Degraded");
+  await expect(page.getByRole("row", { name: "shop/postgres" })).toContainText("No eligible node");
   await screenshot(page, "cluster-what-if");
   await openVolume(page, "shop/postgres");
   await expect(region(page, "Replicas")).toContainText("3 of 3 in sync");

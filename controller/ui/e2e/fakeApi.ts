@@ -135,6 +135,13 @@ export async function serveFakeApi(page: Page, size: number): Promise<void> {
     "/whoami": { user: "admin", role: "admin" },
     "/cluster": { version: "0.2.0" },
     "/status": statusOf(nodes, volumes),
+    "/what-if": {
+      copyBytes: 2 ** 40,
+      missingBytes: 2 ** 33,
+      shortages: [{ node: "worker-1", missingBytes: 2 ** 33 }],
+      withoutSpace: volumes.slice(0, 3).map((each) => each.id),
+      withoutNode: [],
+    },
     ...Object.fromEntries(volumes.map((each) => [`/volumes/${each.id}`, each])),
   };
   await page.route("**", (route) => {

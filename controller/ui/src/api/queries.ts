@@ -8,6 +8,7 @@ import type {
   Identity,
   IoSample,
   Node,
+  Rebuild,
   Schemas,
   Snapshot,
   Status,
@@ -64,6 +65,8 @@ export const useIdentity = () =>
 export const useCluster = () =>
   useQuery({ queryKey: ["/cluster"], queryFn: () => get<Cluster>("/cluster"), refetchInterval: 60_000 });
 export const useStatus = () => useObject<Status>("/status");
+export const useRebuild = (lost: string[]) =>
+  useObject<Rebuild>(`/what-if?${new URLSearchParams({ nodes: lost.join() })}`);
 export const useNodes = () => useList<Node>("/nodes");
 export const useVolumes = () => useList<Volume>("/volumes", { limit: "1000" });
 export const useVolume = (id: string) => useObject<Volume>(path`/volumes/${id}`);

@@ -11,6 +11,7 @@ export type Identity = Schemas["Identity"];
 export type IoSample = Schemas["IoSample"];
 export type Node = Schemas["Node"];
 export type Problem = Schemas["Problem"];
+export type Rebuild = Schemas["Rebuild"];
 export type Replica = Schemas["Copy"];
 export type Snapshot = Schemas["Snapshot"];
 export type Status = Schemas["Status"];

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { Node, Replica, Volume } from "../api/types";
-import { GIB, node, pool, volume } from "../testing/builders";
-import { estimateRebuild, impactOf } from "./whatIf";
+import type { Replica, Volume } from "../api/types";
+import { volume } from "../testing/builders";
+import { impactOf } from "./whatIf";
 
 const withSecond = (second: Omit<Replica, "node">): Partial<Volume> => ({
   copies: [
@@ -35,20 +35,3 @@ test("lists the worst first, and notes failovers", () => {
     { survivors: 1, losesAttachment: true },
   ]);
 });
-
-function rebuild(volumes: Volume[], spare: Partial<Node>) {
-  const failed = new Set("a");
-  return estimateRebuild(impactOf(volumes, failed), [node("a"), node("b"), node("c", spare)], failed);
-}
-
-test("rebuilds compete for space, and need a source", () => {
-  const volumes = [volume("1", ["a", "b"], { snapshotBytes: GIB }), volume("2", ["a", "b"]), volume("3", ["a"])];
-  expect(rebuild(volumes, { pools: pool(2.5 * GIB) })).toEqual({ bytes: 2 * GIB, unplaced: new Set(["vol-2"]) });
-});
-
-test.each<Partial<Node>>([{ reachable: false }, { scheduling: "cordoned" }, { computeOnly: true }])(
-  "a node with %o is no rebuild target",
-  (spare) => {
-    expect(rebuild([volume("1", ["a", "b"])], spare)).toEqual({ bytes: 0, unplaced: new Set(["vol-1"]) });
-  },
-);

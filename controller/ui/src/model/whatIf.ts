@@ -1,6 +1,5 @@
-import type { Node, Volume } from "../api/types";
+import type { Volume } from "../api/types";
 import { sortBy } from "./listing";
-import { acceptsReplicas, spaceOf } from "./nodes";
 import { copiesWanted, isAvailable, nodesOf } from "./volumes";
 
 /** Worst first. `intact` volumes lose only their attachment or a surplus replica. */
@@ -40,34 +39,3 @@ function outcomeOf(volume: Volume, survivors: number): Outcome {
 }
 
 export const stops = (impact: Impact) => impact.outcome === "offline" || impact.outcome === "blocked";
-
-export interface Rebuild {
-  bytes: number;
-  /** IDs of the volumes for whose replacement replicas there are too few nodes with space. */
-  unplaced: Set<string>;
-}
-
-/**
- * Estimates the rebuild if the nodes never return: each missing replica goes to the emptiest node that has none.
- * Placement rules and the provisioning limit are ignored, so the estimate is optimistic.
- */
-export function estimateRebuild(impacts: Impact[], nodes: Node[], failed: ReadonlySet<string>): Rebuild {
-  const targets = nodes
-    .filter((node) => acceptsReplicas(node) && !failed.has(node.name))
-    .map((node) => ({ name: node.name, free: spaceOf([node]).freeBytes }));
-  const rebuild: Rebuild = { bytes: 0, unplaced: new Set() };
-  for (const { volume } of impacts.filter((impact) => impact.survivors > 0)) {
-    const kept = volume.copies.filter(
-      (copy) => copy.reachable !== false && copy.state !== "failed" && !failed.has(copy.node),
-    );
-    const missing = Math.max(0, copiesWanted(volume) - kept.length);
-    const size = (volume.storedBytes ?? volume.sizeBytes) + (volume.snapshotBytes ?? 0);
-    const eligible = targets.filter(({ name, free }) => free > size && !kept.some((copy) => copy.node === name));
-    for (const target of sortBy(eligible, ({ free }) => -free).slice(0, missing)) {
-      target.free -= size;
-      rebuild.bytes += size;
-    }
-    if (eligible.length < missing) rebuild.unplaced.add(volume.id);
-  }
-  return rebuild;
-}

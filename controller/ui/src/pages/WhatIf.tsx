@@ -1,5 +1,5 @@
-import { useNodes, useVolumes } from "../api/queries";
-import type { Node, Volume } from "../api/types";
+import { useNodes, useRebuild, useVolumes } from "../api/queries";
+import type { Node, Rebuild, Volume } from "../api/types";
 import { Badge } from "../components/Badge";
 import { FailurePicker } from "../components/FailurePicker";
 import { Loaded } from "../components/Loaded";
@@ -10,7 +10,7 @@ import { ReplicaChips, VolumeLink } from "../components/VolumeCells";
 import { bytes, count, plural } from "../model/format";
 import type { Condition } from "../model/tone";
 import { displayName } from "../model/volumes";
-import { estimateRebuild, type Impact, impactOf, OUTCOMES, type Outcome, type Rebuild, stops } from "../model/whatIf";
+import { type Impact, impactOf, OUTCOMES, type Outcome, stops } from "../model/whatIf";
 import { useParam } from "../state/location";
 
 const CONDITIONS: Record<Outcome, Condition> = {
@@ -20,15 +20,34 @@ const CONDITIONS: Record<Outcome, Condition> = {
   intact: { label: "Fully replicated", tone: "ok" },
 };
 
-function consequence({ volume, outcome, losesAttachment }: Impact, rebuild: Rebuild): string {
+function consequence({ volume, outcome, losesAttachment }: Impact, rebuild?: Rebuild): string {
   if (outcome === "offline") return "Data is lost unless a node with an in-sync replica returns.";
   const notes = [
     outcome === "blocked" && `Writes wait for ${volume.copiesToWrite ?? "more"} in-sync replicas.`,
     losesAttachment && "Its workload must restart on another node.",
     outcome !== "blocked" && !losesAttachment && "Stays available.",
-    rebuild.unplaced.has(volume.id) && "Too few nodes with space to rebuild.",
+    rebuild?.withoutSpace.includes(volume.id) && "No node has the space to rebuild it.",
+    rebuild?.withoutNode.includes(volume.id) && "No eligible node to rebuild it on.",
   ];
   return notes.filter(Boolean).join(" ");
+}
+
+function RebuildNotice({ copyBytes, missingBytes, shortages, withoutSpace, withoutNode }: Rebuild) {
+  const stuck = withoutSpace.length + withoutNode.length;
+  if (stuck === 0 && copyBytes === 0) return null;
+  const where = shortages.map((each) => `${bytes(each.missingBytes)} on ${each.node}`).join(", ");
+  return (
+    <Notice
+      tone={stuck > 0 ? "warning" : "ok"}
+      title={stuck > 0 ? `${plural(stuck, "volume")} could not be rebuilt` : "The other nodes have space to rebuild"}
+    >
+      <p>
+        {missingBytes > 0 && `${bytes(missingBytes)} of free space would be missing: ${where}. `}
+        {withoutNode.length > 0 && `${plural(withoutNode.length, "volume")} would have no eligible node. `}
+        {copyBytes > 0 && `A rebuild would copy about ${bytes(copyBytes)}.`}
+      </p>
+    </Notice>
+  );
 }
 
 interface Props {
@@ -38,7 +57,7 @@ interface Props {
 
 function Result({ nodes, volumes, failed }: Props & { failed: ReadonlySet<string> }) {
   const impacts = impactOf(volumes, failed);
-  const rebuild = estimateRebuild(impacts, nodes, failed);
+  const rebuild = useRebuild([...failed]);
   const stopped = impacts.filter(stops).length;
   const total = (outcome: Outcome) => count(impacts.filter((impact) => impact.outcome === outcome).length);
   const majority = 2 * nodes.filter((node) => !node.reachable || failed.has(node.name)).length > nodes.length;
@@ -50,7 +69,7 @@ function Result({ nodes, volumes, failed }: Props & { failed: ReadonlySet<string
       cell: ({ outcome }) => <Badge {...CONDITIONS[outcome]} />,
     },
     { title: "Replicas", class: "optional", cell: ({ volume }) => <ReplicaChips volume={volume} failed={failed} /> },
-    { title: "Consequence", class: "optional", cell: (impact) => consequence(impact, rebuild) },
+    { title: "Consequence", class: "optional", cell: (impact) => consequence(impact, rebuild.data) },
   ];
   return (
     <>
@@ -61,15 +80,11 @@ function Result({ nodes, volumes, failed }: Props & { failed: ReadonlySet<string
         >
           <p>
             The failure touches {count(impacts.length)} of {plural(volumes.length, "volume")}.
-            {rebuild.bytes > 0 && ` A rebuild would copy about ${bytes(rebuild.bytes)}.`}
-            {rebuild.unplaced.size > 0 &&
-              ` ${plural(rebuild.unplaced.size, "volume")} could not regain full redundancy.`}
             {majority && " With more than half of the nodes down, automatic pod failover pauses."}
           </p>
-          <small>
-            Assumes that a controller and its metadata store survive. The rebuild estimate ignores placement rules.
-          </small>
+          <small>Assumes that a controller and its metadata store survive.</small>
         </Notice>
+        <Loaded query={rebuild}>{(estimate) => <RebuildNotice {...estimate} />}</Loaded>
       </div>
       <div class="stats">
         <Stat title="Offline" value={total("offline")}>

@@ -138,6 +138,7 @@ public final class Controller implements AutoCloseable {
             new Placement(config.space()),
             rng);
     ControllerMetrics metrics = new ControllerMetrics(nodes);
+    metrics.showSpace(cluster.space().view());
     metrics.showMetadata(features::level, () -> metadata.unreadable().size());
     FeatureNegotiation negotiation =
         new FeatureNegotiation(

@@ -9,6 +9,7 @@ import io.ashlar.controller.health.PoolWarnings;
 import io.ashlar.controller.health.RolloutGate;
 import io.ashlar.controller.internal.observe.LossRecorder;
 import io.ashlar.controller.internal.observe.ReplicaSurvey;
+import io.ashlar.controller.internal.space.CopyWatchdog;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.reconcile.Cluster;
@@ -97,6 +98,7 @@ final class Supervision {
     term.every(
         TICK.multipliedBy(5), "parameter-warnings", new ParameterWarnings(cluster, events)::step);
     term.every(TICK.multipliedBy(30), "usage", usage);
+    term.every(TICK.dividedBy(2), "copy-watchdog", new CopyWatchdog(cluster, events, clock)::step);
     term.every(TICK, "pool-warnings", new PoolWarnings(cluster.nodes(), events, clock)::step);
     term.every(TICK, "recovery-catalog", new CatalogPublisher(cluster, events)::step);
     leadShares(term);

@@ -26,6 +26,8 @@ public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
   /** Asked at every poll. */
   public volatile Function<JobSpec, State> outcome = _ -> State.DONE;
 
+  public volatile long totalBytes = 1;
+
   private final Map<String, JobSpec> jobs = new ConcurrentHashMap<>();
 
   /** As a restart of the daemon does. */
@@ -61,7 +63,7 @@ public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
         .setState(state)
         .setMessage("as told")
         .setManifest(manifest)
-        .setTotalBytes(1)
+        .setTotalBytes(totalBytes)
         .setNextSection(3)
         .build();
   }

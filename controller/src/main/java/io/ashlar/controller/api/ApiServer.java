@@ -105,6 +105,7 @@ public final class ApiServer implements AutoCloseable {
     all.add(new ClusterResource(context.status()));
     all.add(new RecoveryResource(context));
     all.add(new StatusResource(context));
+    all.add(new WhatIfResource(context));
     all.add(new AttachmentsResource(context));
     all.add(new DisksResource(context));
     all.add(new IoResource(context));

@@ -50,9 +50,11 @@ record StatusResource(ApiContext context) implements Resource {
         context.cluster().volumes().cached().values().stream()
             .filter(VolumeRecord::exists)
             .toList();
-    List<VolumeFindings.Volume> volumes = judge(records);
     List<NodeStatus> nodes = context.cluster().nodes().all();
-    List<Finding> findings = findings(volumes, nodes);
+    SpaceFindings space =
+        new SpaceFindings(context.cluster().space().view(), nodes, context.volumes()::displayName);
+    List<VolumeFindings.Volume> volumes = judge(records, space);
+    List<Finding> findings = findings(volumes, nodes, space);
     Severity worst = findings.isEmpty() ? Severity.INFO : findings.getFirst().severity();
     Map<String, Long> byState =
         volumes.stream()
@@ -72,7 +74,7 @@ record StatusResource(ApiContext context) implements Resource {
             findings));
   }
 
-  private List<VolumeFindings.Volume> judge(List<VolumeRecord> records) {
+  private List<VolumeFindings.Volume> judge(List<VolumeRecord> records, SpaceFindings space) {
     Cluster cluster = context.cluster();
     VolumeLookup lookup = context.volumes();
     return records.stream()
@@ -81,11 +83,13 @@ record StatusResource(ApiContext context) implements Resource {
                 new VolumeFindings.Volume(
                     new Finding.Subject(it.id().value(), lookup.displayName(it)),
                     cluster.health().assess(it),
-                    !cluster.nodes().haveSpoken() || cluster.isSure(it)))
+                    !cluster.nodes().haveSpoken() || cluster.isSure(it),
+                    space.isStalled(it.id())))
         .toList();
   }
 
-  private List<Finding> findings(List<VolumeFindings.Volume> volumes, List<NodeStatus> nodes) {
+  private List<Finding> findings(
+      List<VolumeFindings.Volume> volumes, List<NodeStatus> nodes, SpaceFindings space) {
     Cluster cluster = context.cluster();
     List<Finding> all =
         new ArrayList<>(
@@ -102,6 +106,9 @@ record StatusResource(ApiContext context) implements Resource {
               Findings.ofFrontEnd(node, stats.getFrontEndWarning()).ifPresent(all::add);
             });
     all.addAll(VolumeFindings.of(volumes));
+    if (cluster.nodes().isLivenessKnown()) {
+      all.addAll(space.all());
+    }
     Findings.ofUnrecorded(UnrecordedReplicas.of(cluster)).ifPresent(all::add);
     all.sort(Comparator.comparing(Finding::severity));
     return all;

@@ -20,8 +20,13 @@ final class VolumeFindings {
 
   /**
    * @param verified false while the record may predate a restore of the metadata store
+   * @param stalled it lacks the space or the node to regain its redundancy
    */
-  record Volume(Finding.Subject subject, VolumeHealth assessed, boolean verified) {
+  record Volume(Finding.Subject subject, VolumeHealth assessed, boolean verified, boolean stalled) {
+    Volume(Finding.Subject subject, VolumeHealth assessed, boolean verified) {
+      this(subject, assessed, verified, false);
+    }
+
     HealthReport health() {
       return assessed.report();
     }
@@ -132,10 +137,17 @@ final class VolumeFindings {
           new Rule(
               Severity.WARNING,
               "VolumeResyncing",
-              it -> it.health().impaired() && !it.health().resyncing().isEmpty(),
+              it -> it.health().impaired() && !it.health().resyncing().isEmpty() && !it.stalled(),
               "a replica that is resyncing",
               "No action is needed. To follow the progress:",
               INSPECT + " --wait"),
+          new Rule(
+              Severity.WARNING,
+              "VolumeDegraded",
+              it -> it.health().impaired() && !it.health().unreachable().isEmpty() && it.stalled(),
+              "a replica or attachment on an unreachable node",
+              "Bring the node back, or provide the space or the node that a rebuild lacks.",
+              INSPECT),
           new Rule(
               Severity.WARNING,
               "VolumeDegraded",

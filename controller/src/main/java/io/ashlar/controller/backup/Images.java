@@ -15,6 +15,7 @@ import io.ashlar.control.v1.ReadImageReply;
 import io.ashlar.control.v1.ReadImageRequest;
 import io.ashlar.controller.csi.Snapshots;
 import io.ashlar.controller.csi.VolumeCreation;
+import io.ashlar.controller.csi.VolumeDeletion;
 import io.ashlar.controller.csi.VolumeSeed;
 import io.ashlar.controller.keys.WrappingKeys;
 import io.ashlar.controller.state.RefusedException;
@@ -39,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -140,6 +142,12 @@ public record Images(BackupContext context) {
           "the volume is not open. %s",
           attempt.message());
     }
+    context
+        .cluster()
+        .space()
+        .fills()
+        .admitChunk(volume, data.length)
+        .ifPresent(why -> abandon(volume, why));
     ImageChunk chunk =
         ImageChunk.newBuilder()
             .setJob(attempt.job())
@@ -152,6 +160,18 @@ public record Images(BackupContext context) {
       throw new RefusedException(
           Kind.IN_PROGRESS, "node %s: %s", attempt.node(), failed.getMessage());
     }
+  }
+
+  /** Frees the space of an import that does not fit. The client still has the image. */
+  private void abandon(VolumeRecord volume, String why) {
+    try {
+      new VolumeDeletion(context.work()).delete(volume.id().value(), OptionalLong.empty());
+    } catch (RefusedException refused) {
+      if (refused.kind() != Kind.IN_PROGRESS) {
+        throw refused;
+      }
+    }
+    throw new RefusedException(Kind.EXHAUSTED, "%s. The incomplete volume was deleted", why);
   }
 
   public VolumeRecord finish(VolumeRecord volume) {

@@ -91,13 +91,27 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
             new Restore.Applying(
                 was.backup(), was.blank(), Math.max(was.nextSection(), status.getNextSection())));
     return switch (status.getState()) {
-      case RUNNING, UNKNOWN, UNRECOGNIZED -> RestoreChanges.with(volume, further);
+      case RUNNING -> continued(RestoreChanges.with(volume, further), status);
+      case UNKNOWN, UNRECOGNIZED -> RestoreChanges.with(volume, further);
       case DONE -> RestoreChanges.applied(volume, Manifest.parse(status.getManifest()));
       case INTERRUPTED, FAILED, DAMAGED ->
           RestoreChanges.with(
               RestoreChanges.released(volume),
               further.with(context.movers().failed(restore.attempt(), status)));
     };
+  }
+
+  /** Releasing the volume fences a job whose data does not fit. */
+  private VolumeRecord continued(VolumeRecord volume, JobStatus status) {
+    Restore restore = RestoreChanges.of(volume);
+    return context
+        .cluster()
+        .space()
+        .fills()
+        .continueRestore(volume, status.getDoneBytes(), status.getTotalBytes())
+        .map(why -> restore.attempt().failed(why, true, System.currentTimeMillis()))
+        .map(failed -> RestoreChanges.with(RestoreChanges.released(volume), restore.with(failed)))
+        .orElse(volume);
   }
 
   private VolumeRecord planned(VolumeRecord volume) {
@@ -144,6 +158,7 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
   }
 
   private VolumeRecord attached(VolumeRecord volume) {
+    context.cluster().space().fills().requireRestore(volume);
     return Movers.pick(
             context.movers().replicasOf(volume), RestoreChanges.of(volume).attempt().failures())
         .flatMap(this::attachmentTo)

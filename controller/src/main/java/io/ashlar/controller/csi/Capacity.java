@@ -47,7 +47,7 @@ record Capacity(long availableBytes, long volumeBytesMax) {
     List<Long> headrooms =
         eligible(cluster, parameters).stream()
             .filter(candidate -> candidate.node().inService())
-            .filter(candidate -> hasSpace(space, candidate))
+            .filter(candidate -> candidate.pool().filter(space::acceptsReplicas).isPresent())
             .map(space::headroomBytes)
             .sorted(Comparator.reverseOrder())
             .toList();
@@ -110,21 +110,20 @@ record Capacity(long availableBytes, long volumeBytesMax) {
     if (missing <= 0 || next.copiesToWrite() <= record.spec().copiesToWrite()) {
       return;
     }
-    Placement.Plan plan = cluster.plan(PlacementRequest.more(missing, next, holders, Set.of()));
+    Placement.Plan plan =
+        cluster
+            .space()
+            .planReplicas(record, PlacementRequest.more(missing, next, holders, Set.of()));
     if (plan.chosen().size() < missing) {
       throw Requests.invalid(
           "writes would stop: %d replicas with failure mode %s need %d nodes, and %d are available;"
-              + " add nodes or ask for less (%.400s)",
+              + " add nodes or disks, or ask for less (%.400s)",
           next.replicas(),
           next.failureMode().text(),
           next.copiesToWrite(),
           holders.size() + plan.chosen().size(),
           plan.reasons());
     }
-  }
-
-  private static boolean hasSpace(SpacePolicy space, Candidate candidate) {
-    return candidate.pool().map(pool -> pool.freeBytes() > space.reservedBytes(pool)).orElse(false);
   }
 
   private static long wholeBlocks(long bytes) {

@@ -1,5 +1,6 @@
 package io.ashlar.controller.csi;
 
+import io.ashlar.controller.internal.space.SpaceAdmission;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.placement.PlacementRules;
@@ -19,6 +20,7 @@ import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.VolumeContentSource;
 import io.ashlar.csi.v1.VolumeContentSource.TypeCase;
+import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import java.util.HashSet;
@@ -27,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -126,21 +129,29 @@ public final class VolumeCreation {
 
   /** A clone has to begin on a node of its source. If its rules allow none, it is moved later. */
   private Placement.Plan place(
-      VolumeSpec spec, Optional<VolumeSource> source, List<Map<String, String>> preferred) {
+      VolumeSpec spec,
+      Optional<VolumeSource> source,
+      boolean seeded,
+      List<Map<String, String>> preferred) {
+    SpaceAdmission space = work.cluster().space();
     Set<NodeId> excluded = source.map(this::nodesWithout).orElse(Set.of());
-    Placement.Plan plan =
-        work.cluster()
-            .plan(
-                new PlacementRequest(
-                    spec.copies(),
-                    spec.sizeBytes(),
-                    Set.of(),
-                    excluded,
-                    preferred,
-                    PlacementRules.of(spec)));
-    return plan.chosen().isEmpty() && source.isPresent()
-        ? work.cluster()
-            .plan(new PlacementRequest(1, spec.sizeBytes(), Set.of(), excluded, preferred))
+    PlacementRequest request =
+        new PlacementRequest(
+            spec.copies(),
+            spec.sizeBytes(),
+            Set.of(),
+            excluded,
+            preferred,
+            PlacementRules.of(spec));
+    if (source.isEmpty()) {
+      return seeded ? space.planFill(request) : work.cluster().plan(request);
+    }
+    VolumeRecord from = source.get().volume();
+    boolean direct = source.get().info().hidden();
+    Placement.Plan plan = space.planClone(request, from, direct);
+    return plan.chosen().isEmpty()
+        ? space.planClone(
+            new PlacementRequest(1, spec.sizeBytes(), Set.of(), excluded, preferred), from, direct)
         : plan;
   }
 
@@ -156,7 +167,30 @@ public final class VolumeCreation {
     Optional<VolumeSource> source = source(wanted);
     VolumeSpec spec =
         settings.spec(sizeBytes(wanted.request, wanted.uses, source), wanted.uses, source);
-    Placement.Plan plan = place(spec, source, settings.preferred());
+    List<Map<String, String>> preferred = settings.preferred();
+    Optional<WrappedKey> dataKey =
+        new DataKeys(work)
+            .forNew(
+                wanted.request.getSecretsMap(),
+                source,
+                wanted.seed.flatMap(VolumeSeed::key),
+                settings.encryption());
+    Supplier<Optional<VolumeRecord>> write =
+        () -> {
+          Placement.Plan plan = place(spec, source, wanted.seed.isPresent(), preferred);
+          return record(key, wanted, spec, source, dataKey, plan);
+        };
+    // A clone's record claims space at once.
+    return source.isPresent() ? work.cluster().space().exclusively(_ -> write.get()) : write.get();
+  }
+
+  private Optional<VolumeRecord> record(
+      String key,
+      Wanted wanted,
+      VolumeSpec spec,
+      Optional<VolumeSource> source,
+      Optional<WrappedKey> dataKey,
+      Placement.Plan plan) {
     // A volume from a snapshot begins where that is; further copies are made of it then.
     int needed = source.isPresent() ? 1 : spec.failureMode().copiesToWrite(spec.replicas());
     if (plan.chosen().size() < needed) {
@@ -179,12 +213,7 @@ public final class VolumeCreation {
             wanted.seed.map(it -> spec.withRestore(it.restore())).orElse(spec),
             work.cluster().rng().nextLong(),
             members,
-            new DataKeys(work)
-                .forNew(
-                    wanted.request.getSecretsMap(),
-                    source,
-                    wanted.seed.flatMap(VolumeSeed::key),
-                    settings.encryption()));
+            dataKey);
     VolumeRecord record =
         source
             .map(it -> blank.from(it.content(), it.info()))

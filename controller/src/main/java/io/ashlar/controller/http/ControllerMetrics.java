@@ -1,6 +1,8 @@
 package io.ashlar.controller.http;
 
 import io.ashlar.controller.failover.FenceObserver;
+import io.ashlar.controller.internal.space.SpaceGauges;
+import io.ashlar.controller.internal.space.SpaceView;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.nodes.VolumeHealthView;
@@ -37,6 +39,7 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
   private final NodeDirectory nodes;
   private final VolumeGauges volumeGauges;
   private volatile List<VolumeRecord> volumes = List.of();
+  private Optional<SpaceGauges> spaceGauges = Optional.empty();
 
   public ControllerMetrics(NodeDirectory nodes) {
     this.nodes = nodes;
@@ -61,6 +64,11 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
     Gauge.builder("ashlar.records.unreadable", unreadableRecords)
         .description("Records of the metadata store that cannot be decoded")
         .register(registry);
+  }
+
+  /** Exports the space that rebuilds lack. */
+  public synchronized void showSpace(SpaceView space) {
+    spaceGauges = Optional.of(new SpaceGauges(registry, space, nodes::isLivenessKnown));
   }
 
   /** Whether this controller does the work that one of them does; asked with every scrape. */
@@ -99,6 +107,7 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
   public synchronized String scrape() {
     List<VolumeRecord> current = volumes;
     volumeGauges.update(current);
+    spaceGauges.ifPresent(SpaceGauges::update);
     nodeReachable.register(
         nodes.all().stream().map(ControllerMetrics::reachability).toList(), true);
     Map<String, ClaimState> claims = new HashMap<>();

@@ -105,6 +105,11 @@ public final class MovePlanner {
                     .orElse(volume.spec().sizeBytes())));
   }
 
+  /** For a replica that takes this much space on any node. */
+  public Optional<Move> plan(VolumeRecord volume, Reason reason, long replicaBytes) {
+    return plan(volume, reason, _ -> Optional.of(replicaBytes));
+  }
+
   /** Plans to move a replica of known size out of a filling pool. */
   public Optional<Move> planForSpace(VolumeRecord volume, NodeId source, long replicaBytes) {
     return plan(
@@ -197,7 +202,7 @@ public final class MovePlanner {
   /** A move must not fill its target. */
   private boolean fits(long bytes, Candidate to, Reason reason) {
     PoolState target = to.pool().orElseThrow();
-    return bytes < target.freeBytes() - placement.space().reservedBytes(target)
+    return placement.space().admitsCopy(target, bytes)
         && (reason == Reason.RULES || !PoolUsage.HIGH.isReached(target, bytes));
   }
 }

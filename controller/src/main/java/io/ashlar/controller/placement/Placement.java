@@ -1,5 +1,6 @@
 package io.ashlar.controller.placement;
 
+import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.model.NodeId;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Chooses distinct nodes for copies. Immutable. */
@@ -50,7 +52,6 @@ public final class Placement {
             new PlacementFilter("one-copy-per-node", Placement::holdsCopy),
             new PlacementFilter("not-excluded", Placement::excluded),
             new PlacementFilter("storage", Placement::noPool),
-            new PlacementFilter("free-space", this::noSpace),
             new PlacementFilter("over-provisioning", this::overProvisioned));
   }
 
@@ -59,16 +60,35 @@ public final class Placement {
   }
 
   public Plan plan(PlacementRequest request, List<Candidate> candidates) {
+    return plan(request, candidates, this::noSpace);
+  }
+
+  /**
+   * For replicas that data will be copied into.
+   *
+   * @param candidates with the free space that copies under way will leave
+   * @param bytes what each replica will take
+   */
+  public Plan planCopy(PlacementRequest request, List<Candidate> candidates, long bytes) {
+    return plan(request, candidates, pool -> noSpaceForCopy(pool, bytes));
+  }
+
+  private Plan plan(
+      PlacementRequest request,
+      List<Candidate> candidates,
+      Function<PoolState, Optional<String>> lacksSpace) {
     SortedMap<NodeId, String> rejected = new TreeMap<>();
     List<Candidate> passed = new ArrayList<>();
     for (Candidate candidate : candidates) {
       rejection(request, candidate)
+          .or(() -> candidate.pool().flatMap(lacksSpace))
           .ifPresentOrElse(
               reason -> rejected.put(candidate.id(), reason), () -> passed.add(candidate));
     }
     return new Plan(choose(request, passed, candidates), rejected);
   }
 
+  /** For any reason but free space. */
   Optional<String> rejection(PlacementRequest request, Candidate candidate) {
     return filters.stream()
         .map(filter -> filter.check().rejection(request, candidate))
@@ -97,10 +117,20 @@ public final class Placement {
     return reject(candidate.pool().isEmpty(), "has no working pool");
   }
 
-  private Optional<String> noSpace(PlacementRequest request, Candidate candidate) {
-    PoolState pool = candidate.pool().orElseThrow();
+  private Optional<String> noSpaceForCopy(PoolState pool, long bytes) {
+    return space.admitsCopy(pool, bytes)
+        ? Optional.empty()
+        : Optional.of(
+            "the replica needs %s, but the pool has %s free after copies under way, and keeps %s for running volumes"
+                .formatted(
+                    ByteText.of(bytes),
+                    ByteText.of(pool.freeBytes()),
+                    ByteText.of(space.marginBytes(pool))));
+  }
+
+  private Optional<String> noSpace(PoolState pool) {
     return reject(
-        pool.freeBytes() <= space.reservedBytes(pool),
+        !space.acceptsReplicas(pool),
         "pool %s has %d of %d bytes free, the reserve is %d",
         pool.name(),
         pool.freeBytes(),

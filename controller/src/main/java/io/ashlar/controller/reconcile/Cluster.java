@@ -1,5 +1,7 @@
 package io.ashlar.controller.reconcile;
 
+import io.ashlar.controller.internal.space.ReplicaSizes;
+import io.ashlar.controller.internal.space.SpaceAdmission;
 import io.ashlar.controller.nodes.NodeAgents;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.VolumeHealthView;
@@ -27,7 +29,29 @@ public record Cluster(
     NodeDirectory nodes,
     NodeAgents agents,
     Placement placement,
-    Rng rng) {
+    Rng rng,
+    SpaceAdmission space) {
+
+  /** With a space ledger of its own, on the system's clock. */
+  public Cluster(
+      Records<VolumeRecord> volumes,
+      Records<Grave> graves,
+      StoreClock clock,
+      NodeDirectory nodes,
+      NodeAgents agents,
+      Placement placement,
+      Rng rng) {
+    this(
+        volumes,
+        graves,
+        clock,
+        nodes,
+        agents,
+        placement,
+        rng,
+        new SpaceAdmission(
+            volumes, nodes, placement, ReplicaSizes.observedBy(nodes), System::nanoTime));
+  }
 
   /**
    * Whether the record is verified: as far as the nodes know, the metadata store has not been
@@ -75,7 +99,7 @@ public record Cluster(
     return volumes.cached().withTerm(node.value());
   }
 
-  /** Where replicas would go, given the existing ones. */
+  /** Where empty replicas would go. Those that data is copied into are placed by {@link #space}. */
   public Placement.Plan plan(PlacementRequest request) {
     return planner().plan(request);
   }

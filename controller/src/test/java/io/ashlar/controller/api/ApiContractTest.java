@@ -137,6 +137,26 @@ final class ApiContractTest {
   }
 
   @Test
+  void whatIfNamesTheVolumesThatCouldNotBeRebuilt() throws Exception {
+    Answer volume = create("what-if");
+    String id = volume.text("id");
+    String holder = volume.body().at("/copies/0/node").asText();
+    String spare =
+        List.of("node-1", "node-2", "node-3").stream()
+            .filter(node -> !volume.body().path("copies").findValuesAsText("node").contains(node))
+            .findFirst()
+            .orElseThrow();
+
+    assertThat(api.get("/what-if?nodes=" + holder).body().toString()).doesNotContain(id);
+    assertThat(
+            api.get("/what-if?nodes=" + holder + "," + spare).body().path("withoutNode").toString())
+        .contains(id);
+    assertThat(api.ask("GET", "/what-if?nodes=node-9", null).status()).isEqualTo(404);
+    assertThat(api.ask("GET", "/what-if?node=node-1", null).status()).isEqualTo(400);
+    api.ask("DELETE", "/volumes/what-if", null);
+  }
+
+  @Test
   void nodesThatTalkInPlainTextGetNoToken() throws Exception {
     Answer refused = api.ask("POST", "/nodes/n9/token", null);
 

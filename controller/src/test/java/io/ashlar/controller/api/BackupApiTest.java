@@ -9,6 +9,7 @@ import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.JobStatus.State;
 import io.ashlar.controller.FakeMover;
+import io.ashlar.controller.FakeNode;
 import io.ashlar.controller.TestCluster;
 import io.ashlar.controller.csi.CsiRequests;
 import java.nio.file.Path;
@@ -127,6 +128,26 @@ final class BackupApiTest {
     awaitField("/restores/a-copy", "state", "done");
     publish("a-copy");
     await(() -> !mover.manifests.containsKey(backup) && snapshots("a").isEmpty());
+  }
+
+  @Test
+  void aRestoreThatDoesNotFitIsStoppedAndNotStartedAgain() throws Exception {
+    volume("large");
+    backUp("large1", "large");
+    mover.outcome = job -> job.hasRestore() ? State.RUNNING : State.DONE;
+    mover.totalBytes = FakeNode.POOL_BYTES;
+    try {
+      ok("POST", "/restores", "{'name':'large-copy','backup':'large1'}");
+      await(() -> api.get("/restores/large-copy").text("message").contains("not enough space"));
+      await(() -> api.get("/status").body().findValuesAsText("code").contains("RestoreFailed"));
+      String id = api.get("/volumes/large-copy").text("id");
+      assertThat(mover.started.stream().map(job -> job.getId()).distinct())
+          .filteredOn(job -> job.startsWith(id))
+          .hasSize(1);
+      ok("DELETE", "/volumes/large-copy", "");
+    } finally {
+      mover.totalBytes = 1;
+    }
   }
 
   @Test

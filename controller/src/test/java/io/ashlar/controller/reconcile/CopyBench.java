@@ -4,6 +4,8 @@ import io.ashlar.control.v1.ApplyShareRequest;
 import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.control.v1.ShareReport;
 import io.ashlar.controller.internal.observe.ReplicaSurvey;
+import io.ashlar.controller.internal.space.ReplicaSizes;
+import io.ashlar.controller.internal.space.SpaceAdmission;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents;
 import io.ashlar.controller.nodes.NodeAgents.Promise;
@@ -88,6 +90,8 @@ final class CopyBench implements AutoCloseable {
   long resyncedBytes;
   final Map<Integer, Integer> usedPercent = new HashMap<>();
   List<ReplicaInfo> details = List.of();
+  volatile ReplicaSizes sizes = (_, _) -> Optional.empty();
+
   final FakeOrchestrator kube = new FakeOrchestrator();
   final NodeDirectory nodes;
   final Cluster cluster;
@@ -101,16 +105,21 @@ final class CopyBench implements AutoCloseable {
             SILENCE,
             GRACE,
             Optional.of(kube));
+    Records<VolumeRecord> volumes =
+        new Records<>(
+            store, Collection.VOLUMES, VolumeRecord.class, level -> level <= featureLevel);
+    Placement placement = new Placement(SpacePolicy.DEFAULT);
     cluster =
         new Cluster(
-            new Records<>(
-                store, Collection.VOLUMES, VolumeRecord.class, level -> level <= featureLevel),
+            volumes,
             new Records<>(store, Collection.GRAVES, Grave.class),
             new StoreClock(store),
             nodes,
             new Agents(),
-            new Placement(SpacePolicy.DEFAULT),
-            Rng.of(new SplittableRandom(1)));
+            placement,
+            Rng.of(new SplittableRandom(1)),
+            new SpaceAdmission(
+                volumes, nodes, placement, (node, volume) -> sizes.of(node, volume), () -> now));
   }
 
   static NodeId node(int number) {

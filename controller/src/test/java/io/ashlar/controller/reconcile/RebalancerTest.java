@@ -3,7 +3,7 @@ package io.ashlar.controller.reconcile;
 import static io.ashlar.controller.reconcile.CopyBench.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.control.v1.ReplicaInfo;
+import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.reconcile.node.Rebalancer;
 import io.ashlar.controller.state.Scheduling;
@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -206,13 +207,7 @@ final class RebalancerTest {
 
   private void fillFirstPool(long replicaGib) {
     bench.usedPercent.put(1, 90);
-    bench.details =
-        List.of(
-            ReplicaInfo.newBuilder()
-                .setVolumeId(CopyBench.VOLUME.value())
-                .setStoredBytes(1 << 20)
-                .setSnapshotBytes(replicaGib << 30)
-                .build());
+    bench.sizes = (_, _) -> Optional.of(new ReplicaSizes.Size(1 << 20, replicaGib << 30, 1 << 20));
   }
 
   @Test

@@ -216,7 +216,7 @@ public final class DrainProtection {
         return Optional.empty();
       }
       why =
-          "would not stay writable, and no node can take its replica; add or uncordon a node (%.400s)"
+          "would not stay writable, and no node can take its replica; add a disk, or add or uncordon a node (%.400s)"
               .formatted(plan.reasons());
     } else {
       return Optional.empty();

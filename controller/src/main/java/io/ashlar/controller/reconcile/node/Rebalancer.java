@@ -1,9 +1,8 @@
 package io.ashlar.controller.reconcile.node;
 
-import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.internal.space.Ledger;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.orchestrator.Events;
-import io.ashlar.controller.placement.Candidates;
 import io.ashlar.controller.placement.Move;
 import io.ashlar.controller.placement.Move.Reason;
 import io.ashlar.controller.placement.MovePlanner;
@@ -78,19 +77,21 @@ public final class Rebalancer {
     if (!running.isEmpty() || !cluster.volumes().allowsLevel(Moving.LEVEL)) {
       return;
     }
-    MovePlanner planner =
-        new MovePlanner(cluster.placement(), Candidates.of(statuses, volumes), nodes::age);
     List<VolumeRecord> movable = movable(volumes);
+    Ledger ledger = cluster.space().view().ledger();
+    MovePlanner planner =
+        new MovePlanner(cluster.placement(), cluster.space().view().leftForMoves(), nodes::age);
     for (Reason reason : Reason.values()) {
       boolean started =
           switch (reason) {
-            case RULES -> startOne(planner, misplaced(planner, movable), reason);
-            case SPACE -> statuses.stream().anyMatch(node -> relieve(planner, movable, node));
-            case LOCALITY -> startOne(planner, attachedRemotely(movable), reason);
+            case RULES -> startOne(planner, ledger, misplaced(planner, movable), reason);
+            case SPACE ->
+                statuses.stream().anyMatch(node -> relieve(planner, ledger, movable, node));
+            case LOCALITY -> startOne(planner, ledger, attachedRemotely(movable), reason);
             case SPREAD, LOAD ->
                 rebalance
                     && volumes.stream().noneMatch(this::isResyncing)
-                    && startOne(planner, movable, reason);
+                    && startOne(planner, ledger, movable, reason);
           };
       if (started) {
         return;
@@ -105,36 +106,26 @@ public final class Rebalancer {
   }
 
   /** Moves the largest replica that fits elsewhere out of a nearly full pool. */
-  private boolean relieve(MovePlanner planner, List<VolumeRecord> movable, NodeStatus node) {
+  private boolean relieve(
+      MovePlanner planner, Ledger ledger, List<VolumeRecord> movable, NodeStatus node) {
     if (!node.inService() || !PoolUsage.CRITICAL.isReached(node)) {
       return false;
     }
-    Map<VolumeId, Long> bytes = replicaBytes(node.id());
     List<VolumeRecord> largestFirst =
         movable.stream()
-            .filter(it -> bytes.getOrDefault(it.id(), 0L) > 0)
-            .sorted(Comparator.comparingLong(it -> -bytes.get(it.id())))
+            .filter(it -> it.membership().memberOn(node.id()).isPresent())
+            .filter(it -> ledger.footprint(it).reported() && ledger.footprint(it).bytes() > 0)
+            .sorted(Comparator.comparingLong(it -> -ledger.footprint(it).bytes()))
             .toList();
     for (VolumeRecord volume : largestFirst) {
-      Optional<Move> move = planner.planForSpace(volume, node.id(), bytes.get(volume.id()));
+      Optional<Move> move =
+          planner.planForSpace(volume, node.id(), ledger.footprint(volume).bytes());
       if (move.isPresent()) {
         start(volume, move.get());
         return true;
       }
     }
     return false;
-  }
-
-  private Map<VolumeId, Long> replicaBytes(NodeId node) {
-    try {
-      return cluster.agents().replicaDetails(node).stream()
-          .collect(
-              Collectors.toMap(
-                  it -> new VolumeId(it.getVolumeId()),
-                  it -> it.getStoredBytes() + it.getSnapshotBytes()));
-    } catch (AgentException retriedAtNextStep) {
-      return Map.of();
-    }
   }
 
   private void observe(List<NodeStatus> statuses, List<VolumeRecord> volumes) {
@@ -192,8 +183,8 @@ public final class Rebalancer {
           volume.id(),
           Events.warning(
               "ReplicaMoveCancelled",
-              "The new replica failed or timed out, or a node or the volume changed. The next"
-                  + " attempt is in %d minutes.",
+              "The new replica failed, timed out or no longer fits, or a node or the volume"
+                  + " changed. The next attempt is in %d minutes.",
               RETRY_DELAY.toMinutes()));
     }
     return true;
@@ -248,11 +239,12 @@ public final class Rebalancer {
   }
 
   /** Begins at a random volume, so that those that cannot move do not starve the others. */
-  private boolean startOne(MovePlanner planner, List<VolumeRecord> volumes, Reason reason) {
+  private boolean startOne(
+      MovePlanner planner, Ledger ledger, List<VolumeRecord> volumes, Reason reason) {
     long offset = cluster.rng().nextLong();
     for (int index = 0; index < Math.min(SAMPLE_SIZE, volumes.size()); index++) {
       VolumeRecord volume = volumes.get(Math.floorMod(offset + index, volumes.size()));
-      Optional<Move> move = planner.plan(volume, reason);
+      Optional<Move> move = planner.plan(volume, reason, ledger.footprint(volume).bytes());
       if (move.isPresent() && !cluster.health().of(volume).abnormal()) {
         start(volume, move.get());
         return true;
@@ -273,17 +265,23 @@ public final class Rebalancer {
     return false;
   }
 
-  /** Does nothing if the record has changed since the move was planned. */
+  /** Does nothing if the record has changed since the move was planned, or the space is taken. */
   private void start(VolumeRecord volume, Move move) {
     VolumeRecord next =
         volume.moving(
             volume.membership().memberOn(move.from()).orElseThrow(), cluster.newMember(move.to()));
     boolean started =
         cluster
-            .volume(volume.id())
-            .filter(now -> now.value().equals(volume))
-            .flatMap(now -> cluster.volumes().swap(now, next))
-            .isPresent();
+            .space()
+            .admitMove(
+                volume,
+                move.to().node(),
+                () ->
+                    cluster
+                        .volume(volume.id())
+                        .filter(now -> now.value().equals(volume))
+                        .flatMap(now -> cluster.volumes().swap(now, next))
+                        .isPresent());
     if (started) {
       track(next);
       events.volume(

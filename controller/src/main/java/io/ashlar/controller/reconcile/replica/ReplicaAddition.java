@@ -16,7 +16,6 @@ import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -57,23 +56,28 @@ public final class ReplicaAddition {
     this.clock = clock;
   }
 
-  /** Records a target node. Without one, the next sweep retries. */
+  /** Records a target node that the space ledger admits. Without one, the next sweep retries. */
   public Step begin(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
-    List<Placement.Chosen> chosen = plan(cluster, record, avoided(record.id())).chosen();
-    if (chosen.isEmpty()) {
-      return Step.DONE;
-    }
-    Member member = cluster.newMember(chosen.getFirst());
-    cluster.volumes().swap(volume, record.adding(member));
-    return Step.AGAIN;
+    boolean admitted =
+        cluster
+            .space()
+            .admitReplica(
+                record,
+                request(record, avoided(record.id())),
+                chosen -> cluster.volumes().swap(volume, record.adding(cluster.newMember(chosen))));
+    return admitted ? Step.AGAIN : Step.DONE;
   }
 
   /** Where one more replica would go. */
   public static Placement.Plan plan(Cluster cluster, VolumeRecord record, Set<NodeId> avoided) {
+    return cluster.space().planReplicas(record, request(record, avoided));
+  }
+
+  private static PlacementRequest request(VolumeRecord record, Set<NodeId> avoided) {
     Set<NodeId> without = new HashSet<>(avoided);
     without.addAll(nodes(record, true));
-    return cluster.plan(PlacementRequest.more(1, record.spec(), nodes(record, false), without));
+    return PlacementRequest.more(1, record.spec(), nodes(record, false), without);
   }
 
   /** Leaving replicas do not occupy their zones, so the new replica may use those. */

@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile.replica;
 
+import io.ashlar.controller.internal.space.GoodReplicas;
 import io.ashlar.controller.placement.PlacementRules;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
@@ -78,10 +79,7 @@ public final class ReplicaEviction {
    * promotion.
    */
   private boolean hasLiveInSyncReplica(VolumeRecord record) {
-    return record.membership().members().stream()
-        .anyMatch(
-            member ->
-                member.inSync() && !member.leaving() && cluster.nodes().isHeard(member.node()));
+    return GoodReplicas.anyConfirmed(cluster, record, member -> !member.leaving());
   }
 
   private static Optional<Member> first(VolumeRecord record, Predicate<Member> which) {

@@ -1,7 +1,6 @@
 package io.ashlar.controller.reconcile.replica;
 
 import io.ashlar.controller.nodes.AgentException;
-import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.placement.PoolUsage;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
@@ -11,14 +10,12 @@ import io.ashlar.env.Clock;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
-import io.ashlar.model.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -149,13 +146,7 @@ public final class ReplicaReplacement {
 
   public Step step(Versioned<VolumeRecord> volume, Member lost) {
     VolumeRecord record = volume.value();
-    Set<NodeId> holders = record.replicas().stream().map(Member::node).collect(Collectors.toSet());
-    boolean possible =
-        !cluster
-            .plan(PlacementRequest.more(1, record.spec(), holders, Set.of()))
-            .chosen()
-            .isEmpty();
-    if (!possible) {
+    if (ReplicaAddition.plan(cluster, record, Set.of()).chosen().isEmpty()) {
       return Step.DONE;
     }
     if (hasBeenInSync(lost)) {

@@ -1,0 +1,21 @@
+package io.ashlar.controller.internal.space;
+
+import io.ashlar.controller.placement.Candidate;
+import io.ashlar.controller.state.PoolState;
+import java.util.List;
+
+/**
+ * One node's pool and the claims on it.
+ *
+ * @param committedBytes a lower bound of the pool's content once all copies are complete
+ */
+record Account(Candidate node, PoolState pool, List<Claim> claims, long committedBytes) {
+  /** Free space once the claims of this kind, and of those with priority over it, are met. */
+  long freeAfter(Claim.Kind kind) {
+    long free = pool.freeBytes();
+    for (Claim claim : claims) {
+      free -= claim.kind().compareTo(kind) <= 0 ? claim.pendingBytes() : 0;
+    }
+    return free;
+  }
+}

@@ -1,0 +1,64 @@
+package io.ashlar.controller.internal.space;
+
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+
+/**
+ * The pool space that one complete replica of a volume takes.
+ *
+ * @param bytes an upper bound, by which copies are admitted
+ * @param atLeastBytes a lower bound
+ * @param reported false if no in-sync replica has been reported, so that {@code bytes} may be far
+ *     too high
+ */
+public record Footprint(long bytes, long atLeastBytes, boolean reported) {
+  static final Footprint EMPTY = new Footprint(0, 0, true);
+
+  /** From the volume's own replicas; a clone that is being filled will grow beyond this. */
+  static Footprint of(VolumeRecord volume, ReplicaSizes sizes, ToLongFunction<NodeId> poolUsed) {
+    long bytes = -1;
+    long atLeast = 0;
+    long fullestPool = 0;
+    for (Member member : volume.membership().members()) {
+      if (member.inSync()) {
+        fullestPool = Math.max(fullestPool, poolUsed.applyAsLong(member.node()));
+        Optional<ReplicaSizes.Size> size = sizes.of(member.node(), volume.id());
+        if (size.isPresent()) {
+          bytes = Math.max(bytes, size.get().atMostBytes());
+          atLeast = Math.max(atLeast, size.get().atLeastBytes());
+        }
+      }
+    }
+    if (bytes >= 0) {
+      return new Footprint(bytes, atLeast, true);
+    }
+    if (volume.membership().generation() == 0 && volume.source().isEmpty()) {
+      return EMPTY; // never attached
+    }
+    long versions = 1L + volume.membership().snapshots().size();
+    return new Footprint(Math.min(volume.spec().sizeBytes() * versions, fullestPool), 0, false);
+  }
+
+  /**
+   * What a clone copies of this volume.
+   *
+   * @param direct the clone is of the current content, not of an older snapshot
+   */
+  Footprint cloned(VolumeRecord source, boolean direct, ReplicaSizes sizes) {
+    long content =
+        source.membership().members().stream()
+            .filter(member -> direct && member.inSync())
+            .flatMap(member -> sizes.of(member.node(), source.id()).stream())
+            .mapToLong(ReplicaSizes.Size::storedBytes)
+            .max()
+            .orElse(bytes);
+    return new Footprint(Math.min(content, source.spec().sizeBytes()), 0, reported);
+  }
+
+  Footprint orLarger(Footprint other) {
+    return other.bytes > bytes ? new Footprint(other.bytes, atLeastBytes, other.reported) : this;
+  }
+}

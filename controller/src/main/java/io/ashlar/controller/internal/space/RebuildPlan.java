@@ -1,0 +1,199 @@
+package io.ashlar.controller.internal.space;
+
+import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.placement.PlacementRules;
+import io.ashlar.controller.placement.SpacePolicy;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Shares the available space among all missing replicas: least redundant volumes first, then the
+ * smallest. A replica that fits nowhere takes nothing, so it does not starve the others. Volumes
+ * with no replica to copy from are left out. Immutable.
+ */
+public final class RebuildPlan {
+  /** Whether a missing replica can be built. */
+  public enum Outcome {
+    FITS,
+    /** An eligible node exists, but none has the space. */
+    NO_SPACE,
+    /**
+     * Every node has a replica, is out of service, breaks a rule or is at its provisioning limit.
+     */
+    NO_NODE
+  }
+
+  private record Demand(VolumeRecord volume, int rank, long bytes, List<NodeId> holders) {}
+
+  private record Grant(int rank, NodeId node, long bytes) {}
+
+  /** A node that takes replicas, with what the plan has left of it. */
+  private static final class Target {
+    final NodeStatus node;
+    long availableBytes;
+    long provisionableBytes;
+
+    Target(Account account, SpacePolicy policy) {
+      node = account.node().node();
+      availableBytes = account.freeAfter(Claim.Kind.COPY) - policy.marginBytes(account.pool());
+      provisionableBytes = policy.headroomBytes(account.node());
+    }
+  }
+
+  private final Ledger ledger;
+  private final List<Target> targets = new ArrayList<>();
+  private final Map<PlacementRules, List<Target>> eligible = new HashMap<>();
+  private final List<Grant> grants = new ArrayList<>();
+  private final Map<VolumeId, Outcome> outcomes = new LinkedHashMap<>();
+  private final SortedMap<NodeId, Long> missingBytes = new TreeMap<>();
+  private boolean estimated;
+
+  /** For the replicas that are missing now, or on unreachable or draining nodes. */
+  public static RebuildPlan of(Ledger ledger) {
+    return without(ledger, Set.of());
+  }
+
+  /** The same if these nodes were lost too. */
+  public static RebuildPlan without(Ledger ledger, Set<NodeId> lost) {
+    return new RebuildPlan(ledger, ledger.volumes(), lost);
+  }
+
+  RebuildPlan(Ledger ledger, Collection<VolumeRecord> volumes, Set<NodeId> lost) {
+    this.ledger = ledger;
+    for (Account account : ledger.accounts()) {
+      if (account.node().node().inService() && !lost.contains(account.node().id())) {
+        targets.add(new Target(account, ledger.policy()));
+      }
+    }
+    List<Demand> unplaced = new ArrayList<>();
+    for (Demand demand : demands(volumes, lost)) {
+      Optional<Target> target = best(demand, it -> it.availableBytes >= demand.bytes());
+      if (target.isPresent()) {
+        take(demand, target.get());
+        grants.add(new Grant(demand.rank(), target.get().node.id(), demand.bytes()));
+        outcomes.putIfAbsent(demand.volume().id(), Outcome.FITS);
+      } else {
+        unplaced.add(demand);
+      }
+    }
+    unplaced.forEach(this::overdraw);
+  }
+
+  private List<Demand> demands(Collection<VolumeRecord> volumes, Set<NodeId> lost) {
+    List<Demand> demands = new ArrayList<>();
+    for (VolumeRecord volume : volumes) {
+      Redundancy left = Redundancy.of(ledger, volume, lost);
+      if (volume.exists() && left.inSync() > 0 && left.missing() > 0) {
+        List<NodeId> holders = new ArrayList<>(left.staying()); // shared by the volume's demands
+        for (int index = 0; index < left.missing(); index++) {
+          demands.add(
+              new Demand(volume, left.rank() + index, ledger.footprint(volume).bytes(), holders));
+        }
+      }
+    }
+    demands.sort(
+        Comparator.comparingInt(Demand::rank)
+            .thenComparingLong(Demand::bytes)
+            .thenComparing(it -> it.volume().id().value()));
+    return demands;
+  }
+
+  /** Like placement, it prefers the failure domain with the fewest replicas of the volume. */
+  private Optional<Target> best(Demand demand, Predicate<Target> hasSpace) {
+    VolumeRecord volume = demand.volume();
+    PlacementRules rules = PlacementRules.of(volume.spec());
+    List<NodeId> taken = new ArrayList<>(demand.holders());
+    volume.replicas().forEach(member -> taken.add(member.node()));
+    List<String> domains =
+        demand.holders().stream()
+            .flatMap(it -> ledger.node(it).stream())
+            .map(rules::domain)
+            .toList();
+    return eligible.computeIfAbsent(rules, this::allowedBy).stream()
+        .filter(hasSpace)
+        .filter(it -> it.provisionableBytes >= volume.spec().sizeBytes())
+        .filter(it -> !taken.contains(it.node.id()))
+        .min(
+            Comparator.comparingInt(
+                    (Target it) -> Collections.frequency(domains, rules.domain(it.node)))
+                .thenComparingLong(it -> -it.availableBytes));
+  }
+
+  private List<Target> allowedBy(PlacementRules rules) {
+    return targets.stream().filter(it -> rules.violation(it.node).isEmpty()).toList();
+  }
+
+  private static void take(Demand demand, Target target) {
+    target.availableBytes -= demand.bytes();
+    target.provisionableBytes -= demand.volume().spec().sizeBytes();
+    demand.holders().add(target.node.id());
+  }
+
+  /** Books a replica that does not fit where it would go, to learn how much that node lacks. */
+  private void overdraw(Demand demand) {
+    Optional<Target> target = best(demand, _ -> true);
+    if (target.isPresent()) {
+      take(demand, target.get());
+      missingBytes.put(target.get().node.id(), -target.get().availableBytes);
+      estimated |= !ledger.footprint(demand.volume()).reported();
+    }
+    outcomes.merge(
+        demand.volume().id(),
+        target.isPresent() ? Outcome.NO_SPACE : Outcome.NO_NODE,
+        (before, now) -> before == Outcome.FITS ? now : before);
+  }
+
+  /** Of every volume that misses a replica: the first obstacle that its rebuild meets. */
+  public Map<VolumeId, Outcome> outcomes() {
+    return Collections.unmodifiableMap(outcomes);
+  }
+
+  public long count(Outcome outcome) {
+    return outcomes.values().stream().filter(outcome::equals).count();
+  }
+
+  /** The further free space, by node, with which every replica that has an eligible node fits. */
+  public SortedMap<NodeId, Long> missingBytesByNode() {
+    return Collections.unmodifiableSortedMap(missingBytes);
+  }
+
+  public long missingBytes() {
+    return missingBytes.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /** Whether the missing space includes upper bounds for volumes of unknown size. */
+  public boolean isEstimated() {
+    return estimated;
+  }
+
+  /** What the replicas that fit will copy. */
+  public long copyBytes() {
+    return grants.stream().mapToLong(Grant::bytes).sum();
+  }
+
+  /** The space, by node, that goes to volumes with fewer replicas than this. */
+  Map<NodeId, Long> reservedBelow(int rank) {
+    Map<NodeId, Long> reserved = new HashMap<>();
+    for (Grant grant : grants) {
+      if (grant.rank() >= rank) {
+        break;
+      }
+      reserved.merge(grant.node(), grant.bytes(), Long::sum);
+    }
+    return reserved;
+  }
+}

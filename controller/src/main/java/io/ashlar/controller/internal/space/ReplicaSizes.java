@@ -1,0 +1,37 @@
+package io.ashlar.controller.internal.space;
+
+import io.ashlar.controller.nodes.NodeDirectory;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import java.util.Optional;
+
+/** The sizes of replicas as their nodes last reported them. */
+@FunctionalInterface
+public interface ReplicaSizes {
+  /**
+   * @param storedBytes the volume's blocks, after compression
+   * @param snapshotBytes blocks that only snapshots hold, before compression
+   * @param mappedBytes the volume's blocks, before compression
+   */
+  record Size(long storedBytes, long snapshotBytes, long mappedBytes) {
+    long atMostBytes() {
+      return storedBytes + snapshotBytes;
+    }
+
+    /** Snapshots count only where there is no sign of compression. */
+    long atLeastBytes() {
+      return storedBytes >= mappedBytes && mappedBytes > 0 ? atMostBytes() : storedBytes;
+    }
+  }
+
+  static ReplicaSizes observedBy(NodeDirectory nodes) {
+    return (node, volume) ->
+        nodes
+            .observations()
+            .replica(node.value(), volume.value())
+            .map(it -> new Size(it.storedBytes(), it.snapshotBytes(), it.mappedBytes()));
+  }
+
+  /** Empty if the node has not reported the replica. */
+  Optional<Size> of(NodeId node, VolumeId volume);
+}

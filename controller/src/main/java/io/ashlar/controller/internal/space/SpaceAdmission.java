@@ -1,0 +1,218 @@
+package io.ashlar.controller.internal.space;
+
+import io.ashlar.controller.nodes.NodeDirectory;
+import io.ashlar.controller.placement.Candidate;
+import io.ashlar.controller.placement.Placement;
+import io.ashlar.controller.placement.PlacementRequest;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.store.Records;
+import io.ashlar.env.Clock;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Admits work that copies data. A decision and the record that claims its space are made under one
+ * lock, so two threads never take the same space. What it keeps in memory only delays or orders
+ * work; a new leader is safe without it. Thread-safe.
+ */
+public final class SpaceAdmission {
+  /**
+   * How long a volume yields to less redundant ones that start no copy. Those may be waiting out a
+   * grace period, or be stuck for another reason than space.
+   */
+  public static final Duration YIELD_MAX = Duration.ofSeconds(30);
+
+  /** How long a volume avoids the node on which its copy was abandoned. */
+  public static final Duration BACKOFF = Duration.ofMinutes(10);
+
+  private record Site(VolumeId volume, NodeId node) {}
+
+  private record Abandoned(long atNanos, long poolBytes) {}
+
+  private record Yielding(long sinceNanos, long lastNanos) {}
+
+  private final NodeDirectory nodes;
+  private final Placement placement;
+  private final Clock clock;
+  private final SpaceView view;
+  private final FillAdmission fills;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Map<Site, Abandoned> abandoned = new ConcurrentHashMap<>();
+
+  // Guarded by the lock.
+  private final Map<VolumeId, Yielding> yielding = new HashMap<>();
+  private final SortedMap<Integer, Long> admittedAtNanosByRank = new TreeMap<>();
+
+  public SpaceAdmission(
+      Records<VolumeRecord> volumes,
+      NodeDirectory nodes,
+      Placement placement,
+      ReplicaSizes sizes,
+      Clock clock) {
+    this.nodes = nodes;
+    this.placement = placement;
+    this.clock = clock;
+    fills = new FillAdmission(this, clock);
+    view = new SpaceView(volumes, nodes, placement.space(), sizes, fills::restoring, clock);
+  }
+
+  public SpaceView view() {
+    return view;
+  }
+
+  public FillAdmission fills() {
+    return fills;
+  }
+
+  /** Runs a decision, which writes the record that claims the space before it returns. */
+  public <T> T exclusively(Function<Ledger, T> decision) {
+    lock.lock();
+    try {
+      nodes.readScheduling();
+      return decision.apply(view.ledger());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Where more replicas of a volume would fit. Claims nothing. */
+  public Placement.Plan planReplicas(VolumeRecord volume, PlacementRequest request) {
+    nodes.readScheduling();
+    return place(view.ledger(), volume, request, Map.of());
+  }
+
+  /**
+   * Chooses the node for one more replica, unless less redundant volumes need the space.
+   *
+   * @param claim records the new replica
+   * @return whether a node was chosen
+   */
+  public boolean admitReplica(
+      VolumeRecord volume, PlacementRequest request, Consumer<Placement.Chosen> claim) {
+    return exclusively(
+        _ -> {
+          Optional<Placement.Chosen> chosen = choose(view.snapshot(), volume, request);
+          chosen.ifPresent(claim);
+          return chosen.isPresent();
+        });
+  }
+
+  private Optional<Placement.Chosen> choose(
+      SpaceView.Snapshot now, VolumeRecord volume, PlacementRequest request) {
+    Redundancy redundancy = Redundancy.of(now.ledger, volume, Set.of());
+    List<Placement.Chosen> anywhere = place(now.ledger, volume, request, Map.of()).chosen();
+    if (redundancy.inSync() == 0 || anywhere.isEmpty()) {
+      return Optional.empty();
+    }
+    int rank = redundancy.rank();
+    List<Placement.Chosen> inTurn =
+        place(now.ledger, volume, request, now.plan().reservedBelow(rank)).chosen();
+    if (inTurn.isEmpty() && yields(volume.id(), rank)) {
+      return Optional.empty();
+    }
+    yielding.remove(volume.id());
+    admittedAtNanosByRank.put(rank, clock.nanos());
+    return Optional.of((inTurn.isEmpty() ? anywhere : inTurn).getFirst());
+  }
+
+  private boolean yields(VolumeId volume, int rank) {
+    long now = clock.nanos();
+    long limit = YIELD_MAX.toNanos();
+    yielding.values().removeIf(it -> now - it.lastNanos() > 2 * limit);
+    long since = yielding.getOrDefault(volume, new Yielding(now, now)).sinceNanos();
+    yielding.put(volume, new Yielding(since, now));
+    return now - since < limit
+        || admittedAtNanosByRank.headMap(rank).values().stream().anyMatch(at -> now - at < limit);
+  }
+
+  private Placement.Plan place(
+      Ledger ledger, VolumeRecord volume, PlacementRequest request, Map<NodeId, Long> reserved) {
+    List<Candidate> candidates = ledger.projected(Claim.Kind.COPY, reserved);
+    Set<NodeId> excluded = new HashSet<>(request.excluded());
+    candidates.stream()
+        .filter(it -> isBackingOff(volume.id(), it))
+        .forEach(it -> excluded.add(it.id()));
+    return placement.planCopy(
+        new PlacementRequest(
+            request.copies(),
+            request.sizeBytes(),
+            request.holders(),
+            excluded,
+            request.preferred(),
+            request.rules()),
+        candidates,
+        ledger.footprint(volume).bytes());
+  }
+
+  /**
+   * Starts a move if its target still has the space.
+   *
+   * @param claim records the move; false if it could not
+   */
+  public boolean admitMove(VolumeRecord volume, NodeId target, BooleanSupplier claim) {
+    return exclusively(
+        ledger ->
+            view.leftForMoves().stream()
+                    .filter(node -> node.id().equals(target))
+                    .flatMap(node -> node.pool().stream())
+                    .anyMatch(
+                        pool ->
+                            placement.space().admitsCopy(pool, ledger.footprint(volume).bytes()))
+                && claim.getAsBoolean());
+  }
+
+  /** Where the replicas of a clone fit. To be called within {@link #exclusively}. */
+  public Placement.Plan planClone(PlacementRequest request, VolumeRecord source, boolean direct) {
+    Ledger ledger = view.ledger();
+    return placement.planCopy(
+        request,
+        ledger.projected(Claim.Kind.UNSIZED, Map.of()),
+        ledger.ofClone(source, direct).bytes());
+  }
+
+  /**
+   * Places a volume that a restore or an import will fill. Its content may be far smaller than its
+   * size, so if that fits nowhere, it goes where the largest part does. {@link FillAdmission}
+   * admits the data.
+   */
+  public Placement.Plan planFill(PlacementRequest request) {
+    List<Candidate> candidates = view.ledger().projected(Claim.Kind.RESTORE, Map.of());
+    Placement.Plan anySize = placement.planCopy(request, candidates, 0);
+    for (long bytes = request.sizeBytes(); bytes > 0; bytes = bytes * 3 / 4) {
+      Placement.Plan plan = placement.planCopy(request, candidates, bytes);
+      if (plan.chosen().size() == anySize.chosen().size()) {
+        return plan.chosen().isEmpty() ? anySize : plan;
+      }
+    }
+    return anySize;
+  }
+
+  void noteAbandoned(VolumeId volume, Account account) {
+    long now = clock.nanos();
+    abandoned.values().removeIf(it -> now - it.atNanos() >= BACKOFF.toNanos());
+    abandoned.put(
+        new Site(volume, account.node().id()), new Abandoned(now, account.pool().totalBytes()));
+  }
+
+  /** A pool that has grown is tried again at once. */
+  private boolean isBackingOff(VolumeId volume, Candidate node) {
+    Abandoned last = abandoned.get(new Site(volume, node.id()));
+    return last != null
+        && clock.nanos() - last.atNanos() < BACKOFF.toNanos()
+        && node.pool().filter(pool -> pool.totalBytes() > last.poolBytes()).isEmpty();
+  }
+}
