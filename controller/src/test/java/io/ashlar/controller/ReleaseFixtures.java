@@ -4,26 +4,49 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
-/** Files written by the oldest supported release; see docs/internals/compatibility.md. */
-final class ReleaseFixtures {
-  static final Path DIRECTORY = Path.of("../sanity-tests/fixtures/92c968b");
+/** Files written by a release; see docs/internals/compatibility.md. */
+record ReleaseFixtures(Path directory) {
+  private static final String SUFFIX = ".json.gz";
 
-  private ReleaseFixtures() {}
+  static List<ReleaseFixtures> all() throws IOException {
+    try (Stream<Path> releases = Files.list(Path.of("../sanity-tests/fixtures"))) {
+      return releases.sorted().map(ReleaseFixtures::new).toList();
+    }
+  }
 
-  static byte[] database() throws IOException {
+  /** Whether the records are at feature level 2 or above. Only the first release's are not. */
+  boolean hasLevel2() {
+    return !directory.endsWith("92c968b");
+  }
+
+  byte[] database() throws IOException {
     return gunzip("cluster.db.gz");
   }
 
-  /** A real API server's response to listing one kind of custom resource. */
-  static byte[] customResources(String plural) throws IOException {
-    return gunzip("custom-resources/" + plural + ".json.gz");
+  /** The plural names of the release's custom resources. */
+  List<String> resourceKinds() throws IOException {
+    try (Stream<Path> files = Files.list(directory.resolve("custom-resources"))) {
+      return files.map(file -> file.getFileName().toString().replace(SUFFIX, "")).toList();
+    }
   }
 
-  private static byte[] gunzip(String name) throws IOException {
-    try (InputStream in = new GZIPInputStream(Files.newInputStream(DIRECTORY.resolve(name)))) {
+  /** A real API server's response to listing one kind of custom resource. */
+  byte[] customResources(String plural) throws IOException {
+    return gunzip("custom-resources/" + plural + SUFFIX);
+  }
+
+  private byte[] gunzip(String name) throws IOException {
+    try (InputStream in = new GZIPInputStream(Files.newInputStream(directory.resolve(name)))) {
       return in.readAllBytes();
     }
+  }
+
+  @Override
+  public String toString() {
+    return directory.getFileName().toString();
   }
 }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
+import io.ashlar.backup.Manifest;
 import io.ashlar.controller.kubernetes.KubernetesClients;
 import io.ashlar.controller.nodes.ClusterIdentity;
 import io.ashlar.controller.state.ControllerRecord;
+import io.ashlar.controller.state.FeatureRecord;
 import io.ashlar.controller.state.FormatState;
 import io.ashlar.controller.state.Grave;
 import io.ashlar.controller.state.NodeRecord;
@@ -15,6 +17,11 @@ import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.StoreAge;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
+import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.ScheduleRecord;
+import io.ashlar.controller.state.backup.TargetRecord;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.embedded.EmbeddedStore;
@@ -37,17 +44,24 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every record that the release stored is understood, and rewritten as the release can read it. */
+/** Every record that a release stored is understood, and rewritten as the release can read it. */
+@ParameterizedClass
+@MethodSource("io.ashlar.controller.ReleaseFixtures#all")
 final class ReleasedRecordsTest {
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  @Parameter ReleaseFixtures release;
 
   @Test
   void sqliteFile(@TempDir Path work) throws Exception {
     try (EmbeddedStore store =
-        new EmbeddedStore(Files.write(work.resolve("cluster.db"), ReleaseFixtures.database()))) {
+        new EmbeddedStore(Files.write(work.resolve("cluster.db"), release.database()))) {
       assertCommonRecords(store);
-      assertThat(keys(store, Collection.CLUSTER)).containsExactly("age", "authority", "cluster");
+      assertClusterKeys(store, "age", "authority", "cluster");
       assertThat(read(store, Collection.CLUSTER, "authority", StoredTrust.class).certificate())
           .startsWith("-----BEGIN CERTIFICATE");
     }
@@ -62,7 +76,7 @@ final class ReleasedRecordsTest {
     try (KubernetesClient client = KubernetesClients.open(config.build());
         KubernetesStore store = new KubernetesStore(client)) {
       assertCommonRecords(store);
-      assertThat(keys(store, Collection.CLUSTER)).containsExactly("age", "cluster");
+      assertClusterKeys(store, "age", "cluster");
       assertThat(readAll(store, Collection.CONTROLLERS, ControllerRecord.class))
           .extracting(ControllerRecord::address)
           .containsExactly("10.77.0.100:7431");
@@ -71,7 +85,7 @@ final class ReleasedRecordsTest {
     }
   }
 
-  private static HttpServer replayListResponses() throws IOException {
+  private HttpServer replayListResponses() throws IOException {
     String prefix = "/apis/ashlar.io/v1alpha1/";
     HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     server.createContext(
@@ -79,7 +93,7 @@ final class ReleasedRecordsTest {
         exchange -> {
           try (exchange) {
             byte[] body =
-                ReleaseFixtures.customResources(
+                release.customResources(
                     exchange.getRequestURI().getPath().substring(prefix.length()));
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);
@@ -89,10 +103,26 @@ final class ReleasedRecordsTest {
     return server;
   }
 
-  private static void assertCommonRecords(ClusterStore store) throws Exception {
-    assertVolumes(
+  private void assertClusterKeys(ClusterStore store, String... atLevel1) {
+    List<String> expected = new ArrayList<>(List.of(atLevel1));
+    if (release.hasLevel2()) {
+      expected.add("features");
+    }
+    assertThat(keys(store, Collection.CLUSTER)).isEqualTo(expected);
+  }
+
+  private void assertCommonRecords(ClusterStore store) throws Exception {
+    Map<String, VolumeRecord> volumes =
         readAll(store, Collection.VOLUMES, VolumeRecord.class).stream()
-            .collect(Collectors.toMap(volume -> volume.spec().name(), volume -> volume)));
+            .collect(Collectors.toMap(volume -> volume.spec().name(), volume -> volume));
+    if (release.hasLevel2()) {
+      assertThat(read(store, Collection.CLUSTER, "features", FeatureRecord.class).level())
+          .isGreaterThanOrEqualTo(2);
+      assertLevel2Volumes(volumes);
+      assertBackupRecords(store);
+      volumes.keySet().removeAll(List.of("claimed", "shared", "standby", "encrypted-restored"));
+    }
+    assertVolumes(volumes);
     assertThat(readAll(store, Collection.NODES, NodeRecord.class))
         .extracting(NodeRecord::scheduling)
         .containsExactly(Scheduling.ACTIVE, Scheduling.CORDONED);
@@ -142,6 +172,38 @@ final class ReleasedRecordsTest {
     assertThat(volumes.get("orphan").snapshots().sourceDeleted()).isTrue();
   }
 
+  private static void assertLevel2Volumes(Map<String, VolumeRecord> volumes) {
+    VolumeSpec claimed = volumes.get("claimed").spec();
+    assertThat(claimed.settings()).containsEntry("ashlar.io/sector-size", "512");
+    assertThat(claimed.allowedTopologies())
+        .containsExactly(Map.of("topology.ashlar.io/node", "node1"));
+    assertThat(claimed.claim().orElseThrow().namespace()).isEqualTo("shop");
+    assertThat(claimed.requestedBytes()).contains(claimed.sizeBytes() - 1000);
+    assertThat(volumes.get("shared").spec().uses().getFirst().multiNode()).isTrue();
+    assertThat(volumes.get("standby").spec().restore().map(Restore::phase))
+        .contains(Restore.Phase.STANDBY);
+    assertThat(volumes.get("encrypted-restored").spec().restore().map(Restore::phase))
+        .contains(Restore.Phase.DONE);
+    assertThat(volumes.get("rolled-back").membership().rollbackUnstarted()).contains(true);
+  }
+
+  private static void assertBackupRecords(ClusterStore store) throws IOException {
+    List<BackupRecord> records = readAll(store, Collection.BACKUPS, BackupRecord.class);
+    assertThat(records).hasSize(8).allMatch(backup -> backup.phase() == BackupRecord.Phase.READY);
+    Map<String, Manifest> backups =
+        records.stream()
+            .map(BackupRecord::manifest)
+            .collect(Collectors.toMap(Manifest::name, manifest -> manifest));
+    assertThat(backups.get("plain-incremental").content().parent())
+        .isEqualTo(backups.get("plain-full").id());
+    assertThat(backups.get("encrypted-zstd-full").volume().wrappedKey()).startsWith("ashlar:");
+    assertThat(read(store, Collection.TARGETS, "archive", TargetRecord.class).spec().url())
+        .startsWith("file:///");
+    ScheduleRecord schedule = read(store, Collection.SCHEDULES, "regular", ScheduleRecord.class);
+    assertThat(schedule.spec().keep()).isEqualTo(3);
+    assertThat(schedule.lastRun()).isNotEmpty();
+  }
+
   private static List<String> keys(ClusterStore store, Collection collection) {
     return store.list(collection).entries().stream().map(ClusterStore.Entry::key).toList();
   }
@@ -165,7 +227,7 @@ final class ReleasedRecordsTest {
         type);
   }
 
-  /** The release rejects unknown fields, so an added field would break a rollback. */
+  /** A field that a rewrite adds below its feature level would break a rollback. */
   private static <T> T roundTrip(ClusterStore.Entry entry, Class<T> type) throws IOException {
     RecordCodec<T> codec = new RecordCodec<>(type);
     T record = codec.read(entry.value());

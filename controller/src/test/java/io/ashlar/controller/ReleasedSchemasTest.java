@@ -11,25 +11,29 @@ import com.networknt.schema.SpecificationVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The chart's schemas accept the release's custom resources and values. */
+/** The chart's schemas accept each release's custom resources and values. */
+@ParameterizedClass
+@MethodSource("io.ashlar.controller.ReleaseFixtures#all")
 final class ReleasedSchemasTest {
   private static final Path CHART = Path.of("../deploy/helm/ashlar");
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final ObjectMapper YAML = new YAMLMapper();
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "ashlarvolumes",
-        "ashlarnodes",
-        "ashlargraves",
-        "ashlarclusters",
-        "ashlarcontrollers"
-      })
-  void customResourcesAreValidAndNotPruned(String plural) throws IOException {
+  @Parameter ReleaseFixtures release;
+
+  @Test
+  void customResourcesAreValidAndNotPruned() throws IOException {
+    assertThat(release.resourceKinds()).hasSizeGreaterThanOrEqualTo(release.hasLevel2() ? 8 : 5);
+    for (String plural : release.resourceKinds()) {
+      assertValidAndNotPruned(plural);
+    }
+  }
+
+  private void assertValidAndNotPruned(String plural) throws IOException {
     JsonNode version =
         YAML.readTree(CHART.resolve("crds/" + plural + ".yaml").toFile())
             .at("/spec/versions")
@@ -39,7 +43,7 @@ final class ReleasedSchemasTest {
             .orElseThrow();
     assertThat(version.path("served").asBoolean()).isTrue();
     JsonNode schema = version.requiredAt("/schema/openAPIV3Schema");
-    JsonNode resources = JSON.readTree(ReleaseFixtures.customResources(plural)).path("items");
+    JsonNode resources = JSON.readTree(release.customResources(plural)).path("items");
     assertThat(resources).isNotEmpty();
     for (JsonNode resource : resources) {
       assertValid(schema, resource);
@@ -54,7 +58,7 @@ final class ReleasedSchemasTest {
   void chartValuesAreValid() throws IOException {
     assertValid(
         JSON.readTree(CHART.resolve("values.schema.json").toFile()),
-        YAML.readTree(ReleaseFixtures.DIRECTORY.resolve("values.yaml").toFile()));
+        YAML.readTree(release.directory().resolve("values.yaml").toFile()));
   }
 
   private static void assertValid(JsonNode schema, JsonNode value) {

@@ -27,11 +27,11 @@ record FixtureCluster(DevCluster machines, Path tree, Path directory) implements
 
   static final ObjectMapper JSON = new ObjectMapper();
 
+  static final String KEY =
+      Base64.getEncoder().encodeToString("public key of the test fixtures.".getBytes(UTF_8));
+
   private static final long COMMAND_SECONDS = 300;
-  private static final Map<String, String> SECRETS =
-      Map.of(
-          "encryption-key",
-          Base64.getEncoder().encodeToString("public key of the test fixtures.".getBytes(UTF_8)));
+  private static final Map<String, String> SECRETS = Map.of("encryption-key", KEY);
 
   static FixtureCluster create(Path tree, Path directory) throws IOException, InterruptedException {
     return new FixtureCluster(
@@ -71,6 +71,38 @@ record FixtureCluster(DevCluster machines, Path tree, Path directory) implements
   /** A reference file in the archive. */
   Path expected(String name) {
     return directory.resolve("expected").resolve(name);
+  }
+
+  /** The CLI's nouns whose listings are archived. */
+  static List<String> listedKinds(Release release) {
+    return release.hasLevel2()
+        ? List.of("volume", "snapshot", "node", "backup", "backup target", "schedule")
+        : List.of("volume", "snapshot", "node");
+  }
+
+  String list(String kind) throws IOException, InterruptedException {
+    return machines.cli(tree, (kind + " list -o json").split(" "));
+  }
+
+  Path listingFile(String kind) {
+    return expected(kind.replace(' ', '-') + ".json");
+  }
+
+  /** What the release listed. */
+  JsonNode released(String kind) throws IOException {
+    return JSON.readTree(listingFile(kind).toFile());
+  }
+
+  /** The exact output also excludes qemu's warning about different sizes. */
+  void assertSameBlocks(String export, String image) throws IOException, InterruptedException {
+    assertThat(run("qemu-img", "compare", "-f", "raw", "-F", "raw", export, expected(image)))
+        .isEqualTo("Images are identical.");
+  }
+
+  /** Attaches the volume, compares it with a reference image, and detaches it. */
+  void assertHolds(CsiVolume volume, String image) throws IOException, InterruptedException {
+    assertSameBlocks(open(volume), image);
+    release(volume);
   }
 
   /** Sends a request to the JSON API until it is no longer in progress. Errors are returned. */
@@ -187,7 +219,8 @@ record FixtureCluster(DevCluster machines, Path tree, Path directory) implements
   @Override
   public void close() throws IOException {
     try (DevCluster _ = machines) {
-      machines.keepLogs(Release.checkout().resolve("target/compatibility-logs"));
+      machines.keepLogs(
+          Release.checkout().resolve("target/compatibility-logs").resolve(directory.getFileName()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

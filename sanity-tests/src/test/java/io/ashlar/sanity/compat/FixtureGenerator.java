@@ -7,6 +7,7 @@ import io.ashlar.sanity.cluster.Commands;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,11 +39,9 @@ final class FixtureGenerator {
   @Order(1)
   void storedData() throws Exception {
     try (FixtureCluster cluster = FixtureCluster.create(tree, work.resolve("c"))) {
-      new FixtureWorkload(cluster).populate();
-      for (String kind : List.of("volume", "snapshot", "node")) {
-        Files.writeString(
-            cluster.expected(kind + ".json"),
-            cluster.machines().cli(tree, kind, "list", "-o", "json"));
+      new FixtureWorkload(cluster).populate(release);
+      for (String kind : FixtureCluster.listedKinds(release)) {
+        Files.writeString(cluster.listingFile(kind), cluster.list(kind));
       }
       Files.writeString(cluster.expected("disks.txt"), cluster.disk("list"));
       cluster.machines().act("shutdown", NODE);
@@ -51,24 +50,7 @@ final class FixtureGenerator {
         run("fallocate", "--dig-holes", cluster.machines().folder(NODE).resolve(disk));
       }
       run("cp", "-a", cluster.machines().folder(NODE).resolve("state"), cluster.expected("state"));
-      run(
-          "tar",
-          "-c",
-          "-I",
-          "xz -9 -T1",
-          "--sparse",
-          "--sort=name",
-          "--exclude=*.sock",
-          "-f",
-          release.fixture(FixtureCluster.ARCHIVE),
-          "-C",
-          cluster.directory(),
-          "controller/state",
-          "node1/state",
-          "node1/join",
-          "node1/disk",
-          "expected",
-          "node1/added-disk");
+      archive(cluster);
       try (OutputStream out =
           new GZIPOutputStream(Files.newOutputStream(release.fixture("cluster.db.gz")))) {
         Files.copy(cluster.directory().resolve("controller/state/cluster.db"), out);
@@ -93,7 +75,7 @@ final class FixtureGenerator {
   void servedInterfaces() throws Exception {
     Path archive = release.fixture(FixtureCluster.ARCHIVE);
     try (FixtureCluster cluster = FixtureCluster.restore(archive, tree, work.resolve("c"))) {
-      LiveFacts live = new LiveFacts(cluster);
+      LiveFacts live = new LiveFacts(cluster, release);
       InterfaceList.METRICS.write(release, live.metrics());
       InterfaceList.JSON_API.write(release, live.jsonApi());
       InterfaceList.PARAMETERS.write(release, live.parameters());
@@ -106,13 +88,6 @@ final class FixtureGenerator {
   @Test
   @Order(3)
   void customResources() throws Exception {
-    String tools =
-        Commands.run(
-                3600,
-                List.of(Release.checkout() + "/sanity-tests/kubernetes/lib/tools", "apiserver"))
-            .lines()
-            .toList()
-            .getLast();
     String program = "io.ashlar.controller.store.kubernetes.CustomResourceCapture";
     String sources = "controller/src/test/java/";
     String classPath = ProductClasses.classPath(tree.resolve("controller"));
@@ -131,12 +106,34 @@ final class FixtureGenerator {
         "env",
         "-C",
         tree.resolve("controller"),
-        "ASHLAR_KUBERNETES_BIN=" + tools,
+        "ASHLAR_KUBERNETES_BIN=" + kubernetesPrograms(),
         jdk.resolve("java"),
         "-cp",
         classPath + ":" + work,
         program,
         release.fixture(""),
         work);
+  }
+
+  private void archive(FixtureCluster cluster) throws Exception {
+    List<Object> tar =
+        new ArrayList<>(List.of("tar", "-c", "-I", "xz -9 -T1", "--sparse", "--sort=name"));
+    tar.addAll(List.of("--exclude=*.sock", "-f", release.fixture(FixtureCluster.ARCHIVE)));
+    tar.addAll(List.of("-C", cluster.directory(), "controller/state", "node1/state", "node1/join"));
+    tar.addAll(List.of("node1/disk", "expected", "node1/added-disk"));
+    if (release.hasLevel2()) {
+      tar.add("node1/" + FixtureBackups.REPOSITORY);
+    }
+    run(tar.toArray());
+  }
+
+  /** The directory with kube-apiserver and etcd, which are compiled unless one is named. */
+  private static String kubernetesPrograms() throws Exception {
+    String named = System.getenv("ASHLAR_KUBERNETES_BIN");
+    if (named != null) {
+      return named;
+    }
+    String tools = Release.checkout() + "/sanity-tests/kubernetes/lib/tools";
+    return Commands.run(3600, List.of(tools, "apiserver")).lines().toList().getLast();
   }
 }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.testing.Eventually;
 import java.io.OutputStream;
@@ -21,9 +22,9 @@ import java.util.Random;
  */
 final class FixtureWorkload {
   static final String FILE_CONTENT = "written by the release";
+  static final int BLOCK = 4096;
+  static final long SIZE = 16L << 20;
 
-  private static final int BLOCK = 4096;
-  private static final long SIZE = 16L << 20;
   private static final long SHARD = 4L << 30;
 
   private final FixtureCluster cluster;
@@ -33,7 +34,11 @@ final class FixtureWorkload {
     this.cluster = cluster;
   }
 
-  void populate() throws Exception {
+  void populate(Release release) throws Exception {
+    if (release.hasLevel2()) {
+      Eventually.await(
+          () -> cluster.get("/cluster").path("featureLevel").asInt() == release.featureLevel());
+    }
     Files.createDirectories(cluster.expected(""));
     // The state directory stores this path. It is relative to the daemon, so the archive can move.
     cluster.disk("add", "/proc/self/cwd/added-disk", "--size", "1G");
@@ -46,6 +51,9 @@ final class FixtureWorkload {
     writeClone("encrypted-zstd-1", "encrypted-clone");
     writeFileSystem();
     writePendingOperations();
+    if (release.hasLevel2()) {
+      new Level2Workload(cluster, this).populate();
+    }
 
     // Leaves an outdated replica, a replica tombstone and an unfinished change in the records.
     cluster.machines().act("poweroff", "node2");
@@ -143,24 +151,27 @@ final class FixtureWorkload {
   }
 
   private void create(String name, long size, Map<String, String> parameters) throws Exception {
-    cluster.open(
-        CsiVolume.create(
-            cluster.machines(), FixtureCluster.newVolume(name, size, CsiVolume.BLOCK, parameters)));
-    run("truncate", "-s", size, cluster.expected(name));
-    write(name, 0);
+    create(FixtureCluster.newVolume(name, size, CsiVolume.BLOCK, parameters), size);
   }
 
-  private void snapshot(String volume, String name) throws Exception {
+  /** Leaves the volume open, with its first blocks written. */
+  void create(CreateVolumeRequest.Builder request, long size) throws Exception {
+    cluster.open(CsiVolume.create(cluster.machines(), request));
+    run("truncate", "-s", size, cluster.expected(request.getName()));
+    write(request.getName(), 0);
+  }
+
+  void snapshot(String volume, String name) throws Exception {
     cluster.volume(volume).takeSnapshot(name);
     copyImage(volume, name);
   }
 
-  private void copyImage(String from, String to) throws Exception {
+  void copyImage(String from, String to) throws Exception {
     run("cp", cluster.expected(from), cluster.expected(to));
   }
 
   /** Writes four unique blocks. Only a volume's first block is incompressible, to save space. */
-  private void write(String name, long offset) throws Exception {
+  void write(String name, long offset) throws Exception {
     Path data = cluster.directory().resolve("data");
     try (OutputStream out = Files.newOutputStream(data)) {
       for (int i = 0; i < 4; i++) {
@@ -174,7 +185,7 @@ final class FixtureWorkload {
     io(name, "write -s %s %d %d".formatted(data, offset, Files.size(data)));
   }
 
-  private void io(String name, String... commands) throws Exception {
+  void io(String name, String... commands) throws Exception {
     String export = cluster.machines().nbd(NODE, cluster.volume(name).id());
     for (String command : commands) {
       run("qemu-io", "-f", "raw", "-d", "unmap", "-c", command, export);

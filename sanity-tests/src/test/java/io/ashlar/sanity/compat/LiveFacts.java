@@ -16,11 +16,26 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Lists interfaces by probing running daemons. */
-record LiveFacts(FixtureCluster cluster) {
+/** Lists interfaces by probing running daemons for the features of a release. */
+record LiveFacts(FixtureCluster cluster, Release release) {
   private static final Pattern SAMPLE = Pattern.compile("(ashlar_\\w+)(.*)");
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
+
+  private static final List<String> LEVEL_2_SETTINGS =
+      """
+      topology-aware=false topology-key=rack fixed-topology=true
+      fixed-topologies=true node-selector=!spot automatic-data-locality=true hint-primary=node1
+      hint.master=node1 sector-size=512 sector-size=4096 iops-limit=100 iops-read-limit=100
+      iops-write-limit=100 bandwidth-limit=1Mi bandwidth-read-limit=1Mi bandwidth-write-limit=1Mi
+      nfs-squash=none nfs-squash=root nfs-squash=rootuid nfs-squash=all nocache=true
+      spot-instances=false fenced=true pool=default description=text admin-secret-name=api
+      admin-secret-namespace=api throttle=true
+      """
+          .lines()
+          .flatMap(line -> Stream.of(line.split(" ")))
+          .toList();
 
   /** The served OpenAPI document, and which of its routes reach a handler. */
   Set<String> jsonApi() throws IOException, InterruptedException {
@@ -44,10 +59,24 @@ record LiveFacts(FixtureCluster cluster) {
   Set<String> metrics() throws Exception {
     var _ = cluster.open(cluster.volume("attached"));
     Eventually.await(() -> cluster.metrics("controller").contains("volume=\""));
+    if (release.hasLevel2()) {
+      awaitBackupMetrics();
+    }
     Set<String> facts = new TreeSet<>();
     addMetrics(facts, "controller ", cluster.metrics("controller"));
     addMetrics(facts, "node ", cluster.metrics(NODE));
     return facts;
+  }
+
+  /** The archived schedule is suspended, and only an active one has a series. */
+  private void awaitBackupMetrics() throws Exception {
+    new FixtureBackups(cluster).awaitTarget();
+    cluster.call(
+        "PUT",
+        "/schedules/active",
+        Map.of("cron", "0 0 1 1 *", "target", FixtureBackups.TARGET, "volumes", List.of("zstd")));
+    Eventually.await(() -> cluster.metrics("controller").contains("schedule=\"active\""));
+    cluster.request("DELETE", "/schedules/active", Map.of());
   }
 
   private static void addMetrics(Set<String> facts, String daemon, String scrape) {
@@ -75,6 +104,14 @@ record LiveFacts(FixtureCluster cluster) {
       probe(facts, prefix + "compression", "/compression", "none", "lz4", "zstd");
       probe(facts, prefix + "nocompress", "/compression", "true", "false");
       probe(facts, prefix + "encryption", "/parameters/ashlar.io~1encryption", "true", "false");
+      if (release.hasLevel2()) {
+        probe(facts, prefix + "failure-tolerance", "/failureMode", "0");
+        probe(facts, prefix + "failureMode", "/failureMode", "hard");
+        for (String setting : LEVEL_2_SETTINGS) {
+          String[] pair = setting.split("=", 2);
+          probe(facts, prefix + pair[0], "/settings", pair[1]);
+        }
+      }
     }
     return facts;
   }
@@ -91,7 +128,13 @@ record LiveFacts(FixtureCluster cluster) {
       try {
         String id = CsiVolume.create(cluster.machines(), request.putParameters(key, value)).id();
         facts.add(setting);
-        facts.add(setting + " sets " + field + " to " + cluster.get("/volumes/" + id).at(field));
+        JsonNode effect = cluster.get("/volumes/" + id).at(field);
+        if (effect.isObject()) { // one fact for each entry, so that entries may be added
+          effect.forEachEntry(
+              (name, entry) -> facts.add(setting + " sets " + name + " to " + entry));
+        } else {
+          facts.add(setting + " sets " + field + " to " + effect);
+        }
       } catch (StatusRuntimeException refused) {
         if (refused.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED) {
           throw refused;

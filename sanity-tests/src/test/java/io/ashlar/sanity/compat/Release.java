@@ -26,6 +26,14 @@ public enum Release {
     return Path.of(System.getProperty("ashlar.top", "..")).toAbsolutePath().normalize();
   }
 
+  /** The releases that cluster tests run with: all, or the commits in -Dashlar.releases. */
+  static List<Release> selected() {
+    String commits = System.getProperty("ashlar.releases");
+    return commits == null
+        ? List.of(values())
+        : Stream.of(commits.split(",")).map(Release::ofCommit).toList();
+  }
+
   static Release ofCommit(String commit) {
     return Stream.of(values())
         .filter(release -> release.commit.equals(commit))

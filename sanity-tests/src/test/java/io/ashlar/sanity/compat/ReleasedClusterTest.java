@@ -15,57 +15,70 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * This checkout's daemons start on the disks, state directories and database that the release
- * wrote. The tests share one cluster; those that need it unchanged run first.
+ * This checkout's daemons start on the disks, state directories and database that each release
+ * wrote. The tests of a release share one cluster; those that need it unchanged run first.
  */
 @Tag("server")
+@ParameterizedClass
+@MethodSource("io.ashlar.sanity.compat.Release#selected")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ReleasedClusterTest {
   /**
-   * Fields that change with a restart or a new version, or come from heartbeats. Their type stays.
+   * Fields that change with a restart, a new version or the archive's place, or come from
+   * heartbeats. Their type stays.
    */
   private static final Set<String> VOLATILE =
-      Set.of("revision", "message", "version", "freeBytes", "totalBytes");
+      Set.of("revision", "message", "version", "freeBytes", "totalBytes", "path");
 
   private static FixtureCluster cluster;
+  private static FixtureBackups backups;
 
-  @BeforeAll
-  static void restore(@TempDir Path work) throws Exception {
+  @TempDir static Path work;
+  @Parameter Release release;
+
+  @BeforeParameterizedClassInvocation
+  static void restore(Release release) throws Exception {
     cluster =
         FixtureCluster.restore(
-            Release.V0_1_0.fixture(FixtureCluster.ARCHIVE), Release.checkout(), work.resolve("c"));
+            release.fixture(FixtureCluster.ARCHIVE),
+            Release.checkout(),
+            work.resolve(release.toString()));
+    backups = new FixtureBackups(cluster);
     Eventually.await(
         () ->
             cluster.get("/nodes/" + NODE).path("reachable").asBoolean()
                 && !cluster.get("/nodes/node2").path("reachable").asBoolean());
   }
 
-  @AfterAll
+  @AfterParameterizedClassInvocation
   static void stop() throws IOException {
     if (cluster != null) {
       cluster.close();
+      cluster = null;
     }
   }
 
   @Order(1)
-  @ParameterizedTest
-  @ValueSource(strings = {"volume", "snapshot", "node"})
-  void cliListsWhatTheReleaseListed(String kind) throws Exception {
-    String listing = cluster.machines().cli(cluster.tree(), kind, "list", "-o", "json");
-    assertContains(kind, JSON.readTree(listing), released(kind));
+  @Test
+  void cliListsWhatTheReleaseListed() throws Exception {
+    for (String kind : FixtureCluster.listedKinds(release)) {
+      assertContains(kind, JSON.readTree(cluster.list(kind)), cluster.released(kind));
+    }
   }
 
   @Order(1)
@@ -105,12 +118,14 @@ final class ReleasedClusterTest {
   }
 
   static Stream<String> blockVolumes() throws IOException {
-    return released("volume")
+    return cluster
+        .released("volume")
         .path("items")
         .valueStream()
         .filter(volume -> volume.path("fileSystem").asText().equals("none"))
         .filter(volume -> !volume.path("state").asText().equals("Deleted"))
-        .map(volume -> volume.path("name").asText());
+        .map(volume -> volume.path("name").asText())
+        .filter(name -> !name.equals(Level2Workload.STANDBY)); // cannot be attached yet
   }
 
   @Order(2)
@@ -119,17 +134,21 @@ final class ReleasedClusterTest {
   void volumeHasEveryBlockAndAcceptsWrites(String name) throws Exception {
     CsiVolume volume = cluster.volume(name);
     String export = cluster.open(volume);
-    assertSameBlocks(export, name);
+    cluster.assertSameBlocks(export, name);
     // Unaligned, so that released blocks are read, modified and written.
     for (Object image : List.of(export, cluster.expected(name))) {
       run("qemu-io", "-f", "raw", "-c", "write -P 42 6k 4k", image);
     }
-    assertSameBlocks(export, name);
+    cluster.assertSameBlocks(export, name);
     cluster.release(volume);
   }
 
   static Stream<String> snapshots() throws IOException {
-    return released("snapshot").path("items").valueStream().map(item -> item.path("name").asText());
+    return cluster
+        .released("snapshot")
+        .path("items")
+        .valueStream()
+        .map(item -> item.path("name").asText());
   }
 
   /** Runs after the volumes were overwritten, which the snapshots must survive. */
@@ -137,15 +156,70 @@ final class ReleasedClusterTest {
   @ParameterizedTest
   @MethodSource("snapshots")
   void snapshotHasEveryBlock(String name) throws Exception {
-    CsiVolume clone = cluster.cloneOf(name, "from-" + name);
-    assertSameBlocks(cluster.open(clone), name);
-    cluster.release(clone);
+    cluster.assertHolds(cluster.cloneOf(name, "from-" + name), name);
+  }
+
+  static Stream<Named<JsonNode>> releasedBackups() throws IOException {
+    if (Files.notExists(cluster.listingFile("backup"))) {
+      return Stream.empty();
+    }
+    return cluster
+        .released("backup")
+        .path("items")
+        .valueStream()
+        .map(backup -> Named.of(backup.path("name").asText(), backup));
+  }
+
+  @Order(4)
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("releasedBackups")
+  void backupRestoresEveryBlock(JsonNode backup) throws Exception {
+    assertRestores(backup, backup.path("id").asText());
+  }
+
+  static Stream<String> volumesWithIncrements() throws IOException {
+    return releasedBackups()
+        .map(Named::getPayload)
+        .filter(backup -> backup.path("incremental").asBoolean())
+        .map(backup -> backup.path("volumeName").asText())
+        .distinct();
+  }
+
+  /** The volume was written since, so the restore needs released packs and a new one. */
+  @Order(5)
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("volumesWithIncrements")
+  void nextBackupIsIncremental(String volume) throws Exception {
+    JsonNode next = backups.create(volume + "-next", volume);
+    assertThat(next.path("incremental").asBoolean()).as("%s", next).isTrue();
+    assertRestores(next, volume);
+  }
+
+  static Stream<String> standbys() throws IOException {
+    return releasedBackups().limit(1).map(_ -> Level2Workload.STANDBY);
+  }
+
+  /** Runs after the metrics were listed, one of which needs a standby. */
+  @Order(Integer.MAX_VALUE - 1)
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("standbys")
+  void standbyAppliesTheNextBackup(String name) throws Exception {
+    backups.awaitApplied(name, cluster.get("/backups/plain-next"));
+    cluster.call("POST", "/restores/" + name + "/promote", Map.of("now", false));
+    backups.awaitState("/restores/" + name, "done");
+    cluster.assertHolds(cluster.volume(name), "plain");
+  }
+
+  private static void assertRestores(JsonNode backup, String image) throws Exception {
+    String name = "from-" + backup.path("id").asText();
+    backups.restore(backup, name);
+    cluster.assertHolds(cluster.volume(name), image);
   }
 
   @Test
   void fileSystemMountsWithoutBeingFormattedAgain() throws Exception {
     CsiVolume volume = cluster.volume("ext4");
-    assertSameBlocks(cluster.machines().nbd(NODE, "replica/" + volume.id()), "ext4");
+    cluster.assertSameBlocks(cluster.machines().nbd(NODE, "replica/" + volume.id()), "ext4");
     cluster.open(volume);
     assertThat(cluster.machines().exec(NODE, "cat", volume.target(NODE) + "/file"))
         .isEqualTo(FixtureWorkload.FILE_CONTENT);
@@ -154,17 +228,17 @@ final class ReleasedClusterTest {
 
   @Test
   void jsonApi() throws Exception {
-    InterfaceList.JSON_API.assertKept(Release.V0_1_0, new LiveFacts(cluster).jsonApi());
+    InterfaceList.JSON_API.assertKept(release, new LiveFacts(cluster, release).jsonApi());
   }
 
   @Test
   void metrics() throws Exception {
-    InterfaceList.METRICS.assertKept(Release.V0_1_0, new LiveFacts(cluster).metrics());
+    InterfaceList.METRICS.assertKept(release, new LiveFacts(cluster, release).metrics());
   }
 
   @Test
   void parameters() throws Exception {
-    InterfaceList.PARAMETERS.assertKept(Release.V0_1_0, new LiveFacts(cluster).parameters());
+    InterfaceList.PARAMETERS.assertKept(release, new LiveFacts(cluster, release).parameters());
   }
 
   /** Runs last: inspection needs idle disks. It fails on any checksum mismatch. */
@@ -189,10 +263,6 @@ final class ReleasedClusterTest {
     return cluster.machines().folder(NODE).resolve("state").resolve(file);
   }
 
-  private static JsonNode released(String kind) throws IOException {
-    return JSON.readTree(cluster.expected(kind + ".json").toFile());
-  }
-
   private static List<String> diskStates(String table) {
     return table
         .lines()
@@ -201,13 +271,6 @@ final class ReleasedClusterTest {
         .map(row -> row[0] + " " + row[1])
         .sorted()
         .toList();
-  }
-
-  /** The exact output also excludes qemu's warning about different sizes. */
-  private static void assertSameBlocks(String export, String image) throws Exception {
-    assertThat(
-            run("qemu-img", "compare", "-f", "raw", "-F", "raw", export, cluster.expected(image)))
-        .isEqualTo("Images are identical.");
   }
 
   /** Equality, except that objects may have gained fields. */

@@ -3,7 +3,9 @@ package io.ashlar.sanity.faults;
 import static io.ashlar.sanity.cluster.Report.say;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.sanity.cluster.Copies;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
@@ -24,23 +26,32 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades a running cluster of the release, one daemon at a time, while every node serves verified
- * I/O. The release's device holders run throughout.
+ * Upgrades a running cluster of each release, one daemon at a time, while every node serves
+ * verified I/O. The release's device holders run throughout.
  */
 @Tag("server")
+@ParameterizedClass
+@MethodSource("io.ashlar.sanity.compat.Release#selected")
 final class RollingUpgradeTest {
   private static final String CONTROLLER = "controller";
   private static final List<String> NODES = List.of("node1", "node2", "node3");
+  private static final String TARGET = "directory";
   private static final Map<String, String> ENCRYPTED = Map.of("ashlar.io/encryption", "true");
 
   /** Longer than the controller takes to raise the feature level when it may. */
   private static final Duration LEVEL_DELAY = Duration.ofSeconds(40);
 
+  @Parameter Release from;
+
   private final Path current = Release.checkout();
   private final SplittableRandom random = new SplittableRandom(1);
   private final List<UsedVolume> volumes = new ArrayList<>();
+  private final List<String> backups = new ArrayList<>();
   private Path release;
   private DevCluster cluster;
   private List<String> originalHolders;
@@ -49,12 +60,15 @@ final class RollingUpgradeTest {
 
   @BeforeEach
   void startReleaseUnderLoad(@TempDir Path work) throws Exception {
-    release = Release.V0_1_0.tree();
+    release = from.tree();
     cluster =
         DevCluster.up(
             current, work.resolve("c"), NODES.size(), "--tls", "--tree", release.toString());
     originalHolders = holders();
     assertThat(originalHolders).allMatch(holder -> holder.contains(release + "/node/target/"));
+    if (from.hasLevel2()) { // the first release does not report its level
+      Eventually.await(() -> featureLevel() == from.featureLevel());
+    }
     startVolume("plain", "node1", Map.of());
     startVolume("encrypted", "node2", ENCRYPTED);
     startVolume(
@@ -67,6 +81,11 @@ final class RollingUpgradeTest {
     fileSystem.attach("node1");
     fileSystem.mount("node1");
     fileLoad = Load.start(cluster, "node1", file(), 0);
+    if (from.hasLevel2()) {
+      Path repository = Files.createDirectory(work.resolve("repository"));
+      cluster.cli(release, "backup", "target", "set", TARGET, "file://" + repository);
+      backUp(release);
+    }
     assertHealthy("the release serves");
   }
 
@@ -78,6 +97,7 @@ final class RollingUpgradeTest {
         running.keepLogs(
             current
                 .resolve("target/upgrade-logs")
+                .resolve(from.toString())
                 .resolve(test.getTestMethod().orElseThrow().getName()));
       }
     }
@@ -89,14 +109,15 @@ final class RollingUpgradeTest {
     replace("node1", current);
     provisionAndMove("node3", "node1");
     replace("node2", current);
-    assertLevelStaysAtOne();
+    assertLevelStays();
     replace("node3", current);
-    Eventually.await(() -> featureLevel() >= 2);
+    Eventually.await(() -> featureLevel() == FeatureLevel.SUPPORTED);
     assertHealthy("the feature level is " + featureLevel());
     provisionAndMove("node2", "node3");
     assertThat(cluster.cli(release, "volume", "list"))
         .as("the released CLI")
         .contains("encrypted-zstd");
+    verifyBackups();
     verifyAllData();
   }
 
@@ -106,8 +127,8 @@ final class RollingUpgradeTest {
     provisionAndMove("node1", "node2");
     replace("node2", current);
     replace("node3", current);
-    replace(CONTROLLER, current, "--max-feature-level=1");
-    assertLevelStaysAtOne();
+    replace(CONTROLLER, current, "--max-feature-level=" + from.featureLevel());
+    assertLevelStays();
     provisionAndMove(
         "node2", "node3"); // records and replicas that only the new version has written
     List<String> snapshots = snapshots();
@@ -117,6 +138,11 @@ final class RollingUpgradeTest {
       replace(node, release);
     }
     assertThat(snapshots()).hasSize(2).isEqualTo(snapshots);
+    if (from.hasLevel2()) {
+      assertThat(json("cluster", "get").required("unreadableRecords")).isEmpty();
+      backUp(release); // on top of what the new version wrote
+    }
+    verifyBackups();
     verifyAllData();
   }
 
@@ -129,12 +155,31 @@ final class RollingUpgradeTest {
   }
 
   /** Exercises the control plane in the current mix of versions. The volume stays under load. */
-  private void provisionAndMove(String from, String to) throws Exception {
-    UsedVolume volume = startVolume("added-" + volumes.size(), from, ENCRYPTED);
+  private void provisionAndMove(String first, String second) throws Exception {
+    UsedVolume volume = startVolume("added-" + volumes.size(), first, ENCRYPTED);
     assertThat(volume.fails()).as("I/O error on %s", volume.name()).isFalse();
     volume.takeSnapshot(volume.name());
-    volume.move(to);
+    volume.move(second);
+    if (from.hasLevel2()) {
+      backUp(current);
+    }
     assertHealthy(volume.name() + " was provisioned, snapshotted and moved");
+  }
+
+  /** Extends one chain of backups, whichever version the daemons run. */
+  private void backUp(Path cli) throws Exception {
+    String name = "backup-" + backups.size();
+    cluster.cli(cli, "backup", "create", name, "--volume", "plain", "--target", TARGET);
+    assertThat(json("backup", "get", name).required("incremental").asBoolean())
+        .as("%s is incremental", name)
+        .isEqualTo(!backups.isEmpty());
+    backups.add(name);
+  }
+
+  private void verifyBackups() throws Exception {
+    for (String name : backups) {
+      cluster.cli(release, "backup", "verify", name);
+    }
   }
 
   private void replace(String machine, Path tree, String... flags) throws Exception {
@@ -160,22 +205,29 @@ final class RollingUpgradeTest {
             .formatted(step, volumes.stream().mapToLong(UsedVolume::writes).sum()));
   }
 
-  private void assertLevelStaysAtOne() throws Exception {
+  private void assertLevelStays() throws Exception {
     Thread.sleep(LEVEL_DELAY); // the level never falls, so one look at the end is enough
-    assertThat(featureLevel()).isEqualTo(1);
+    assertThat(featureLevel()).isEqualTo(from.featureLevel());
   }
 
   private int featureLevel() throws Exception {
-    return new ObjectMapper()
-        .readTree(cluster.cli(current, "cluster", "get", "-o", "json"))
-        .required("featureLevel")
-        .asInt();
+    return json("cluster", "get").required("featureLevel").asInt();
   }
 
+  /** Without those that backups keep, which come and go in the background. */
   private List<String> snapshots() throws Exception {
-    return new ObjectMapper()
-        .readTree(cluster.cli(current, "snapshot", "list", "-o", "json"))
-        .findValuesAsText("id");
+    return json("snapshot", "list")
+        .required("items")
+        .valueStream()
+        .filter(snapshot -> !snapshot.path("name").asText().startsWith("ashlar-backup-"))
+        .map(snapshot -> snapshot.path("id").asText())
+        .toList();
+  }
+
+  private JsonNode json(String... command) throws Exception {
+    String[] words =
+        Stream.concat(Stream.of(command), Stream.of("-o", "json")).toArray(String[]::new);
+    return new ObjectMapper().readTree(cluster.cli(current, words));
   }
 
   /** Process id and command line of each node's device holder. */

@@ -1,0 +1,75 @@
+package io.ashlar.sanity.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.testing.Eventually;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** Backups in the fixture cluster's repository, through the JSON API. */
+record FixtureBackups(FixtureCluster cluster) {
+  static final String TARGET = "archive";
+
+  /** In the node's directory. The URL is relative to the daemon, so the archive can move. */
+  static final String REPOSITORY = "repository";
+
+  void addTarget() throws Exception {
+    cluster.call(
+        "PUT", "/backup-targets/" + TARGET, Map.of("url", "file:///proc/self/cwd/" + REPOSITORY));
+    awaitTarget();
+  }
+
+  void awaitTarget() throws Exception {
+    Eventually.await(() -> state("/backup-targets/" + TARGET).equals("available"));
+  }
+
+  List<JsonNode> list() throws Exception {
+    return cluster.get("/backups").path("items").valueStream().toList();
+  }
+
+  /** Backs the volumes up at one instant, and returns the first one's finished backup. */
+  JsonNode create(String name, String... volumes) throws Exception {
+    JsonNode started =
+        cluster
+            .call(
+                "POST",
+                "/backups",
+                Map.of("name", name, "target", TARGET, "volumes", List.of(volumes)))
+            .path("items");
+    for (JsonNode backup : started) {
+      awaitState("/backups/" + backup.path("id").asText(), "ready");
+    }
+    return cluster.get("/backups/" + started.path(0).path("id").asText());
+  }
+
+  void restore(JsonNode backup, String volume) throws Exception {
+    String keySecret = "";
+    if (backup.path("encrypted").asBoolean()) {
+      Path file = cluster.directory().resolve("key-secret");
+      keySecret = Files.writeString(file, "encryption-key=" + FixtureCluster.KEY + "\n").toString();
+    }
+    cluster.call(
+        "POST",
+        "/restores",
+        Map.of("name", volume, "backup", backup.path("id").asText(), "keySecret", keySecret));
+    awaitState("/restores/" + volume, "done");
+  }
+
+  void awaitApplied(String standby, JsonNode backup) throws Exception {
+    Eventually.await(
+        () -> cluster.get("/restores/" + standby).path("applied").equals(backup.path("id")));
+  }
+
+  void awaitState(String path, String wanted) throws Exception {
+    Eventually.await(() -> List.of(wanted, "failed").contains(state(path)));
+    assertThat(state(path)).as("%s", cluster.get(path)).isEqualTo(wanted);
+  }
+
+  private String state(String path) throws Exception {
+    Thread.sleep(100); // each request starts a process
+    return cluster.get(path).path("state").asText();
+  }
+}

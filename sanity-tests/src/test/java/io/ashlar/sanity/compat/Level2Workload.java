@@ -1,0 +1,145 @@
+package io.ashlar.sanity.compat;
+
+import static io.ashlar.sanity.compat.FixtureCluster.NODE;
+import static io.ashlar.sanity.compat.FixtureWorkload.BLOCK;
+import static io.ashlar.sanity.compat.FixtureWorkload.SIZE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.testing.Eventually;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Adds what feature level 2 stores: settings, claims, backups, restores and schedules. */
+final class Level2Workload {
+  static final String STANDBY = "standby";
+
+  private final FixtureCluster cluster;
+  private final FixtureWorkload workload;
+  private final FixtureBackups backups;
+
+  Level2Workload(FixtureCluster cluster, FixtureWorkload workload) {
+    this.cluster = cluster;
+    this.workload = workload;
+    this.backups = new FixtureBackups(cluster);
+  }
+
+  void populate() throws Exception {
+    writeClaim();
+    cluster.call(
+        "POST",
+        "/volumes",
+        Map.of(
+            "name",
+            "shared",
+            "sizeBytes",
+            SIZE,
+            "shared",
+            true,
+            "parameters",
+            Map.of("ashlar.io/replicas", "0", "ashlar.io/nfs-squash", "root")));
+    addTarget();
+    writeBackups();
+    runSchedule();
+    copyMissingImages("/snapshots", "name");
+  }
+
+  private void writeClaim() throws Exception {
+    CreateVolumeRequest.Builder request =
+        FixtureCluster.newVolume(
+            "claimed",
+            SIZE - 1000, // rounded up, and the request is stored
+            CsiVolume.BLOCK,
+            Map.of(
+                "ashlar.io/sector-size", "512",
+                "ashlar.io/iops-limit", "50000",
+                "ashlar.io/fixed-topology", "true",
+                "csi.storage.k8s.io/pvc/namespace", "shop",
+                "csi.storage.k8s.io/pvc/name", "data"));
+    request
+        .getAccessibilityRequirementsBuilder()
+        .addRequisiteBuilder()
+        .putSegments("topology.ashlar.io/node", NODE);
+    workload.create(request, SIZE);
+    workload.snapshot("claimed", "claimed-1");
+    cluster.release(cluster.volume("claimed"));
+  }
+
+  private void addTarget() throws Exception {
+    Path repository = cluster.machines().folder(NODE).resolve(FixtureBackups.REPOSITORY);
+    Files.createSymbolicLink(
+        cluster.machines().folder("node2").resolve(FixtureBackups.REPOSITORY),
+        Files.createDirectory(repository));
+    backups.addTarget();
+  }
+
+  private void writeBackups() throws Exception {
+    JsonNode plain = writeChain("plain");
+    backups.restore(writeChain("encrypted-zstd"), "encrypted-restored");
+    workload.copyImage("encrypted-zstd", "encrypted-restored");
+    backUp("group", "lz4", "encrypted-clone");
+    backUp("wide-full", "wide"); // several sections
+    cluster.call(
+        "POST", "/restores", Map.of("name", STANDBY, "backup", "plain-full", "standby", true));
+    backups.awaitApplied(STANDBY, plain);
+    workload.copyImage("plain", STANDBY);
+  }
+
+  /** A full backup, and an increment that overwrites, adds and zeroes blocks. */
+  private JsonNode writeChain(String name) throws Exception {
+    backUp(name + "-full", name);
+    CsiVolume volume = cluster.volume(name);
+    cluster.open(volume);
+    workload.write(name, 5 * BLOCK);
+    workload.io(name, "write -z -u 16k 4k");
+    cluster.release(volume);
+    JsonNode increment = backUp(name + "-incremental", name);
+    assertThat(increment.path("incremental").asBoolean()).isTrue();
+    return increment;
+  }
+
+  private JsonNode backUp(String name, String... volumes) throws Exception {
+    JsonNode backup = backups.create(name, volumes);
+    copyMissingImages("/backups", "id");
+    return backup;
+  }
+
+  /** Suspended after its first run, so that the fixture does not depend on the date. */
+  private void runSchedule() throws Exception {
+    Map<String, Object> schedule =
+        new HashMap<>(
+            Map.of(
+                "cron",
+                "@every 10s",
+                "timeZone",
+                "Europe/Berlin",
+                "target",
+                FixtureBackups.TARGET,
+                "volumes",
+                List.of("zstd"),
+                "keep",
+                3));
+    cluster.call("PUT", "/schedules/regular", schedule);
+    Eventually.await(() -> !cluster.get("/backups?volume=zstd").path("items").isEmpty());
+    schedule.put("suspend", true);
+    cluster.call("PUT", "/schedules/regular", schedule);
+    for (JsonNode backup : backups.list()) {
+      backups.awaitState("/backups/" + backup.path("id").asText(), "ready");
+    }
+    copyMissingImages("/backups", "id");
+  }
+
+  /** For backups and snapshots that the product named, before their volume is written again. */
+  private void copyMissingImages(String listing, String key) throws Exception {
+    for (JsonNode item : cluster.get(listing).path("items")) {
+      if (Files.notExists(cluster.expected(item.path(key).asText()))) {
+        workload.copyImage(item.path("volumeName").asText(), item.path(key).asText());
+      }
+    }
+  }
+}
