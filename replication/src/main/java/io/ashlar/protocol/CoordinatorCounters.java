@@ -15,6 +15,7 @@ public final class CoordinatorCounters {
   public long resyncExtents;
   public long blocksConverged;
   public long blocksRepaired;
+  public long blocksRolledBack;
   public long readsOverlappingWrites;
   public long uncertainSwaps;
 }

@@ -271,6 +271,7 @@ public final class CoordinatorMachine {
     counters.uncertainSwaps = record.uncertainOutcomes();
     counters.readsOverlappingWrites = reads.overlapping();
     counters.blocksRepaired = reads.repaired();
+    rollback.ifPresent(it -> counters.blocksRolledBack = it.blocksDone());
     return counters;
   }
 

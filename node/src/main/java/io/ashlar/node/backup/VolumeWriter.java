@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 final class VolumeWriter implements AutoCloseable {
 
   private static final int CLOSE_SECONDS = 30;
-  private static final int OPEN_SECONDS = 100;
+  private static final int STALL_SECONDS = 100;
   private static final ByteBuffer ZEROS = ByteBuffer.allocate(BLOCK_BYTES).asReadOnlyBuffer();
 
   private final Executor loop;
@@ -43,12 +43,37 @@ final class VolumeWriter implements AutoCloseable {
     this.volume = volume;
   }
 
+  /** Waits as long as a pending rollback advances: an interrupted one would start over. */
   void open(long generation, Optional<VolumeKey> key) {
+    open(generation, key, CompletableFuture.delayedExecutor(STALL_SECONDS, TimeUnit.SECONDS, loop));
+  }
+
+  /**
+   * @param afterTimeout runs a task on the loop once the stall timeout has passed
+   */
+  void open(long generation, Optional<VolumeKey> key, Executor afterTimeout) {
     loop.execute(
         () -> coordinators.openForAttachment(volume, generation, key, false, new Lifecycle()));
-    CompletableFuture.delayedExecutor(OPEN_SECONDS, TimeUnit.SECONDS)
-        .execute(() -> session.completeExceptionally(closed("too few replicas respond")));
+    afterTimeout.execute(() -> failIfStalled(0, afterTimeout));
     BackupException.await(session);
+  }
+
+  private void failIfStalled(long rolledBackBefore, Executor afterTimeout) {
+    if (session.isDone()) {
+      return;
+    }
+    Optional<VolumeCoordinator> coordinator = coordinators.find(volume);
+    long rolledBack = coordinator.map(it -> it.machine().counters().blocksRolledBack).orElse(0L);
+    if (rolledBack > rolledBackBefore) {
+      afterTimeout.execute(() -> failIfStalled(rolledBack, afterTimeout));
+    } else {
+      session.completeExceptionally(
+          closed(
+              coordinator
+                  .map(it -> it.machine().waitingFor())
+                  .filter(it -> !it.isEmpty())
+                  .orElse("too few replicas respond")));
+    }
   }
 
   private final class Lifecycle implements VolumeCoordinator.Listener {

@@ -55,6 +55,7 @@ public final class Rollback {
   private boolean flushing;
   private boolean durable;
   private long blocksWritten;
+  private long blocksDone;
   private String waitsFor = "";
 
   public Rollback(
@@ -74,6 +75,11 @@ public final class Rollback {
 
   public long blocksWritten() {
     return blocksWritten;
+  }
+
+  /** Blocks compared so far, whether they differed or not. */
+  public long blocksDone() {
+    return blocksDone;
   }
 
   /** What blocks the rollback, for operators; "" if nothing does. */
@@ -248,7 +254,9 @@ public final class Rollback {
       }
       return;
     }
-    if (status != Status.OK) {
+    if (status == Status.OK) {
+      blocksDone += piece.count;
+    } else {
       pieces.add(piece);
       waitsFor =
           String.format(
