@@ -55,6 +55,14 @@ public final class BackupException extends RuntimeException {
     }
   }
 
+  /** What is missing or corrupt. Rethrows a failure of any other kind. */
+  String damage() {
+    if (kind != Kind.DAMAGED) {
+      throw this;
+    }
+    return getMessage();
+  }
+
   public Kind kind() {
     return kind;
   }

@@ -2,13 +2,16 @@ package io.ashlar.backup;
 
 import io.ashlar.backup.SnapshotSource.Section;
 import io.ashlar.model.Snapshot;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -17,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * One attempt at a backup. Attempts may repeat and overlap; each skips the packs that are already
- * stored.
+ * stored. It inherits only sections that pass a {@link SectionCheck}, and uploads the others again.
  */
 public final class BackupWriter {
   /** Four times what a full section needs. Bounds the requests of a restore. */
@@ -105,11 +108,18 @@ public final class BackupWriter {
   private Manifest.Content writeTree(Optional<Parent> parent) {
     Optional<Snapshot> base = parent.map(it -> snapshot(it.manifest()));
     SortedMap<Integer, String> sections = new TreeMap<>();
-    parent.ifPresent(it -> sections.putAll(it.root().sections()));
-    forEachChange(base, changed -> meter.expect(changed.blocks().cardinality()));
     try (PackPipeline pipeline = new PackPipeline()) {
+      Set<Integer> damaged = new TreeSet<>();
+      parent.ifPresent(it -> inherit(pipeline, it.root(), sections, damaged));
+      damaged.forEach(section -> meter.expect(live(section).blocks().cardinality()));
+      forEachChange(base, damaged, changed -> meter.expect(changed.blocks().cardinality()));
+      for (int section : damaged) {
+        sections.put(
+            section, writeIndex(objects.section(section), rewrite(pipeline, live(section))));
+      }
       forEachChange(
           base,
+          damaged,
           changed -> {
             SectionIndex index =
                 writeSection(
@@ -128,11 +138,36 @@ public final class BackupWriter {
         root, parent.map(it -> it.manifest().id()).orElse(""), storedBytes.get());
   }
 
-  private void forEachChange(Optional<Snapshot> base, Consumer<Section> action) {
+  /** Sorts the parent's sections into intact and damaged ones. */
+  private void inherit(
+      PackPipeline pipeline, RootIndex parent, Map<Integer, String> intact, Set<Integer> damaged) {
+    parent
+        .sections()
+        .forEach(
+            (section, name) ->
+                pipeline.submit(
+                    buffers -> unlessDamaged(() -> Optional.of(checked(section, name, buffers))),
+                    index ->
+                        index.ifPresentOrElse(
+                            it -> intact.put(section, it), () -> damaged.add(section))));
+    pipeline.drain();
+  }
+
+  /** Returns the index to inherit: a new one if that spares the next backup a download. */
+  private String checked(int section, String name, PackPipeline.Buffers buffers) {
+    SectionCheck check = new SectionCheck(objects, section, Instant.MIN, buffers.stored(), meter);
+    return check
+        .renewed(check.check(name))
+        .map(index -> writeIndex(objects.section(section), index))
+        .orElse(name);
+  }
+
+  private void forEachChange(
+      Optional<Snapshot> base, Set<Integer> except, Consumer<Section> action) {
     for (Optional<Section> next = source.next(0, base);
         next.isPresent();
         next = source.next(next.get().number() + 1, base)) {
-      action.accept(next.get());
+      next.filter(it -> !except.contains(it.number())).ifPresent(action);
     }
   }
 
@@ -156,17 +191,20 @@ public final class BackupWriter {
       return extend(pipeline, old.get(), changed, old.get().liveBlocks());
     }
     // The section may only have grown, so count again.
-    Section live =
-        source
-            .next(changed.number(), Optional.empty())
-            .filter(it -> it.number() == changed.number())
-            .orElseGet(() -> new Section(changed.number(), new BitSet()));
+    Section live = live(changed.number());
     int liveBlocks = live.blocks().cardinality();
     if (old.isPresent() && mayExtend(old.get(), changed, liveBlocks)) {
       return extend(pipeline, old.get(), changed, liveBlocks);
     }
     meter.expect(liveBlocks - changed.blocks().cardinality());
     return rewrite(pipeline, live);
+  }
+
+  private Section live(int section) {
+    return source
+        .next(section, Optional.empty())
+        .filter(it -> it.number() == section)
+        .orElseGet(() -> new Section(section, new BitSet()));
   }
 
   /** Bounds overwritten data. The bound varies, so that sections are not all rewritten at once. */
@@ -183,7 +221,7 @@ public final class BackupWriter {
 
   private SectionIndex extend(
       PackPipeline pipeline, SectionIndex old, Section section, int liveBlocks) {
-    Set<String> stored = objects.names(objects.section(section.number()) + draft.id());
+    Map<String, ObjectStore.Listed> stored = objects.listing(objects.section(section.number()) + draft.id());
     List<SectionIndex.Entry> packs = new ArrayList<>(old.packs());
     int block = section.blocks().nextSetBit(0);
     while (block >= 0) {
@@ -199,17 +237,18 @@ public final class BackupWriter {
   }
 
   private SectionIndex.Entry upload(
-      Section part, Set<String> stored, PackPipeline.Buffers buffers) {
+      Section part, Map<String, ObjectStore.Listed> stored, PackPipeline.Buffers buffers) {
     source.read(part, buffers.raw().clear());
     int rawBytes = buffers.raw().flip().remaining();
     buffers.compress();
     String name = ObjectNames.of(draft.id(), buffers.stored());
-    if (!stored.contains(name)) {
+    int bytes = buffers.stored().remaining();
+    if (!stored.containsKey(name) || !stored.get(name).mayHaveSize(bytes)) {
       meter.throttle(rawBytes);
       objects.store().put(objects.section(part.number()) + name, buffers.stored());
     }
-    storedBytes.addAndGet(buffers.stored().remaining());
+    storedBytes.addAndGet(bytes);
     meter.advance(part.blocks().cardinality());
-    return new SectionIndex.Entry(name, part.blocks().cardinality());
+    return new SectionIndex.Entry(name, part.blocks().cardinality(), bytes);
   }
 }

@@ -12,8 +12,22 @@ import java.util.function.Consumer;
  * failures are {@link BackupException}s.
  */
 public interface ObjectStore extends AutoCloseable {
-  /** A listed object; the time is the storage's. */
-  record Listed(String key, Instant modified) {
+  /**
+   * A listed object.
+   *
+   * @param modified by the storage's clock
+   * @param bytes negative if unknown
+   */
+  record Listed(String key, Instant modified, long bytes) {
+    public Listed(String key, Instant modified) {
+      this(key, modified, -1);
+    }
+
+    /** No object is empty. An expected size of 0 is an unknown one. */
+    boolean mayHaveSize(long expected) {
+      return bytes != 0 && (bytes < 0 || expected == 0 || bytes == expected);
+    }
+
     String name() {
       return key.substring(key.lastIndexOf('/') + 1);
     }

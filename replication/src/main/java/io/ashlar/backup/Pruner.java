@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Deletes a backup, then collects its volume's garbage by mark and sweep. It takes no lock, and is
@@ -20,6 +23,8 @@ import java.util.Set;
  *
  * <p>Invariant: an object is removed only if its writer has a tombstone and no manifest or pin of a
  * backup without a tombstone reaches it.
+ *
+ * <p>It holds the names of one {@link IndexWalk} window and of one section's packs.
  */
 public final class Pruner {
   /** How long a tombstone keeps fencing a stale writer. */
@@ -27,31 +32,35 @@ public final class Pruner {
 
   private final VolumeObjects objects;
   private final Map<String, Instant> tombstones;
-  private final Set<String> liveRoots = new HashSet<>();
-
-  /** By folder and name; true if a manifest reaches the index, false if only a pin does. */
-  private final Map<String, Map<String, Boolean>> liveIndexes = new HashMap<>();
+  private final int namesMax;
 
   /** Deleted backups with objects that others still use. */
   private final Set<String> stillShared = new HashSet<>();
 
-  /** Packs are marked one folder at a time, which bounds memory. */
-  private String markedFolder = "";
+  /**
+   * A live root index.
+   *
+   * @param pin the name of the pin that keeps it; empty if a manifest does
+   */
+  private record Tree(String root, Optional<String> pin) {}
 
-  private Set<String> marked = Set.of();
-
-  private Pruner(VolumeObjects objects) {
+  private Pruner(VolumeObjects objects, int namesMax) {
     this.objects = objects;
+    this.namesMax = namesMax;
     this.tombstones = listTombstones();
   }
 
   /** Idempotent. The backup may be unfinished, or still being written. */
   public static void delete(Repository repository, String volume, String backup) {
+    delete(repository, volume, backup, IndexWalk.NAMES_MAX);
+  }
+
+  static void delete(Repository repository, String volume, String backup, int namesMax) {
     require(Manifest.isId(backup), "invalid backup id '%s'", backup);
     VolumeObjects objects = repository.of(volume);
     objects.store().put(objects.tombstones() + backup, ByteBuffer.wrap(Documents.encode(Map.of())));
     try {
-      new Pruner(objects).collect();
+      new Pruner(objects, namesMax).collect();
     } catch (BackupException failed) {
       throw failed.kind() == BackupException.Kind.DAMAGED
           ? BackupException.damaged(
@@ -63,19 +72,21 @@ public final class Pruner {
   }
 
   private void collect() {
+    List<Tree> trees = new ArrayList<>();
     // Pins first: a writer removes its pin only after it has written its manifest.
     for (String name : survivors(objects.pins())) {
       objects
           .tryRead(objects.pins(), name, VolumeObjects.Pin.class)
-          .ifPresent(pin -> markRoot(pin.root(), false));
+          .ifPresent(pin -> trees.add(new Tree(pin.root(), Optional.of(name))));
     }
     for (String name : survivors(objects.manifests())) {
-      markRoot(objects.read(objects.manifests(), name, Manifest.class).content().root(), true);
+      Manifest manifest = objects.read(objects.manifests(), name, Manifest.class);
+      trees.add(new Tree(manifest.content().root(), Optional.empty()));
     }
     if (!tombstones.keySet().containsAll(listTombstones().keySet())) {
       throw BackupException.retryable("another backup of the volume was deleted at the same time");
     }
-    objects.store().list(objects.data(), this::sweep);
+    sweep(trees);
     expireTombstones();
   }
 
@@ -105,51 +116,80 @@ public final class Pruner {
     return names;
   }
 
-  private void markRoot(String name, boolean required) {
-    liveRoots.add(name);
-    read(objects.roots(), name, RootIndex.class, required)
-        .ifPresent(
-            root ->
-                root.sections()
-                    .forEach(
-                        (section, index) ->
-                            liveIndexes
-                                .computeIfAbsent(objects.section(section), _ -> new HashMap<>())
-                                .merge(index, required, Boolean::logicalOr)));
+  private void sweep(List<Tree> trees) {
+    Set<Integer> sections = sectionsToSweep();
+    new IndexWalk<>(
+            trees,
+            tree -> read(objects.roots(), tree.root(), RootIndex.class, List.of(tree)),
+            namesMax)
+        .forEach(
+            sections::contains,
+            (section, users) -> {
+              sweep(objects.section(section), mark(objects.section(section), users, trees));
+              sections.remove(section);
+            });
+    sections.forEach(unused -> sweep(objects.section(unused), Set.of()));
+    sweep(objects.roots(), trees.stream().map(Tree::root).collect(Collectors.toSet()));
   }
 
-  /** A pin that came too late dangles, and its writer does not use that tree. */
-  private <T> Optional<T> read(String folder, String name, Class<T> type, boolean required) {
-    return required
-        ? Optional.of(objects.read(folder, name, type))
-        : objects.tryRead(folder, name, type);
+  /** Those with an object of a deleted backup. */
+  private Set<Integer> sectionsToSweep() {
+    Set<Integer> sections = new TreeSet<>();
+    objects
+        .store()
+        .list(
+            objects.data(),
+            object -> {
+              String folder = object.key().substring(objects.data().length()).split("/", 2)[0];
+              if (tombstones.containsKey(ObjectNames.writer(object.name()))
+                  && folder.matches("[0-9]{1,9}")) {
+                sections.add(Integer.valueOf(folder));
+              }
+            });
+    return sections;
   }
 
-  private void sweep(ObjectStore.Listed object) {
-    String writer = ObjectNames.writer(object.name());
-    if (!tombstones.containsKey(writer)) {
-      return;
-    }
-    String folder = object.key().substring(0, object.key().lastIndexOf('/') + 1);
-    if (!folder.equals(markedFolder)) {
-      marked = folder.equals(objects.roots()) ? liveRoots : markSection(folder);
-      markedFolder = folder;
-    }
-    if (marked.contains(object.name())) {
-      stillShared.add(writer);
-    } else {
-      objects.store().delete(object.key());
-    }
-  }
-
-  private Set<String> markSection(String folder) {
-    Map<String, Boolean> indexes = liveIndexes.getOrDefault(folder, Map.of());
+  private Set<String> mark(String folder, Map<String, BitSet> indexes, List<Tree> trees) {
     Set<String> live = new HashSet<>(indexes.keySet());
     indexes.forEach(
-        (name, required) ->
-            read(folder, name, SectionIndex.class, required)
+        (name, users) ->
+            read(folder, name, SectionIndex.class, users.stream().mapToObj(trees::get).toList())
                 .ifPresent(index -> index.packs().forEach(pack -> live.add(pack.object()))));
     return live;
+  }
+
+  /**
+   * A pin that came too late dangles, and its writer does not use what is missing. But once a pin
+   * is gone, another pruner may have removed an index whose packs the finished backup uses.
+   */
+  private <T> Optional<T> read(String folder, String name, Class<T> type, List<Tree> users) {
+    List<String> pins = users.stream().flatMap(it -> it.pin().stream()).toList();
+    if (pins.size() < users.size()) {
+      return Optional.of(objects.read(folder, name, type));
+    }
+    Optional<T> found = objects.tryRead(folder, name, type);
+    if (found.isEmpty() && !objects.listing(objects.pins()).keySet().containsAll(pins)) {
+      throw BackupException.retryable("a backup of the volume ended while this one was deleted");
+    }
+    return found;
+  }
+
+  private void sweep(String folder, Set<String> marked) {
+    objects
+        .store()
+        .list(
+            folder,
+            object -> {
+              String writer = ObjectNames.writer(object.name());
+              if (!tombstones.containsKey(writer)) {
+                return;
+              }
+              if (marked.contains(object.name())) {
+                stillShared.add(writer);
+              } else {
+                objects.store().delete(object.key());
+              }
+            });
   }
 
   /** By the storage's clock, which has just stamped the newest one. */

@@ -1,8 +1,13 @@
 package io.ashlar.backup;
 
+import static io.ashlar.model.Invariants.require;
+
 import io.ashlar.model.VolumeId;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 /** The backups of any number of volumes and clusters in one object store. */
@@ -12,6 +17,7 @@ public final class Repository {
   private static final int MARKER_BYTES_MAX = 64 << 10;
 
   private final ObjectStore store;
+  private final Set<String> suspects = ConcurrentHashMap.newKeySet();
 
   record Marker(int format) {}
 
@@ -68,7 +74,21 @@ public final class Repository {
     return of(volume).find(backup);
   }
 
+  /** Whether the backup has a tombstone. One that has neither that nor a manifest was lost. */
+  public boolean isDeleted(String volume, String backup) {
+    require(Manifest.isId(backup), "invalid backup id '%s'", backup);
+    return of(volume).isDeleted(backup);
+  }
+
+  /**
+   * The volume's backups that cannot be restored, by id, each with the reason. Downloads only
+   * doubtful packs, among them those that an earlier read through this instance found corrupt.
+   */
+  public Map<String, String> findDamaged(String volume, Meter meter) {
+    return new DamageScan(of(volume), meter).run();
+  }
+
   VolumeObjects of(String volume) {
-    return new VolumeObjects(store, new VolumeId(volume));
+    return new VolumeObjects(store, new VolumeId(volume), suspects);
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.backup;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
@@ -10,7 +12,36 @@ import java.util.List;
  * @param packs oldest first; a block is in the last pack that mentions it, or else is zeros
  */
 record SectionIndex(String base, int liveBlocks, List<Entry> packs) {
-  record Entry(String object, int blocks) {}
+  /** One pack. Not a record, because {@link Documents} requires every component of those. */
+  static final class Entry {
+    @JsonProperty private final String object;
+    @JsonProperty private final int blocks;
+    @JsonProperty private long bytes;
+
+    @JsonCreator
+    private Entry(@JsonProperty("object") String object, @JsonProperty("blocks") int blocks) {
+      this.object = object;
+      this.blocks = blocks;
+    }
+
+    Entry(String object, int blocks, long bytes) {
+      this(object, blocks);
+      this.bytes = bytes;
+    }
+
+    String object() {
+      return object;
+    }
+
+    int blocks() {
+      return blocks;
+    }
+
+    /** The size of the object; 0 if 0.2.0 wrote the entry. */
+    long bytes() {
+      return bytes;
+    }
+  }
 
   long packedBlocks() {
     return packs.stream().mapToLong(Entry::blocks).sum();

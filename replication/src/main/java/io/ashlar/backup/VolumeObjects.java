@@ -7,11 +7,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
-/** The keys of one volume's objects, and checksummed access to them. */
-record VolumeObjects(ObjectStore store, VolumeId volume) {
+/**
+ * The keys of one volume's objects, and checksummed access to them.
+ *
+ * @param suspects collects the keys of objects that failed their checksum; thread-safe
+ */
+record VolumeObjects(ObjectStore store, VolumeId volume, Set<String> suspects) {
   static final String MANIFESTS = "manifests/";
   private static final int DOCUMENT_BYTES_MAX = 16 << 20;
 
@@ -42,12 +47,12 @@ record VolumeObjects(ObjectStore store, VolumeId volume) {
     return data() + section + "/";
   }
 
-  /** The names of the complete objects with this key prefix. */
-  SortedSet<String> names(String prefix) {
-    SortedSet<String> names = new TreeSet<>();
-    store.list(prefix, object -> names.add(object.name()));
-    names.removeIf(name -> !ObjectNames.isValid(name));
-    return names;
+  /** The complete objects with this key prefix, by name. */
+  SortedMap<String, ObjectStore.Listed> listing(String prefix) {
+    SortedMap<String, ObjectStore.Listed> found = new TreeMap<>();
+    store.list(prefix, object -> found.put(object.name(), object));
+    found.keySet().removeIf(name -> !ObjectNames.isValid(name));
+    return found;
   }
 
   boolean isDeleted(String backup) {
@@ -59,7 +64,7 @@ record VolumeObjects(ObjectStore store, VolumeId volume) {
     if (isDeleted(backup)) {
       return Optional.empty();
     }
-    return names(manifests() + backup).stream()
+    return listing(manifests() + backup).keySet().stream()
         .findFirst()
         .flatMap(name -> tryRead(manifests(), name, Manifest.class))
         .filter(it -> it.id().equals(backup) && it.volume().id().equals(volume.value()));
@@ -118,8 +123,9 @@ record VolumeObjects(ObjectStore store, VolumeId volume) {
     return folder + name;
   }
 
-  private static void verify(String folder, String name, ByteBuffer content) {
+  private void verify(String folder, String name, ByteBuffer content) {
     if (!ObjectNames.of(ObjectNames.writer(name), content).equals(name)) {
+      suspects.add(folder + name);
       throw BackupException.damaged("object %s is corrupt: checksum mismatch", folder + name);
     }
   }

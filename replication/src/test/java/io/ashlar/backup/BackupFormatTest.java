@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +48,47 @@ final class BackupFormatTest {
       assertThat(stored.with(Manifest.Content.NONE)).isEqualTo(draft);
       volume.assertRestores(repository, stored);
     }
+  }
+
+  /** These indexes record no sizes. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBackupBuildsOnAReleasedOneUnlessItsPackWasCutShort(boolean cut) throws IOException {
+    ModelVolume volume = new ModelVolume(Compression.LZ4, false);
+    Manifest full = volume.fill(0, 3).fill(0, 1).fill(Pack.SECTION_BLOCKS, 1).snapshot();
+    volume.fill(3, 1).zero(1, 1);
+    String parent = volume.snapshot().id();
+    load("plain");
+    List.copyOf(store.objects.keySet())
+        .forEach(key -> store.put(key, ByteBuffer.wrap(store.objects.get(key))));
+    store.now = store.now.plusSeconds(1);
+    String pack =
+        store.keys("data/" + ModelVolume.ID + "/1/").stream()
+            .filter(key -> store.objects.get(key)[0] != '{')
+            .findFirst()
+            .orElseThrow();
+    if (cut) {
+      store.put(pack, ByteBuffer.wrap(store.objects.get(pack), 0, 9));
+    }
+    Repository repository = Repository.open(store);
+    Manifest next =
+        volume.backUp(
+            repository,
+            volume.fill(2, 1).snapshot(),
+            repository.find(ModelVolume.ID, parent).orElseThrow());
+    assertThat(store.reads.contains(pack)).isEqualTo(cut);
+    assertThat(repository.findDamaged(ModelVolume.ID, new Meter(0)).keySet())
+        .isEqualTo(cut ? Set.of(full.id(), parent) : Set.of());
+    volume.assertRestores(repository, next);
+  }
+
+  @Test
+  void theReleasedReaderIgnoresThePackSize() {
+    record ReleasedEntry(String object, int blocks) {}
+    byte[] json = Documents.encode(new SectionIndex.Entry("name", 2, 3));
+    assertThat(Documents.decode("key", json, ReleasedEntry.class))
+        .isEqualTo(new ReleasedEntry("name", 2));
+    assertThat(Documents.decode("key", json, SectionIndex.Entry.class).bytes()).isEqualTo(3);
   }
 
   @Test

@@ -9,7 +9,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,9 +22,10 @@ final class MemoryStore implements ObjectStore {
   final ConcurrentSkipListMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
   final AtomicLong uploaded = new AtomicLong();
   final AtomicLong downloaded = new AtomicLong();
+  final Queue<String> reads = new ConcurrentLinkedQueue<>();
   Instant now = Instant.EPOCH;
 
-  private final Map<String, Instant> modified = new ConcurrentHashMap<>();
+  final Map<String, Instant> modified = new ConcurrentHashMap<>();
   private final AtomicInteger countdown = new AtomicInteger();
   private volatile Runnable event;
 
@@ -60,6 +63,7 @@ final class MemoryStore implements ObjectStore {
   @Override
   public <T> Optional<T> get(String key, Reader<T> reader) {
     request();
+    reads.add(key);
     return Optional.ofNullable(objects.get(key))
         .map(
             bytes -> {
@@ -75,7 +79,11 @@ final class MemoryStore implements ObjectStore {
   @Override
   public void list(String prefix, Consumer<Listed> visitor) {
     request();
-    keys(prefix).forEach(key -> visitor.accept(new Listed(key, modified.getOrDefault(key, now))));
+    objects.entrySet().stream()
+        .filter(it -> it.getKey().startsWith(prefix))
+        .map(it -> new Listed(it.getKey(), modified.getOrDefault(it.getKey(), now), it.getValue().length))
+        .toList()
+        .forEach(visitor);
   }
 
   @Override

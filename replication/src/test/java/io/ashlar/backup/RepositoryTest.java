@@ -30,7 +30,7 @@ final class RepositoryTest {
   }
 
   private void delete(Manifest backup) {
-    Pruner.delete(repository, ModelVolume.ID, backup.id());
+    Pruner.delete(repository, ModelVolume.ID, backup.id(), 2); // several windows
   }
 
   private BackupReader reader(Manifest backup) {
@@ -84,6 +84,7 @@ final class RepositoryTest {
         Manifest victim = live.remove(random.nextInt(live.size()));
         crashThenRepeat(random, () -> delete(victim));
         live.forEach(backup -> volume.assertRestores(repository, backup));
+        assertThat(repository.findDamaged(ModelVolume.ID, new Meter(0))).isEmpty();
       }
     }
     live.forEach(this::delete);

@@ -19,6 +19,7 @@ import io.ashlar.control.v1.ReadManifestRequest;
 import io.ashlar.control.v1.TargetAccess;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The gRPC face of the data mover. */
@@ -78,12 +79,10 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
 
   private static ManifestText read(Repository repository, ManifestRef ref) {
     try {
+      Optional<Manifest> found = repository.find(ref.getVolumeId(), ref.getBackupId());
       return ManifestText.newBuilder()
-          .setJson(
-              repository
-                  .find(ref.getVolumeId(), ref.getBackupId())
-                  .map(Manifest::toJson)
-                  .orElse(""))
+          .setJson(found.map(Manifest::toJson).orElse(""))
+          .setLost(found.isEmpty() && !repository.isDeleted(ref.getVolumeId(), ref.getBackupId()))
           .build();
     } catch (BackupException failed) {
       if (failed.kind() != BackupException.Kind.DAMAGED) {

@@ -16,6 +16,7 @@ import io.ashlar.control.v1.BackupJob;
 import io.ashlar.control.v1.GetDataKeyRequest;
 import io.ashlar.control.v1.ImageChunk;
 import io.ashlar.control.v1.JobSpec;
+import io.ashlar.control.v1.JobStatus;
 import io.ashlar.control.v1.RestoreJob;
 import io.ashlar.control.v1.TargetAccess;
 import io.ashlar.control.v1.VolumeAccess;
@@ -27,6 +28,7 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.attach.Coordinators;
+import io.ashlar.node.backup.Job.Outcome;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.seal.DataKey;
@@ -77,25 +79,41 @@ public final class DataMover {
     };
   }
 
-  /** Returns the manifest, if the job is a backup or restore. */
-  Optional<Manifest> run(JobSpec job, Meter meter) {
+  Outcome run(JobSpec job, Meter meter) {
     if (job.hasImportImage()) {
       write(job.getImportImage(), (writer, _) -> serveImport(job.getId(), writer));
-      return Optional.empty();
+      return Outcome.done(Optional.empty(), Map.of());
     }
     try (ObjectStore store = open(job.getTarget())) {
       Repository repository = Repository.open(store);
       if (job.hasBackup()) {
-        return Optional.of(backUp(repository, job.getBackup(), meter));
+        Manifest made = backUp(repository, job.getBackup(), meter);
+        return Outcome.done(Optional.of(made), repository.findDamaged(made.volume().id(), meter));
       } else if (job.hasRestore()) {
         restore(repository, job.getRestore(), meter);
-        return Optional.of(Manifest.parse(job.getRestore().getManifest()));
+        return Outcome.done(Optional.of(Manifest.parse(job.getRestore().getManifest())), Map.of());
       } else if (job.hasVerify()) {
-        new BackupReader(repository, Manifest.parse(job.getVerify().getJson()), meter).verify();
-      } else {
-        Pruner.delete(repository, job.getDelete().getVolumeId(), job.getDelete().getBackupId());
+        return verify(repository, Manifest.parse(job.getVerify().getJson()), meter);
       }
-      return Optional.empty();
+      Pruner.delete(repository, job.getDelete().getVolumeId(), job.getDelete().getBackupId());
+      return Outcome.done(Optional.empty(), Map.of());
+    }
+  }
+
+  /** If the backup is damaged, also finds the others that are. */
+  private static Outcome verify(Repository repository, Manifest backup, Meter meter) {
+    try {
+      new BackupReader(repository, backup, meter).verify();
+      return Outcome.done(Optional.empty(), Map.of());
+    } catch (BackupException failed) {
+      if (failed.kind() != BackupException.Kind.DAMAGED) {
+        throw failed;
+      }
+      return new Outcome(
+          JobStatus.State.DAMAGED,
+          failed.getMessage(),
+          Optional.empty(),
+          repository.findDamaged(backup.volume().id(), meter));
     }
   }
 

@@ -8,6 +8,7 @@ import io.ashlar.control.v1.JobStatus.State;
 import io.ashlar.keys.KeyException;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -19,12 +20,23 @@ final class Job implements Runnable {
 
   private final String id;
   private final Meter meter;
-  private final Supplier<Optional<Manifest>> work;
+  private final Supplier<Outcome> work;
   private final JobStatus.Builder status = JobStatus.newBuilder().setState(State.RUNNING);
   private Thread thread;
   private long polledNanos = System.nanoTime();
 
-  Job(String id, Meter meter, Supplier<Optional<Manifest>> work) {
+  /**
+   * @param manifest of a backup or restore
+   * @param damaged why backups of the volume cannot be restored, by their ids
+   */
+  record Outcome(
+      State state, String message, Optional<Manifest> manifest, Map<String, String> damaged) {
+    static Outcome done(Optional<Manifest> manifest, Map<String, String> damaged) {
+      return new Outcome(State.DONE, "", manifest, damaged);
+    }
+  }
+
+  Job(String id, Meter meter, Supplier<Outcome> work) {
     this.id = id;
     this.meter = meter;
     this.work = work;
@@ -36,7 +48,7 @@ final class Job implements Runnable {
       return;
     }
     try {
-      finish(State.DONE, "", work.get());
+      finish(work.get());
     } catch (BackupException failed) {
       fail(
           switch (failed.kind()) {
@@ -66,21 +78,22 @@ final class Job implements Runnable {
   }
 
   private void fail(State state, String message) {
-    finish(state, message, Optional.empty());
+    finish(new Outcome(state, message, Optional.empty(), Map.of()));
   }
 
-  private synchronized void finish(State state, String message, Optional<Manifest> manifest) {
+  private synchronized void finish(Outcome outcome) {
     thread = null;
     status
-        .setState(state)
-        .setMessage(message)
-        .setManifest(manifest.map(Manifest::toJson).orElse(""));
+        .setState(outcome.state())
+        .setMessage(outcome.message())
+        .setManifest(outcome.manifest().map(Manifest::toJson).orElse(""))
+        .putAllDamaged(outcome.damaged());
     LOG.info(
         "event=job_ended job={} state={} bytes={} reason=\"{}\"",
         id,
-        state,
+        outcome.state(),
         meter.doneBytes(),
-        message);
+        outcome.message());
   }
 
   synchronized JobStatus poll() {

@@ -12,10 +12,11 @@ import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
-import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
@@ -23,9 +24,6 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Objects below a prefix of an S3 bucket. */
 final class S3Store implements ObjectStore {
-  /** Client errors that pass by themselves. */
-  private static final Set<Integer> BUSY = Set.of(408, 409, 429);
-
   private final S3Clients clients;
   private final String bucket;
   private final String root;
@@ -50,9 +48,20 @@ final class S3Store implements ObjectStore {
             content.remaining(),
             "application/octet-stream");
     try {
-      clients.s3().putObject(it -> it.bucket(bucket).key(root + key), body);
+      clients.s3().putObject(it -> it.bucket(bucket).key(root + key).contentMD5(md5(content)), body);
     } catch (SdkException | UncheckedIOException failed) {
       throw failure("write", key, failed);
+    }
+  }
+
+  /** Buckets with Object Lock refuse an upload without a checksum; every server knows this one. */
+  private static String md5(ByteBuffer content) {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("MD5");
+      digest.update(content.duplicate());
+      return Base64.getEncoder().encodeToString(digest.digest());
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException("OpenJDK has MD5", impossible);
     }
   }
 
@@ -89,7 +98,7 @@ final class S3Store implements ObjectStore {
               .s3()
               .listObjectsV2Paginator(it -> it.bucket(bucket).prefix(root + prefix))
               .contents()) {
-        visitor.accept(new Listed(object.key().substring(root.length()), object.lastModified()));
+        visitor.accept(new Listed(object.key().substring(root.length()), object.lastModified(), requireNonNullElse(object.size(), -1L)));
       }
     } catch (SdkException | UncheckedIOException failed) {
       throw failure("list", prefix, failed);
@@ -108,20 +117,7 @@ final class S3Store implements ObjectStore {
   }
 
   private BackupException failure(String verb, String key, RuntimeException cause) {
-    String what = "cannot %s s3://%s/%s%s".formatted(verb, bucket, root, key);
-    if (cause instanceof AwsServiceException refused
-        && refused.statusCode() < 500
-        && !BUSY.contains(refused.statusCode())) {
-      return BackupException.permanent(
-          "%s: %s (HTTP %d); check the target's %s",
-          what,
-          refused.awsErrorDetails().errorCode(),
-          refused.statusCode(),
-          refused.statusCode() == 403
-              ? "credentials and their permissions"
-              : "bucket, region and endpoint");
-    }
-    return BackupException.retryable("%s: %s", what, cause.getMessage());
+    return S3Failures.of("cannot %s s3://%s/%s%s".formatted(verb, bucket, root, key), cause);
   }
 
   @Override

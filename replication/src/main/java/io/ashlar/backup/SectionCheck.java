@@ -1,0 +1,113 @@
+package io.ashlar.backup;
+
+import io.ashlar.backup.ObjectStore.Listed;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Checks the objects of one section against a listing of its folder. Only a pack that the listing
+ * casts doubt on is downloaded, and its checksum decides. Belongs to one thread.
+ */
+final class SectionCheck {
+  private final VolumeObjects objects;
+  private final String folder;
+  private final Instant since;
+  private final ByteBuffer buffer;
+  private final Meter meter;
+  private final Map<String, Listed> listing;
+
+  /** The sizes of the packs that were downloaded and found intact. */
+  private final Map<String, Long> intact = new HashMap<>();
+
+  private final Map<String, String> damaged = new HashMap<>();
+
+  /**
+   * @param since modifications before this time have been checked already
+   * @param buffer holds one stored pack
+   */
+  SectionCheck(VolumeObjects objects, int section, Instant since, ByteBuffer buffer, Meter meter) {
+    this.objects = objects;
+    this.folder = objects.section(section);
+    this.since = since;
+    this.buffer = buffer;
+    this.meter = meter;
+    this.listing = objects.listing(folder);
+  }
+
+  /** Returns the index, or fails as DAMAGED if it or one of its packs is missing or corrupt. */
+  SectionIndex check(String name) {
+    SectionIndex index = objects.read(folder, name, SectionIndex.class);
+    Instant indexed = modified(name);
+    for (SectionIndex.Entry pack : index.packs()) {
+      if (!intact.containsKey(pack.object())
+          && !damaged.containsKey(pack.object())
+          && isDoubtful(pack, indexed)) {
+        download(pack.object());
+      }
+    }
+    for (SectionIndex.Entry pack : index.packs()) {
+      if (damaged.containsKey(pack.object())) {
+        throw BackupException.damaged("%s", damaged.get(pack.object()));
+      }
+    }
+    return index;
+  }
+
+  /** Objects are immutable, and a pack is written before its index. */
+  private boolean isDoubtful(SectionIndex.Entry pack, Instant indexed) {
+    Listed listed = listing.get(pack.object());
+    return listed == null
+        || !listed.mayHaveSize(pack.bytes())
+        || objects.suspects().contains(folder + pack.object())
+        || (listed.modified().isAfter(indexed) && !listed.modified().isBefore(since));
+  }
+
+  private void download(String pack) {
+    try {
+      objects.download(folder, pack, buffer);
+      intact.put(pack, (long) buffer.remaining());
+      meter.throttle(buffer.remaining());
+    } catch (BackupException failed) {
+      damaged.put(pack, failed.damage());
+    }
+  }
+
+  /** The storage's time of an object; the epoch if it is not listed. */
+  Instant modified(String name) {
+    return Optional.ofNullable(listing.get(name)).map(Listed::modified).orElse(Instant.EPOCH);
+  }
+
+  /** Whether an index is listed as it was at the previous check. */
+  boolean isUnchanged(String name) {
+    Listed listed = listing.get(name);
+    return listed != null
+        && listed.mayHaveSize(0)
+        && listed.modified().isBefore(since)
+        && !objects.suspects().contains(folder + name);
+  }
+
+  boolean foundDamagedPack() {
+    return !damaged.isEmpty();
+  }
+
+  /** The index with the sizes of its downloaded packs, or empty if none was downloaded. */
+  Optional<SectionIndex> renewed(SectionIndex index) {
+    return intact.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new SectionIndex(
+                index.base(),
+                index.liveBlocks(),
+                index.packs().stream()
+                    .map(
+                        it ->
+                            new SectionIndex.Entry(
+                                it.object(),
+                                it.blocks(),
+                                intact.getOrDefault(it.object(), it.bytes())))
+                    .toList()));
+  }
+}
