@@ -14,6 +14,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -22,6 +23,12 @@ import java.util.function.Function;
 public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
   public final Map<String, Manifest> manifests = new ConcurrentHashMap<>();
   public final List<JobSpec> started = new CopyOnWriteArrayList<>();
+
+  /** What backups and verifications report, by backup id. */
+  public final Map<String, String> damaged = new ConcurrentHashMap<>();
+
+  /** Backups whose manifest is gone without a tombstone. */
+  public final Set<String> lost = ConcurrentHashMap.newKeySet();
 
   /** Asked at every poll. */
   public volatile Function<JobSpec, State> outcome = _ -> State.DONE;
@@ -64,6 +71,7 @@ public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
         .setMessage("as told")
         .setManifest(manifest)
         .setTotalBytes(totalBytes)
+        .putAllDamaged(job.hasBackup() || job.hasVerify() ? damaged : Map.of())
         .setNextSection(3)
         .build();
   }
@@ -90,9 +98,11 @@ public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
 
   @Override
   public void readManifest(ReadManifestRequest request, StreamObserver<ManifestText> observer) {
+    String id = request.getManifest().getBackupId();
     observer.onNext(
         ManifestText.newBuilder()
-            .setJson(manifests.get(request.getManifest().getBackupId()).toJson())
+            .setJson(Optional.ofNullable(manifests.get(id)).map(Manifest::toJson).orElse(""))
+            .setLost(lost.contains(id))
             .build());
     observer.onCompleted();
   }

@@ -148,9 +148,27 @@ final class BackupCommands {
         if (is(backup, "verification", "damaged")) {
           throw failure("the backup is damaged", backup, "Create a backup with another name.");
         }
+        warnOfDamage(api, backup);
         all.withArrayProperty("items").add(backup);
       }
       print(volumes.size() == 1 ? all.at("/items/0") : all, VIEW);
+    }
+
+    private void warnOfDamage(Api api, JsonNode backup) throws Failure, InterruptedException {
+      String query = "/backups?volume=%s&target=%s".formatted(Api.part(backup.path("volumeId").asText()), Api.part(target));
+      long damaged =
+          api.all(query, "createdAt")
+              .path("items")
+              .valueStream()
+              .filter(it -> is(it, "verification", "damaged"))
+              .count();
+      if (damaged > 0) {
+        notes()
+            .printf(
+                "warning: earlier backups of %s that are damaged and cannot be restored: %d. See"
+                    + " 'ashlar backup list'.%n",
+                Terminal.printable(backup.path("volumeName").asText()), damaged);
+      }
     }
   }
 
@@ -174,7 +192,7 @@ final class BackupCommands {
         throw failure(
             "the backup is damaged",
             result,
-            "Create a new backup, which will be full, and verify the volume's other backups.");
+            "Create a new backup, which will be full. 'ashlar backup list' shows which others share the damage.");
       }
       if (is(result, "verification", "failed", "none")) {
         throw failure(

@@ -22,6 +22,9 @@ record FieldsView(List<String> columns, Function<JsonNode, List<String>> cells) 
 
   private static String cell(JsonNode object, String pointer) {
     String text = text(pointer, object.at(pointer));
+    if (pointer.equals("/state") && object.path("verification").asText().equals("damaged")) {
+      return "damaged"; // the API keeps calling such a backup ready
+    }
     long total = object.path("totalBytes").asLong();
     if (pointer.equals("/state") && total > 0 && !object.path("node").asText().isEmpty()) {
       return "%s %d%%".formatted(text, 100 * object.path("doneBytes").asLong() / total);

@@ -43,7 +43,7 @@ record BackupJson(
         manifest.schedule(),
         manifest.groupSize() > 1 ? manifest.group() : "",
         word(backup.phase()),
-        backup.attempt().message(),
+        backup.problem(),
         backup.attempt().stuck(),
         backup.attempt().node(),
         time(backup.createdMillis()),
@@ -53,7 +53,10 @@ record BackupJson(
         manifest.content().storedBytes(),
         !manifest.content().parent().isEmpty(),
         !volume.wrappedKey().isEmpty(),
-        word(backup.verification()));
+        word(
+            backup.damaged() && !backup.busy()
+                ? BackupRecord.Verification.DAMAGED
+                : backup.verification()));
   }
 
   static String word(Enum<?> value) {

@@ -54,7 +54,7 @@ record RestoresResource(ApiContext api, Restores restores) implements Resource {
         new Page(
             api.cluster().volumes().cached().values().stream()
                 .filter(it -> !it.deleted() && it.spec().restore().isPresent())
-                .map(it -> RestoreJson.of(it, restores.progress(it)))
+                .map(it -> RestoreJson.of(it, restores))
                 .toList(),
             ""));
   }
@@ -91,6 +91,6 @@ record RestoresResource(ApiContext api, Restores restores) implements Resource {
 
   private void respond(Context exchange, VolumeRecord volume) {
     AuditLog.noteVolume(exchange, volume.id().value());
-    Json.answer(exchange, 200, Json.TYPE, RestoreJson.of(volume, restores.progress(volume)));
+    Json.answer(exchange, 200, Json.TYPE, RestoreJson.of(volume, restores));
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.controller.backup;
 
+import io.ashlar.backup.Manifest;
+import io.ashlar.controller.backup.internal.Standby;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
@@ -17,12 +19,15 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
-/** The age of backups and standby volumes. */
+/** The age and condition of backups and standby volumes. */
 final class BackupMetrics {
   private final BackupContext context;
   private final Catalog catalog;
@@ -40,6 +45,14 @@ final class BackupMetrics {
       gauge(
           "ashlar.standby.age.seconds",
           "Time since the snapshot of the backup that a standby holds");
+  private final MultiGauge standbyOverdue =
+      gauge(
+          "ashlar.standby.overdue.seconds",
+          "Time for which a standby has been older than its source's backup interval allows");
+  private final MultiGauge standbyStuck =
+      gauge("ashlar.standby.stuck", "1 if a standby cannot apply newer backups");
+  private final MultiGauge damaged =
+      gauge("ashlar.backups.damaged", "Backups of a volume that need a missing or corrupt object");
 
   /** When each was first seen, which stands in for the last backup of a volume that has none. */
   private volatile Map<Scheduled, Long> scheduled = Map.of();
@@ -102,7 +115,46 @@ final class BackupMetrics {
             .<Row<?>>map(it -> Row.of(Tags.of("target", it.key()), it.value().available() ? 1 : 0))
             .toList(),
         true);
+    registerDamage();
+    registerStandbys(System.currentTimeMillis());
     return registry.scrape();
+  }
+
+  /** Labelled from the newest manifest, since the volume may be gone or in another cluster. */
+  private void registerDamage() {
+    List<Row<?>> rows = new ArrayList<>();
+    catalog.backups.cached().values().stream()
+        .collect(Collectors.groupingBy(it -> List.of(it.volumeId(), it.target())))
+        .values()
+        .forEach(
+            backups -> {
+              BackupRecord newest =
+                  Collections.max(backups, Comparator.comparingInt(BackupRecord::snapshot));
+              Manifest.Volume source = newest.manifest().volume();
+              rows.add(
+                  Row.of(
+                      tags(source.id(), source.name(), source.namespace(), source.claim())
+                          .and("target", newest.target()),
+                      backups.stream().filter(BackupRecord::damaged).count()));
+            });
+    damaged.register(rows, true);
+  }
+
+  private void registerStandbys(long nowMillis) {
+    List<Row<?>> late = new ArrayList<>();
+    List<Row<?>> stuck = new ArrayList<>();
+    for (VolumeRecord volume : context.cluster().volumes().cached().values()) {
+      Optional<Standby> following = catalog.standby(volume);
+      if (following.isPresent()) {
+        late.add(Row.of(tags(volume), following.get().overdue(nowMillis).toSeconds()));
+        stuck.add(Row.of(tags(volume), following.get().obstacle().isPresent() ? 1 : 0));
+      } else if (volume.visible()
+          && RestoreChanges.unfinished(volume).filter(Restore::follows).isPresent()) {
+        stuck.add(Row.of(tags(volume), 1)); // its metadata was recovered
+      }
+    }
+    standbyOverdue.register(late, true);
+    standbyStuck.register(stuck, true);
   }
 
   private Row<?> overdue(Scheduled schedule, VolumeRecord volume, long seenMillis) {
@@ -133,14 +185,14 @@ final class BackupMetrics {
 
   private static Tags tags(VolumeRecord volume) {
     Optional<ClaimState> claim = volume.spec().claim();
-    return Tags.of(
-        "volume",
+    return tags(
         volume.id().value(),
-        "name",
         volume.spec().name(),
-        "namespace",
         claim.map(ClaimState::namespace).orElse(""),
-        "claim",
         claim.map(ClaimState::name).orElse(""));
+  }
+
+  private static Tags tags(String volume, String name, String namespace, String claim) {
+    return Tags.of("volume", volume, "name", name, "namespace", namespace, "claim", claim);
   }
 }

@@ -34,12 +34,14 @@ final class BackupReconciler {
   private final Catalog catalog;
   private final Movers movers;
   private final BackupSnapshots snapshots;
+  private final DamageMarks marks;
 
   BackupReconciler(BackupContext context, BackupSnapshots snapshots) {
     this.context = context;
     this.catalog = context.catalog();
     this.movers = context.movers();
     this.snapshots = snapshots;
+    this.marks = new DamageMarks(context);
   }
 
   boolean wanted(BackupRecord backup) {
@@ -91,7 +93,9 @@ final class BackupReconciler {
     }
     String problem = next.attempt().message();
     boolean over = !next.busy() || next.attempt().stuck();
-    if (!problem.isEmpty() && (over || stored.value().attempt().message().isEmpty())) {
+    if (next.verification() == Verification.DAMAGED) {
+      marks.announce(List.of(next));
+    } else if (!problem.isEmpty() && (over || stored.value().attempt().message().isEmpty())) {
       context
           .events()
           .volume(
@@ -243,18 +247,32 @@ final class BackupReconciler {
         stored,
         backup.phase() == Phase.READY
             ? backup.with(Verification.PASSED)
-            : backup.in(Phase.READY, Manifest.parse(status.getManifest())));
+            : uploaded(backup, status));
+  }
+
+  private BackupRecord uploaded(BackupRecord backup, JobStatus status) {
+    // Before this one is ready, so that retention never counts the damaged ones beside it.
+    marks.markOthers(backup, status.getDamagedMap());
+    BackupRecord ready = backup.in(Phase.READY, Manifest.parse(status.getManifest()));
+    if (status.containsDamaged(backup.id())) {
+      return marks.marked(ready, status.getDamagedOrThrow(backup.id()));
+    }
+    // A verification found damage meanwhile, perhaps in a pack that this one has inherited.
+    return !ready.base() && !ready.manifest().content().parent().isEmpty()
+        ? ready.with(Verification.RUNNING)
+        : ready;
   }
 
   private BackupRecord failed(BackupRecord backup, JobStatus status) {
     Attempt attempt = movers.failed(backup.attempt(), status);
     if (backup.phase() == Phase.READY && status.getState() == JobStatus.State.DAMAGED) {
-      // Other backups may share the object, so the next one is full.
+      marks.markOthers(backup, status.getDamagedMap());
+      // More packs may be corrupt in ways that no listing shows, so the next backup is full.
       catalog
           .ofVolume(backup.volumeId(), backup.target())
           .filter(it -> it.base() && !it.id().equals(backup.id()))
           .forEach(it -> catalog.update(it.id(), BackupRecord::notBase));
-      return backup.notBase().with(Verification.DAMAGED).with(attempt);
+      return marks.marked(backup.notBase(), status.getMessage());
     }
     if (attempt.stuck() && backup.phase() == Phase.READY) {
       return backup.with(Verification.FAILED).with(attempt);

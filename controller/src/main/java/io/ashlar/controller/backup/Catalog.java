@@ -3,9 +3,13 @@ package io.ashlar.controller.backup;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.backup.Manifest;
+import io.ashlar.controller.backup.internal.Standby;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.TargetRecord;
 import io.ashlar.controller.store.CachedRecords;
@@ -107,6 +111,23 @@ public final class Catalog implements AutoCloseable {
   /** What the volume's next backup builds on. */
   Optional<BackupRecord> base(String volumeId, String target) {
     return newest(volumeId, target, it -> it.good() && it.base());
+  }
+
+  /** A standby beside the backups that it follows, from the caches. */
+  public Standby following(Restore standby) {
+    Restore.Source source = standby.source();
+    return new Standby(
+        standby,
+        targets.cached().get(source.target()).map(Versioned::value),
+        ofVolume(source.volume(), source.target()).toList(),
+        this::isUsable);
+  }
+
+  /** Empty unless the volume is a standby. */
+  public Optional<Standby> standby(VolumeRecord volume) {
+    return RestoreChanges.active(volume)
+        .filter(it -> it.follows() && volume.visible())
+        .map(this::following);
   }
 
   /** A consistent read. */

@@ -36,6 +36,7 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
                 it ->
                     it.applying().isPresent()
                         || it.phase() == Phase.PROMOTING
+                        || (it.follows() && it.attempt().failures() > 0)
                         || next(it).isPresent())
             .isPresent();
   }
@@ -55,6 +56,13 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
               volume.id(),
               Events.normal(
                   "Restored", "Restored from backup %s", restore.applied().orElseThrow().backup()));
+      if (!restore.attempt().message().isEmpty()) {
+        context
+            .events()
+            .volume(
+                volume.id(),
+                Events.warning("BackupSkipped", "Promoted, but %s", restore.attempt().message()));
+      }
     } else if (restore.attempt().stuck()) {
       context
           .events()
@@ -87,9 +95,11 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
       new Backups(context).verifyUnlessDamaged(was.backup());
     }
     Restore further =
-        restore.with(
-            new Restore.Applying(
-                was.backup(), was.blank(), Math.max(was.nextSection(), status.getNextSection())));
+        status.getNextSection() > was.nextSection()
+            ? restore
+                .with(new Restore.Applying(was.backup(), was.blank(), status.getNextSection()))
+                .with(restore.attempt().advanced())
+            : restore;
     return switch (status.getState()) {
       case RUNNING -> continued(RestoreChanges.with(volume, further), status);
       case UNKNOWN, UNRECOGNIZED -> RestoreChanges.with(volume, further);
@@ -97,7 +107,7 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
       case INTERRUPTED, FAILED, DAMAGED ->
           RestoreChanges.with(
               RestoreChanges.released(volume),
-              further.with(context.movers().failed(restore.attempt(), status)));
+              further.with(context.movers().failed(further.attempt(), status)));
     };
   }
 
@@ -148,13 +158,7 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
   }
 
   private Optional<BackupRecord> next(Restore standby) {
-    int applied = standby.applied().map(Restore.Applied::snapshot).orElse(0);
-    return context
-        .catalog()
-        .newest(
-            standby.source().volume(),
-            standby.source().target(),
-            it -> it.snapshot() > applied && context.catalog().isUsable(it));
+    return context.catalog().following(standby).next();
   }
 
   private VolumeRecord attached(VolumeRecord volume) {
@@ -192,7 +196,20 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
       throw new RefusedException(
           Kind.WRONG_STATE, "the target has no usable backup of the source volume");
     }
-    return restore.phase() == Phase.PROMOTING ? RestoreChanges.finished(volume) : volume;
+    return restore.phase() == Phase.PROMOTING
+        ? promoted(volume)
+        : RestoreChanges.with(volume, restore.with(Attempt.NONE)); // what failed is gone
+  }
+
+  /** Says so if the volume is older than the newest backup. */
+  private VolumeRecord promoted(VolumeRecord volume) {
+    VolumeRecord done = RestoreChanges.finished(volume);
+    return context
+        .catalog()
+        .following(RestoreChanges.of(volume))
+        .skipped()
+        .map(why -> RestoreChanges.with(done, RestoreChanges.of(done).with(Attempt.ended(why))))
+        .orElse(done);
   }
 
   /** Unchanged if it had to prepare the volume first. */

@@ -17,12 +17,16 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lists each target periodically, and makes the catalog's finished backups match it. */
+/**
+ * Lists each target periodically, and makes the catalog's finished backups match it. A backup that
+ * vanishes without a tombstone was lost, and stays in the catalog as damaged.
+ */
 final class TargetSync {
   private static final Logger log = LoggerFactory.getLogger(TargetSync.class);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -81,6 +85,7 @@ final class TargetSync {
       return target.listed(
           sync(
               name,
+              target,
               node.value(),
               ListManifestsRequest.newBuilder()
                   .setTarget(context.access(name))
@@ -95,7 +100,7 @@ final class TargetSync {
   }
 
   /** Returns a warning, or empty. */
-  private String sync(String name, String node, ListManifestsRequest request) {
+  private String sync(String name, TargetRecord target, String node, ListManifestsRequest request) {
     // Read first: a backup that finishes during the listing may be missing from it.
     List<Versioned<BackupRecord>> known = catalog.backups.cached().all();
     Map<String, ManifestRef> found =
@@ -109,30 +114,29 @@ final class TargetSync {
                   stub.listManifests(request).forEachRemaining(it -> all.put(it.getBackupId(), it));
                   return all;
                 });
+    Map<String, String> lost = new TreeMap<>();
     for (Versioned<BackupRecord> stored : known) {
       BackupRecord backup = stored.value();
       if (found.remove(backup.id()) == null
           && backup.target().equals(name)
           && backup.phase() == Phase.READY
-          && !backup.busy()
-          && catalog.backups.delete(stored)) {
-        log.info("backup is no longer in its target backup={} target={}", backup.id(), name);
+          && !backup.busy()) {
+        ManifestRef ref =
+            ManifestRef.newBuilder().setVolumeId(backup.volumeId()).setBackupId(backup.id()).build();
+        // In a read-only target the mark could never be deleted; the writing cluster reports it.
+        if (!target.spec().readOnly()
+            && target.initialized().equals(target.spec().location())
+            && read(node, request, ref).getLost()) {
+          lost.put(backup.id(), "its manifest is missing from the target");
+        } else if (catalog.backups.delete(stored)) {
+          log.info("backup is no longer in its target backup={} target={}", backup.id(), name);
+        }
       }
     }
+    new DamageMarks(context).mark(name, lost);
     String warning = "";
     for (ManifestRef ref : found.values()) {
-      ManifestText text =
-          context
-              .movers()
-              .call(
-                  node,
-                  TIMEOUT,
-                  stub ->
-                      stub.readManifest(
-                          ReadManifestRequest.newBuilder()
-                              .setTarget(request.getTarget())
-                              .setManifest(ref)
-                              .build()));
+      ManifestText text = read(node, request, ref);
       if (!text.getDamage().isEmpty()) {
         warning = text.getDamage() + "; repair or remove that object";
       } else if (!text.getJson().isEmpty() && catalog.byId(ref.getBackupId()).isEmpty()) {
@@ -141,5 +145,11 @@ final class TargetSync {
       }
     }
     return warning;
+  }
+
+  private ManifestText read(String node, ListManifestsRequest listing, ManifestRef ref) {
+    ReadManifestRequest request =
+        ReadManifestRequest.newBuilder().setTarget(listing.getTarget()).setManifest(ref).build();
+    return context.movers().call(node, TIMEOUT, stub -> stub.readManifest(request));
   }
 }

@@ -25,6 +25,15 @@ public record Attempt(
   private static final int MESSAGE_CHARS_MAX = 600;
   private static final Duration STUCK_DELAY = Duration.ofMinutes(10);
 
+  /** No try is planned, and the message stays. */
+  public static Attempt ended(String message) {
+    return new Attempt("", "", 0, 0, false, shortened(message));
+  }
+
+  private static String shortened(String text) {
+    return text.substring(0, Math.min(text.length(), MESSAGE_CHARS_MAX));
+  }
+
   public boolean started() {
     return !node.isEmpty();
   }
@@ -47,7 +56,17 @@ public record Attempt(
         failures + 1,
         nowMillis + delay.toMillis(),
         givesUp,
-        text.substring(0, Math.min(text.length(), MESSAGE_CHARS_MAX)));
+        shortened(text));
+  }
+
+  /** Unlike {@code stuck}, also true for outages and while the next try runs. */
+  public boolean keepsFailing() {
+    return failures > QUICK_RETRIES;
+  }
+
+  /** The running try got further than any before it, so their failures no longer count. */
+  public Attempt advanced() {
+    return new Attempt(node, job, 0, 0, false, "");
   }
 
   /** An operator asks again. */

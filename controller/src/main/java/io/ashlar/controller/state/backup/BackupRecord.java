@@ -1,5 +1,7 @@
 package io.ashlar.controller.state.backup;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.state.Indexed;
 import io.ashlar.model.StoredAs;
@@ -12,6 +14,7 @@ import java.util.Set;
  *
  * @param manifest a draft until the backup is ready
  * @param base the volume's next backup may build on it
+ * @param damage why it cannot be restored; outlasts later verifications until one passes
  */
 public record BackupRecord(
     @StoredAs(value = "target", since = 2) String target,
@@ -22,8 +25,11 @@ public record BackupRecord(
     @StoredAs("verification") Verification verification,
     @StoredAs("attempt") Attempt attempt,
     @StoredAs("doneBytes") long doneBytes,
-    @StoredAs("totalBytes") long totalBytes)
+    @StoredAs("totalBytes") long totalBytes,
+    @StoredAs(value = "damage", since = BackupRecord.DAMAGE_LEVEL) String damage)
     implements Indexed {
+  /** Below this feature level, only {@code verification} says that a backup is damaged. */
+  public static final int DAMAGE_LEVEL = 3;
 
   /** With 16 hex digits, names a snapshot that is deleted once no backup or standby needs it. */
   public static final String SNAPSHOT_PREFIX = "ashlar-backup-";
@@ -53,6 +59,23 @@ public record BackupRecord(
   public record Options(
       @StoredAs("full") boolean full, @StoredAs("persistent") boolean persistent) {
     public static final Options DEFAULT = new Options(false, false);
+  }
+
+  public BackupRecord {
+    damage = requireNonNullElse(damage, "");
+  }
+
+  public BackupRecord(
+      String target,
+      Phase phase,
+      Manifest manifest,
+      Options options,
+      boolean base,
+      Verification verification,
+      Attempt attempt,
+      long doneBytes,
+      long totalBytes) {
+    this(target, phase, manifest, options, base, verification, attempt, doneBytes, totalBytes, "");
   }
 
   public static BackupRecord wanted(String target, Manifest draft, Options options) {
@@ -86,7 +109,27 @@ public record BackupRecord(
 
   /** Complete, and not known to be damaged. */
   public boolean good() {
-    return phase == Phase.READY && verification != Verification.DAMAGED;
+    return phase == Phase.READY && !damaged();
+  }
+
+  /** Needs an object that is missing or corrupt. */
+  public boolean damaged() {
+    return verification == Verification.DAMAGED || !damage.isEmpty();
+  }
+
+  /** Why it is damaged, or else why its last attempt failed; empty if neither. */
+  public String problem() {
+    return damage.isEmpty() ? attempt.message() : damage;
+  }
+
+  /**
+   * @param lasting whether the cluster has reached {@link #DAMAGE_LEVEL}
+   */
+  public BackupRecord damagedBy(String why, boolean lasting) {
+    Attempt ended = Attempt.ended(why);
+    return new BackupRecord(
+        target, phase, manifest, options, base, Verification.DAMAGED, ended, doneBytes, totalBytes,
+        lasting ? ended.message() : "");
   }
 
   public boolean busy() {
@@ -118,21 +161,21 @@ public record BackupRecord(
 
   public BackupRecord with(Attempt next) {
     return new BackupRecord(
-        target, phase, manifest, options, base, verification, next, doneBytes, totalBytes);
+        target, phase, manifest, options, base, verification, next, doneBytes, totalBytes, damage);
   }
 
   public BackupRecord with(Verification next) {
     return new BackupRecord(
-        target, phase, manifest, options, base, next, Attempt.NONE, doneBytes, totalBytes);
+        target, phase, manifest, options, base, next, Attempt.NONE, doneBytes, totalBytes, next == Verification.PASSED ? "" : damage);
   }
 
   public BackupRecord withProgress(long done, long total) {
     return new BackupRecord(
-        target, phase, manifest, options, base, verification, attempt, done, total);
+        target, phase, manifest, options, base, verification, attempt, done, total, damage);
   }
 
   public BackupRecord notBase() {
     return new BackupRecord(
-        target, phase, manifest, options, false, verification, attempt, doneBytes, totalBytes);
+        target, phase, manifest, options, false, verification, attempt, doneBytes, totalBytes, damage);
   }
 }

@@ -10,7 +10,8 @@ public final class Retention {
   private Retention() {}
 
   /**
-   * Only usable backups count towards {@code keep}, so failures never push a good backup out. A
+   * Only usable backups count towards {@code keep}, so failures never push a good backup out.
+   * Neither does one whose verification is unfinished, since damage may be the reason for it. A
    * failed backup stays until a newer one has finished.
    */
   public static List<BackupRecord> expired(
@@ -32,6 +33,10 @@ public final class Retention {
     // By snapshot number, which a clock that jumps cannot reorder.
     newestFirst.stream()
         .filter(usable)
+        .filter(
+            it ->
+                it.verification() == BackupRecord.Verification.NONE
+                    || it.verification() == BackupRecord.Verification.PASSED)
         .map(BackupRecord::snapshot)
         .sorted(Comparator.reverseOrder())
         .skip(keep - 1L)

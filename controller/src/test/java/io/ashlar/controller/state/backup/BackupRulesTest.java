@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class BackupRulesTest {
   private static final Attachment NODE = new Attachment(new NodeId("node-1"), "boot");
@@ -82,6 +84,17 @@ final class BackupRulesTest {
     assertThat(Retention.expired(all, 1, BackupRecord::good))
         .map(BackupRecord::snapshot)
         .containsExactlyInAnyOrder(1, 4);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RUNNING, true", "FAILED, true", "RUNNING, false", "FAILED, false"})
+  void verifyingADamagedBackupAgainDoesNotExpireTheLastGoodOne(
+      BackupRecord.Verification verification, boolean lasting) {
+    List<BackupRecord> all =
+        List.of(
+            backup(1, BackupRecord.Phase.READY),
+            backup(2, BackupRecord.Phase.READY).damagedBy("why", lasting).with(verification));
+    assertThat(Retention.expired(all, 1, BackupRecord::good)).isEmpty();
   }
 
   /** Old metadata says "standby" of a volume that has since been promoted and written. */

@@ -1,0 +1,134 @@
+package io.ashlar.controller.backup.internal;
+
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.TargetRecord;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Decides what a standby applies next, and whether it is stuck or old. Pure.
+ *
+ * @param target empty if it was deleted
+ * @param backups of the source volume in that target
+ * @param usable whether a backup and the rest of its group are complete and undamaged
+ */
+public record Standby(
+    Restore restore,
+    Optional<TargetRecord> target,
+    List<BackupRecord> backups,
+    Predicate<BackupRecord> usable) {
+  /** Two missed runs, and one interval for the upload and for applying it. */
+  private static final int INTERVALS_ALLOWED = 3;
+
+  private static final Duration SLACK = Duration.ofMinutes(1);
+
+  /** For a source whose backups show no schedule. */
+  private static final Duration DEFAULT_AGE_MAX = Duration.ofHours(48);
+
+  /** The newest usable backup, if it is newer than the applied one. */
+  public Optional<BackupRecord> next() {
+    return newest(newer().filter(usable));
+  }
+
+  private Stream<BackupRecord> newer() {
+    int applied = restore.applied().map(Restore.Applied::snapshot).orElse(0);
+    return backups.stream().filter(it -> it.snapshot() > applied);
+  }
+
+  private static Optional<BackupRecord> newest(Stream<BackupRecord> backups) {
+    return backups.max(Comparator.comparingInt(BackupRecord::snapshot));
+  }
+
+  /** Names a damaged backup that is newer than any that the standby holds or can apply. */
+  public Optional<String> skipped() {
+    int reachable = next().map(BackupRecord::snapshot).orElse(0);
+    return newest(newer().filter(it -> it.damaged() && it.snapshot() > reachable))
+        .map(
+            it ->
+                "the newer backup '%s' is damaged: %s"
+                    .formatted(it.manifest().name(), it.problem()));
+  }
+
+  /** It holds no backup, and there is none to apply. */
+  public boolean hasNothingToHold() {
+    return restore.applied().isEmpty() && restore.applying().isEmpty() && next().isEmpty();
+  }
+
+  /** Why the standby cannot catch up with its source; empty if it can. */
+  public Optional<String> obstacle() {
+    String name = restore.source().target();
+    if (target.isEmpty()) {
+      return Optional.of("its target '%s' does not exist; add it again".formatted(name));
+    }
+    if (!target.get().available() && !target.get().message().isEmpty()) {
+      return Optional.of(
+          "its target '%s' is unavailable: %s".formatted(name, target.get().message()));
+    }
+    if (restore.attempt().keepsFailing()) {
+      return Optional.of(restore.attempt().message());
+    }
+    if (hasNothingToHold()) {
+      return skipped()
+          .or(() -> Optional.of("it holds no backup, and the target has no usable one"));
+    }
+    return skipped();
+  }
+
+  /** For how long its data has been older than {@link #ageMax}; zero until it holds a backup. */
+  public Duration overdue(long nowMillis) {
+    return restore
+        .applied()
+        .map(it -> Duration.ofMillis(nowMillis - it.createdMillis()).minus(ageMax()))
+        .filter(Duration::isPositive)
+        .orElse(Duration.ZERO);
+  }
+
+  /** Describes an overdue standby. */
+  public Optional<String> lateness(long nowMillis) {
+    return restore
+        .applied()
+        .filter(_ -> overdue(nowMillis).isPositive())
+        .map(
+            it ->
+                "its data is from %s, and %s"
+                    .formatted(
+                        Instant.ofEpochMilli(it.createdMillis()).truncatedTo(ChronoUnit.SECONDS),
+                        next().isPresent()
+                            ? "a newer backup is not applied yet"
+                            : "the target has no newer usable backup"));
+  }
+
+  /**
+   * The schedule may be in another cluster, so its interval is read from its backups. The longest
+   * one allows for nights and weekends.
+   */
+  private Duration ageMax() {
+    List<BackupRecord> scheduled =
+        backups.stream().filter(it -> !it.manifest().schedule().isEmpty()).toList();
+    String schedule = newest(scheduled.stream()).map(it -> it.manifest().schedule()).orElse("");
+    long[] times =
+        scheduled.stream()
+            .filter(it -> it.manifest().schedule().equals(schedule))
+            .mapToLong(BackupRecord::createdMillis)
+            .sorted()
+            .toArray();
+    return IntStream.range(1, times.length)
+        .mapToObj(i -> Duration.ofMillis(times[i] - times[i - 1]))
+        .max(Comparator.naturalOrder())
+        .map(
+            interval ->
+                interval
+                    .multipliedBy(INTERVALS_ALLOWED)
+                    .plusSeconds(target.map(it -> it.spec().pollSeconds()).orElse(0))
+                    .plus(SLACK))
+        .orElse(DEFAULT_AGE_MAX);
+  }
+}
