@@ -185,3 +185,32 @@ groups:
           description: >-
             Backups to {{ $labels.target }} and restores from it fail.
           runbook_url: docs/guides/troubleshooting.md#backups-are-overdue
+      - alert: AshlarBackupDamaged
+        expr: max by (volume, name, namespace, claim, target) (ashlar_backups_damaged) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Backups cannot be restored
+          description: >-
+            Target {{ $labels.target }} has lost objects that {{ $value }} of the backups of volume
+            {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.name }}{{ end }} need.
+          runbook_url: docs/guides/troubleshooting.md#a-backup-is-damaged
+      - alert: AshlarStandbyOld
+        expr: max by (volume, name, namespace, claim) (ashlar_standby_overdue_seconds) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A standby holds old data
+          description: >-
+            Standby {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.name }}{{ end }}
+            is older than its source's backup interval explains.
+          runbook_url: docs/guides/troubleshooting.md#a-standby-is-old-or-stuck
+      - alert: AshlarStandbyStuck
+        expr: max by (volume, name, namespace, claim) (ashlar_standby_stuck) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A standby cannot apply newer backups
+          description: >-
+            Standby {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.name }}{{ end }}
+            does not follow its source.
+          runbook_url: docs/guides/troubleshooting.md#a-standby-is-old-or-stuck

@@ -11,6 +11,9 @@ tests:
       - {series: 'ashlar_pool_bytes{instance="a"}', values: '0x120'}
       - {series: 'ashlar_pool_free_bytes{instance="a"}', values: '0x120'}
       - {series: 'ashlar_backup_overdue_seconds{volume="v", namespace="shop", claim="db"}', values: '0x120'}
+      - {series: 'ashlar_backups_damaged{volume="v", name="db", target="s3"}', values: '0x120'}
+      - {series: 'ashlar_standby_overdue_seconds{volume="s", name="standby"}', values: '0x120'}
+      - {series: 'ashlar_standby_stuck{volume="s", name="standby"}', values: '1x3 0x116'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 3m
@@ -90,6 +93,9 @@ tests:
       - {series: 'ashlar_records_unreadable', values: '1x20'}
       - {series: 'ashlar_backup_overdue_seconds{volume="v", namespace="shop", claim="db", schedule="daily"}', values: '0+60x20'}
       - {series: 'ashlar_backup_target_available{target="s3"}', values: '0x20'}
+      - {series: 'ashlar_backups_damaged{volume="v", name="db", target="s3"}', values: '2x20'}
+      - {series: 'ashlar_standby_overdue_seconds{volume="s", name="standby"}', values: '0+60x20'}
+      - {series: 'ashlar_standby_stuck{volume="s", name="standby"}', values: '1x20'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 20m
@@ -99,3 +105,6 @@ tests:
           - {labels: '{alertname="AshlarRecordUnreadable"}', value: 1}
           - {labels: '{alertname="AshlarBackupOverdue"}', value: 1}
           - {labels: '{alertname="AshlarBackupTargetUnavailable"}', value: 1}
+          - {labels: '{alertname="AshlarBackupDamaged"}', value: 1}
+          - {labels: '{alertname="AshlarStandbyOld"}', value: 1}
+          - {labels: '{alertname="AshlarStandbyStuck"}', value: 1}

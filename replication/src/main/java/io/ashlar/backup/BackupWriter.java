@@ -221,7 +221,8 @@ public final class BackupWriter {
 
   private SectionIndex extend(
       PackPipeline pipeline, SectionIndex old, Section section, int liveBlocks) {
-    Map<String, ObjectStore.Listed> stored = objects.listing(objects.section(section.number()) + draft.id());
+    Map<String, ObjectStore.Listed> stored =
+        objects.listing(objects.section(section.number()) + draft.id());
     List<SectionIndex.Entry> packs = new ArrayList<>(old.packs());
     int block = section.blocks().nextSetBit(0);
     while (block >= 0) {

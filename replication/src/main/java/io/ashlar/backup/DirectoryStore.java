@@ -94,7 +94,8 @@ public final class DirectoryStore implements ObjectStore {
       return;
     }
     if (!attributes.isDirectory()) {
-      visitor.accept(new Listed(key(path), attributes.lastModifiedTime().toInstant(), attributes.size()));
+      visitor.accept(
+          new Listed(key(path), attributes.lastModifiedTime().toInstant(), attributes.size()));
       return;
     }
     try (DirectoryStream<Path> children =

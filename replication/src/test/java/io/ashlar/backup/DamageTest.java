@@ -22,7 +22,7 @@ final class DamageTest {
   private final Repository repository = Repository.openOrCreate(store);
   private final ModelVolume volume = new ModelVolume();
 
-  private enum Fault {
+  enum Fault {
     DELETED,
     /** Keeps its modification time, like a partial copy. */
     TRUNCATED,
@@ -99,7 +99,7 @@ final class DamageTest {
   @ParameterizedTest
   @EnumSource
   void theNextBackupIsCompleteAndTheScanAgreesWithVerification(Fault fault) {
-    Random random = new Random(fault.ordinal());
+    Random random = new Random(fault.name().hashCode());
     List<Manifest> old = new ArrayList<>();
     volume.fill(Pack.SECTION_BLOCKS - 6, 12);
     for (int round = 0; round < 5; round++) {

@@ -81,7 +81,10 @@ final class MemoryStore implements ObjectStore {
     request();
     objects.entrySet().stream()
         .filter(it -> it.getKey().startsWith(prefix))
-        .map(it -> new Listed(it.getKey(), modified.getOrDefault(it.getKey(), now), it.getValue().length))
+        .map(
+            it ->
+                new Listed(
+                    it.getKey(), modified.getOrDefault(it.getKey(), now), it.getValue().length))
         .toList()
         .forEach(visitor);
   }

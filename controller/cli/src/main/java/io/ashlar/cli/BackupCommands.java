@@ -155,7 +155,9 @@ final class BackupCommands {
     }
 
     private void warnOfDamage(Api api, JsonNode backup) throws Failure, InterruptedException {
-      String query = "/backups?volume=%s&target=%s".formatted(Api.part(backup.path("volumeId").asText()), Api.part(target));
+      String query =
+          "/backups?volume=%s&target=%s"
+              .formatted(Api.part(backup.path("volumeId").asText()), Api.part(target));
       long damaged =
           api.all(query, "createdAt")
               .path("items")
@@ -192,7 +194,8 @@ final class BackupCommands {
         throw failure(
             "the backup is damaged",
             result,
-            "Create a new backup, which will be full. 'ashlar backup list' shows which others share the damage.");
+            "Create a new backup, which will be full. 'ashlar backup list' shows which others share"
+                + " the damage.");
       }
       if (is(result, "verification", "failed", "none")) {
         throw failure(

@@ -45,7 +45,9 @@ final class BackupFindings {
                 "schedule list"),
             count(
                 backups,
-                it -> !it.damaged() && (it.phase() == BackupRecord.Phase.FAILED || it.attempt().stuck()),
+                it ->
+                    !it.damaged()
+                        && (it.phase() == BackupRecord.Phase.FAILED || it.attempt().stuck()),
                 "BackupFailed",
                 "Failed backups",
                 "backup list"),
@@ -99,8 +101,8 @@ final class BackupFindings {
                             newest.manifest().volume().name(),
                             newest.problem()),
                     "Find out what changes objects in the target, such as a lifecycle rule. Make"
-                        + " sure that each volume has a newer backup and delete the damaged ones, or"
-                        + " put the objects back and run 'ashlar backup verify'.",
+                        + " sure that each volume has a newer backup and delete the damaged ones,"
+                        + " or put the objects back and run 'ashlar backup verify'.",
                     "ashlar backup list"));
   }
 

@@ -122,7 +122,10 @@ final class TargetSync {
           && backup.phase() == Phase.READY
           && !backup.busy()) {
         ManifestRef ref =
-            ManifestRef.newBuilder().setVolumeId(backup.volumeId()).setBackupId(backup.id()).build();
+            ManifestRef.newBuilder()
+                .setVolumeId(backup.volumeId())
+                .setBackupId(backup.id())
+                .build();
         // In a read-only target the mark could never be deleted; the writing cluster reports it.
         if (!target.spec().readOnly()
             && target.initialized().equals(target.spec().location())

@@ -38,7 +38,10 @@ final class BackupHealthTest {
     api = new ApiClient(cluster.apiSocket());
     awaitField("/cluster", "featureLevel", String.valueOf(FeatureLevel.SUPPORTED));
     setTarget("{'url':'file:///backup'}");
-    ok("POST", "/volumes", "{'name':'v','sizeBytes':33554432,'parameters':{'ashlar.io/replicas':'0'}}");
+    ok(
+        "POST",
+        "/volumes",
+        "{'name':'v','sizeBytes':33554432,'parameters':{'ashlar.io/replicas':'0'}}");
   }
 
   @AfterEach

@@ -48,7 +48,9 @@ final class S3Store implements ObjectStore {
             content.remaining(),
             "application/octet-stream");
     try {
-      clients.s3().putObject(it -> it.bucket(bucket).key(root + key).contentMD5(md5(content)), body);
+      clients
+          .s3()
+          .putObject(it -> it.bucket(bucket).key(root + key).contentMD5(md5(content)), body);
     } catch (SdkException | UncheckedIOException failed) {
       throw failure("write", key, failed);
     }
@@ -98,7 +100,11 @@ final class S3Store implements ObjectStore {
               .s3()
               .listObjectsV2Paginator(it -> it.bucket(bucket).prefix(root + prefix))
               .contents()) {
-        visitor.accept(new Listed(object.key().substring(root.length()), object.lastModified(), requireNonNullElse(object.size(), -1L)));
+        visitor.accept(
+            new Listed(
+                object.key().substring(root.length()),
+                object.lastModified(),
+                requireNonNullElse(object.size(), -1L)));
       }
     } catch (SdkException | UncheckedIOException failed) {
       throw failure("list", prefix, failed);

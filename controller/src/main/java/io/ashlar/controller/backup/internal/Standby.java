@@ -31,7 +31,7 @@ public record Standby(
   private static final Duration SLACK = Duration.ofMinutes(1);
 
   /** For a source whose backups show no schedule. */
-  private static final Duration DEFAULT_AGE_MAX = Duration.ofHours(48);
+  private static final Duration DEFAULT_AGE_MAX = Duration.ofDays(2);
 
   /** The newest usable backup, if it is newer than the applied one. */
   public Optional<BackupRecord> next() {

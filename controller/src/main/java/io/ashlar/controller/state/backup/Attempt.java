@@ -51,12 +51,7 @@ public record Attempt(
     Duration delay = givesUp ? STUCK_DELAY : Duration.ofSeconds(1L << Math.min(failures, 5));
     String text = started() ? "node " + node + ": " + why : why;
     return new Attempt(
-        "",
-        "",
-        failures + 1,
-        nowMillis + delay.toMillis(),
-        givesUp,
-        shortened(text));
+        "", "", failures + 1, nowMillis + delay.toMillis(), givesUp, shortened(text));
   }
 
   /** Unlike {@code stuck}, also true for outages and while the next try runs. */

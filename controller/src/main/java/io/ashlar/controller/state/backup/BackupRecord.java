@@ -128,7 +128,15 @@ public record BackupRecord(
   public BackupRecord damagedBy(String why, boolean lasting) {
     Attempt ended = Attempt.ended(why);
     return new BackupRecord(
-        target, phase, manifest, options, base, Verification.DAMAGED, ended, doneBytes, totalBytes,
+        target,
+        phase,
+        manifest,
+        options,
+        base,
+        Verification.DAMAGED,
+        ended,
+        doneBytes,
+        totalBytes,
         lasting ? ended.message() : "");
   }
 
@@ -166,7 +174,16 @@ public record BackupRecord(
 
   public BackupRecord with(Verification next) {
     return new BackupRecord(
-        target, phase, manifest, options, base, next, Attempt.NONE, doneBytes, totalBytes, next == Verification.PASSED ? "" : damage);
+        target,
+        phase,
+        manifest,
+        options,
+        base,
+        next,
+        Attempt.NONE,
+        doneBytes,
+        totalBytes,
+        next == Verification.PASSED ? "" : damage);
   }
 
   public BackupRecord withProgress(long done, long total) {
@@ -176,6 +193,15 @@ public record BackupRecord(
 
   public BackupRecord notBase() {
     return new BackupRecord(
-        target, phase, manifest, options, false, verification, attempt, doneBytes, totalBytes, damage);
+        target,
+        phase,
+        manifest,
+        options,
+        false,
+        verification,
+        attempt,
+        doneBytes,
+        totalBytes,
+        damage);
   }
 }

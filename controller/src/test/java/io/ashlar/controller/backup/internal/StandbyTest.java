@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class StandbyTest {
   private static final TargetRecord TARGET =
-      TargetRecord.of(new TargetSpec("file:///b", "", "", "", "", "", false, false, true, false, 60))
+      TargetRecord.of(
+              new TargetSpec("file:///b", "", "", "", "", "", false, false, true, false, 60))
           .listed("");
 
   private static long millis(int hour) {
