@@ -33,6 +33,7 @@ import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.attach.LocalAttacher;
 import io.ashlar.node.attach.NodeExports;
 import io.ashlar.node.attach.VolumeLoop;
+import io.ashlar.node.attach.internal.PowerLossService;
 import io.ashlar.node.backup.BackupAgentService;
 import io.ashlar.node.backup.DataMover;
 import io.ashlar.node.csi.CsiNodeOptions;
@@ -209,6 +210,8 @@ final class NodeDaemon implements AutoCloseable {
         new BackupAgentService(new DataMover(loop, replicas, coordinators, controller, keySources));
     NodeAgentService agentService =
         new NodeAgentService(loop, replicas, coordinators, attachments::resized, clock::nanos);
+    PowerLossService powerLoss =
+        new PowerLossService(loop, replicas, coordinators, attachments::has);
     this.agent =
         controlPlane
             .agentServer(agentLoops, tls)
@@ -223,7 +226,9 @@ final class NodeDaemon implements AutoCloseable {
                     coordinators,
                     metrics,
                     clock::nanos,
-                    frontEnds::choice))
+                    frontEnds::choice,
+                    powerLoss::addReport))
+            .addService(powerLoss)
             .intercept(new CallInterceptor(new StatusMapper(), CallObserver.NONE))
             .addService(nodeService.pageCacheService())
             .addService(new ShareAgentService(shares))

@@ -10,6 +10,7 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.protocol.internal.PowerLossWait;
 import io.ashlar.protocol.io.BlockStatusPath;
 import io.ashlar.protocol.io.FlushPath;
 import io.ashlar.protocol.io.IoFailureLog;
@@ -244,6 +245,23 @@ public final class CoordinatorMachine {
     status.setNow(time);
     record.invalidate();
     advance();
+  }
+
+  /**
+   * Continues without the members that {@link #powerLossWait} names.
+   *
+   * @return the wait that was ended, if there was one
+   */
+  public Optional<PowerLossWait> stopWaiting(long time) {
+    status.setNow(time);
+    advance();
+    Optional<PowerLossWait> ended = takeover.stopWaiting();
+    advance();
+    return ended;
+  }
+
+  public Optional<PowerLossWait> powerLossWait() {
+    return takeover.powerLossWait();
   }
 
   public CoordinatorState state() {

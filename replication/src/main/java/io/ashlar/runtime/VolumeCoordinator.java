@@ -17,6 +17,7 @@ import io.ashlar.model.VolumeView;
 import io.ashlar.protocol.CoordinatorEffects;
 import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.protocol.CoordinatorState;
+import io.ashlar.protocol.internal.PowerLossWait;
 import io.ashlar.seal.VolumeKey;
 import io.ashlar.wire.Message;
 import java.util.ArrayDeque;
@@ -116,6 +117,16 @@ public final class VolumeCoordinator implements BlockDevice {
   /** {@link CoordinatorMachine#releaseAnswers}. */
   public boolean releaseAnswers(long token) {
     return machine.releaseAnswers(token, now());
+  }
+
+  /** {@link CoordinatorMachine#stopWaiting}. */
+  public Optional<PowerLossWait> stopWaiting() {
+    return machine.stopWaiting(now());
+  }
+
+  /** The time until a wait of this coordinator ends by itself. */
+  public long nanosLeft(PowerLossWait wait) {
+    return Math.max(0, wait.endsAt() - now());
   }
 
   public CoordinatorMachine machine() {

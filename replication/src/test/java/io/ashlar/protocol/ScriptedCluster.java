@@ -304,6 +304,10 @@ final class ScriptedCluster implements CoordinatorEffects {
     return machine.waitingFor();
   }
 
+  CoordinatorMachine machine() {
+    return machine;
+  }
+
   void abandon() {
     mayEnd = true;
     machine.abandon("abandoned", now);

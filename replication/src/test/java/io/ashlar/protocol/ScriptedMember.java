@@ -108,7 +108,13 @@ final class ScriptedMember {
 
   void disappear() {
     unreachable = true;
-    loseLink();
+    if (link != null) {
+      loseLink();
+    }
+  }
+
+  void reappear() {
+    unreachable = false;
   }
 
   /** It can be reached at once again. */

@@ -158,6 +158,7 @@ public final class SimCluster {
         ending.switchedOffInOrder(rng.fork("switched off"));
       } else {
         ending.powerLossInUse(rng.fork("power loss in use"));
+        new SimMissingReplica(this, rng.fork("missing replica")).happen();
         ending.promoteWhoWasLeftBehind(rng.fork("promotion"), snapshots);
         ending.powerLossAfterAnOrderlyEnd(rng.fork("orderly end"));
       }

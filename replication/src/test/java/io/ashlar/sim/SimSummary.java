@@ -40,6 +40,7 @@ public final class SimSummary {
   long blackouts;
   long powerCuts;
   long darkInUse;
+  long waitsStopped;
   long failedInUse;
   long switchedOff;
   long restoredStores;
@@ -104,6 +105,7 @@ public final class SimSummary {
     blackouts += other.blackouts;
     powerCuts += other.powerCuts;
     darkInUse += other.darkInUse;
+    waitsStopped += other.waitsStopped;
     failedInUse += other.failedInUse;
     switchedOff += other.switchedOff;
     restoredStores += other.restoredStores;
@@ -128,7 +130,8 @@ public final class SimSummary {
             + " converged_blocks=%d repaired=%d reads_overlapping_writes=%d"
             + " uncertain_compare_and_sets=%d resets=%d duplicates=%d no_space=%d bit_rot=%d"
             + " forged=%d unreadable_blocks=%d session_losses=%d requests_sent_again=%d"
-            + " partial_writes=%d blackouts=%d power_cuts=%d dark_in_use=%d failed_in_use=%d"
+            + " partial_writes=%d blackouts=%d power_cuts=%d dark_in_use=%d"
+            + " waits_stopped=%d failed_in_use=%d"
             + " switched_off=%d restored_stores=%d rotten_ends=%d vouched_ends=%d rotten_across=%d"
             + " rotten_snapshots=%d lost_blocks=%d saved_blocks=%d lost_at_joins=%d"
             + " virtual_hours=%.2f",
@@ -170,6 +173,7 @@ public final class SimSummary {
         blackouts,
         powerCuts,
         darkInUse,
+        waitsStopped,
         failedInUse,
         switchedOff,
         restoredStores,

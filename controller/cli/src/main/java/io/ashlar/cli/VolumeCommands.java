@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
       VolumeCancelRollback.class,
       VolumePromote.class,
       VolumeAcknowledgeLoss.class,
+      VolumeStopWaiting.class,
       VolumeAttach.class,
       VolumeDetach.class,
       VolumeMount.class,

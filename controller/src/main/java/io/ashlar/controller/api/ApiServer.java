@@ -107,6 +107,7 @@ public final class ApiServer implements AutoCloseable {
     all.add(new StatusResource(context));
     all.add(new WhatIfResource(context));
     all.add(new AttachmentsResource(context));
+    all.add(new PowerLossResource(context));
     all.add(new DisksResource(context));
     all.add(new IoResource(context));
     all.add(new EventsResource(context));

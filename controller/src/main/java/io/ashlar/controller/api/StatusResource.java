@@ -94,6 +94,7 @@ record StatusResource(ApiContext context) implements Resource {
     List<Finding> all =
         new ArrayList<>(
             Findings.ofCluster(context.status().get(), nodes, cluster.nodes().isLivenessKnown()));
+    all.addAll(new PowerLossResource(context).findings());
     all.addAll(BackupFindings.of(context.backups()));
     RecoveredSnapshotFindings.of(context).ifPresent(all::add);
     nodes.forEach(

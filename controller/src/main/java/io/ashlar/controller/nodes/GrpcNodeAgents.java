@@ -30,6 +30,8 @@ import io.ashlar.control.v1.SyncRequest;
 import io.ashlar.control.v1.TakeSnapshotRequest;
 import io.ashlar.control.v1.VerifyBlocksRequest;
 import io.ashlar.control.v1.VolumeStatusRequest;
+import io.ashlar.control.v1.internal.PowerLossGrpc;
+import io.ashlar.control.v1.internal.StopWaitingRequest;
 import io.ashlar.controller.internal.health.Inventory;
 import io.ashlar.controller.nodes.NodeAgents.Promise;
 import io.ashlar.controller.nodes.NodeAgents.Replica;
@@ -276,6 +278,20 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
             ShareAgentGrpc.newBlockingStub(stub.getChannel())
                 .withDeadlineAfter(3, TimeUnit.SECONDS)
                 .apply(request));
+  }
+
+  @Override
+  public List<String> stopWaiting(NodeId node, VolumeId volume) throws AgentException {
+    StopWaitingRequest request =
+        StopWaitingRequest.newBuilder().setVolumeId(volume.value()).build();
+    return call(
+            node,
+            "ending the wait",
+            stub ->
+                PowerLossGrpc.newBlockingStub(stub.getChannel())
+                    .withDeadline(stub.getCallOptions().getDeadline())
+                    .stopWaiting(request))
+        .getMissingList();
   }
 
   @Override

@@ -148,6 +148,17 @@ public interface NodeAgents {
         AgentException.Kind.REFUSED, node, "updating a shared volume", "not supported", null);
   }
 
+  /**
+   * Has the volume's coordinator on this node stop waiting for missing replicas after a power loss.
+   * Fails as OVER while it does not wait.
+   *
+   * @return the nodes of those replicas
+   */
+  default List<String> stopWaiting(NodeId node, VolumeId volume) throws AgentException {
+    throw new AgentException(
+        AgentException.Kind.REFUSED, node, "ending the wait", "not supported", null);
+  }
+
   /** Has the node write back its page cache for a volume. */
   default void sync(NodeId node, VolumeId volume, Duration timeout) throws AgentException {
     throw new AgentException(

@@ -49,6 +49,8 @@ public final class EngineEvents implements BiConsumer<VolumeId, String> {
           "member_slow",
           "out_of_space",
           "part_lost",
+          "power_loss_wait",
+          "power_loss_wait_stopped",
           "resync_differs",
           "resync_given_up",
           "source_damaged",

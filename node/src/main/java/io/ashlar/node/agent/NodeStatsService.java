@@ -17,6 +17,7 @@ import io.ashlar.store.pool.DiskPool;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -29,6 +30,7 @@ public final class NodeStatsService extends NodeStatsGrpc.NodeStatsImplBase {
   private final NodeMetrics metrics;
   private final LongSupplier nanos;
   private final Supplier<FrontEndChoice> frontEnd;
+  private final Consumer<NodeStatsReply.Builder> otherReports;
 
   public NodeStatsService(
       Executor loop,
@@ -38,6 +40,22 @@ public final class NodeStatsService extends NodeStatsGrpc.NodeStatsImplBase {
       NodeMetrics metrics,
       LongSupplier nanos,
       Supplier<FrontEndChoice> frontEnd) {
+    this(loop, pool, disks, coordinators, metrics, nanos, frontEnd, _ -> {});
+  }
+
+  /**
+   * @param otherReports adds to each reply; may block
+   */
+  public NodeStatsService(
+      Executor loop,
+      DiskPool pool,
+      DisksService disks,
+      PerLoop<Coordinators> coordinators,
+      NodeMetrics metrics,
+      LongSupplier nanos,
+      Supplier<FrontEndChoice> frontEnd,
+      Consumer<NodeStatsReply.Builder> otherReports) {
+    this.otherReports = otherReports;
     this.loop = loop;
     this.pool = pool;
     this.disks = disks;
@@ -55,6 +73,7 @@ public final class NodeStatsService extends NodeStatsGrpc.NodeStatsImplBase {
               coordinators,
               each -> each.machine().view().ifPresent(view -> add(view.volume(), each, reply)))
           .join();
+      otherReports.accept(reply);
       FrontEndChoice choice = frontEnd.get();
       reply
           .setFrontEnd(choice.usable() ? choice.kind().toString() : "none")

@@ -74,7 +74,7 @@ final class Attachment {
               () ->
                   home.coordinators()
                       .find(volume)
-                      .map(it -> it.machine().waitingFor())
+                      .map(it -> PowerLossNotice.of(volume, it).orElse(it.machine().waitingFor()))
                       .orElse("no coordinator"),
               home.loop())
           .join();

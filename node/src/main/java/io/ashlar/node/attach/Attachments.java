@@ -343,6 +343,11 @@ public final class Attachments implements AutoCloseable {
         .map(it -> new Exports.Export(it.exported, it.device.isReadOnly()));
   }
 
+  /** Whether the volume has an attachment here, or may have a device of the previous daemon. */
+  public boolean has(VolumeId volume) {
+    return resuming.contains(volume) || attached.containsKey(volume);
+  }
+
   public Set<VolumeId> volumes() {
     return Set.copyOf(attached.keySet());
   }

@@ -6,6 +6,7 @@ import io.ashlar.block.PayloadPool;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.node.loop.PerLoop;
+import io.ashlar.protocol.CoordinatorState;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.runtime.VolumeCoordinator;
@@ -83,7 +84,16 @@ public final class Coordinators {
       Optional<VolumeKey> key,
       boolean inUse,
       VolumeCoordinator.Listener listener) {
+    Opened there = open.get(volume);
     replace(volume, () -> start(volume, OptionalLong.of(generation), key, inUse, listener));
+    if (inUse
+        && there != null
+        && there.forRepair
+        && there.coordinator.state() != CoordinatorState.SERVING) {
+      // It would finish its takeover first, and recover from a power loss without failing the
+      // device.
+      there.coordinator.abandon("replaced by the attachment's coordinator");
+    }
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.ashlar.node.attach;
 
 import io.ashlar.model.VolumeId;
+import java.util.Optional;
 
 /** Reports how an attached volume's I/O is doing, without issuing any. */
 public interface IoStatusSource {
@@ -14,4 +15,9 @@ public interface IoStatusSource {
   record IoStatus(String stalledOn, int inSync, int wanted) {}
 
   IoStatus ioStatus(VolumeId volume);
+
+  /** Describes the wait for missing replicas after a power loss, if the volume is in one. */
+  default Optional<String> powerLossWait(VolumeId volume) {
+    return Optional.empty();
+  }
 }

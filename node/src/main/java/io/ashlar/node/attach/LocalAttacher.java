@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -25,6 +26,9 @@ import java.util.function.Function;
  * only.
  */
 public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
+  /** A busy loop must not make a CSI call miss its deadline. */
+  private static final long BUSY_LOOP_MILLIS = 100;
+
   private final Attachments attachments;
   private final PerLoop<VolumeLoop> loops;
   private final ControllerClient controller;
@@ -139,6 +143,16 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
   @Override
   public IoStatus ioStatus(VolumeId volume) {
     return query(volume, LocalAttacher::ioStatusOnLoop);
+  }
+
+  @Override
+  public Optional<String> powerLossWait(VolumeId volume) {
+    VolumeLoop home = loops.lookUp(volume);
+    return CompletableFuture.supplyAsync(
+            () -> home.coordinators().find(volume).flatMap(it -> PowerLossNotice.of(volume, it)),
+            home.loop())
+        .completeOnTimeout(Optional.empty(), BUSY_LOOP_MILLIS, TimeUnit.MILLISECONDS)
+        .join();
   }
 
   private static IoStatus ioStatusOnLoop(Optional<CoordinatorMachine> machine) {

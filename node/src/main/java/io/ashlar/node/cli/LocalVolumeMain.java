@@ -23,6 +23,10 @@ import picocli.CommandLine.Spec;
 public final class LocalVolumeMain {
   private static final int EXIT_TIMEOUT = 5;
   private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+
+  /** A call that joins a blocked operation gets the reason only at its deadline. */
+  private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(3);
+
   private static final Set<Status.Code> RETRYABLE =
       Set.of(Status.Code.ABORTED, Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
 
@@ -78,10 +82,7 @@ public final class LocalVolumeMain {
           csi.withDeadlineAfter(timeout)
               .nodeGetInfo(NodeGetInfoRequest.getDefaultInstance())
               .getNodeId();
-      return retry(
-          step,
-          new LocalMounts(csi.withDeadlineAfter(timeout), socket.resolveSibling("staging")),
-          node);
+      return retry(step, csi, socket.resolveSibling("staging"), node);
     } catch (StatusRuntimeException unreachable) {
       return exit(
           1,
@@ -91,13 +92,15 @@ public final class LocalVolumeMain {
     }
   }
 
-  private int retry(Step step, LocalMounts mounts, String node)
+  private int retry(Step step, NodeGrpc.NodeBlockingStub csi, Path staging, String node)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     String waitingFor = "";
-    while (System.nanoTime() - deadline < 0) {
+    for (boolean first = true; System.nanoTime() - deadline < 0; first = false) {
+      Duration left = Duration.ofNanos(deadline - System.nanoTime());
+      boolean brief = first && left.compareTo(FIRST_ATTEMPT.multipliedBy(2)) > 0;
       try {
-        step.run(mounts);
+        step.run(new LocalMounts(csi.withDeadlineAfter(brief ? FIRST_ATTEMPT : left), staging));
         return exit(0, node);
       } catch (StatusRuntimeException failed) {
         String reason = String.valueOf(failed.getStatus().getDescription());
@@ -106,7 +109,12 @@ public final class LocalVolumeMain {
             || reason.contains("target is busy")) {
           return exit(1, reason);
         }
-        if (!reason.equals(waitingFor)) {
+        Status.Code code = failed.getStatus().getCode();
+        if (brief && code != Status.Code.UNAVAILABLE) {
+          continue; // merely slow
+        }
+        boolean saysLess = code == Status.Code.DEADLINE_EXCEEDED && !waitingFor.isEmpty();
+        if (!saysLess && !reason.equals(waitingFor)) {
           spec.commandLine().getErr().println("waiting: " + reason);
           waitingFor = reason;
         }

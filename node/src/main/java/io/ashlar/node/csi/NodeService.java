@@ -83,7 +83,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
     this.monitor = new MountMonitor(mounts, inspector, records);
     this.health = new NodeVolumeHealth(attacher, mounts, monitor, records);
     this.measuring = new Measuring(attacher, mounts, fileSystems, inspector, health);
-    this.tasks = new VolumeTasks(options.longestWait());
+    this.tasks = new VolumeTasks(options.longestWait(), health::powerLossWait);
     this.sweeper =
         Thread.ofPlatform()
             .name("stage-record-sweeper")

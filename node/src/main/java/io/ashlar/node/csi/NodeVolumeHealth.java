@@ -52,6 +52,11 @@ final class NodeVolumeHealth {
     return io.isPresent();
   }
 
+  Optional<String> powerLossWait(String volumeId) {
+    return Requests.volumeId(volumeId)
+        .flatMap(volume -> io.flatMap(it -> it.powerLossWait(volume)));
+  }
+
   synchronized void mountFailed(VolumeId volume, Exception cause) {
     if (Status.fromThrowable(cause).getCode() == Status.Code.NOT_FOUND) {
       failures.remove(volume);

@@ -27,8 +27,11 @@ import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.Held;
 import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper.HeldKey;
 import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.node.rehearsal.StandInController;
+import io.ashlar.protocol.CoordinatorState;
 import io.ashlar.runtime.ReplicaHost;
+import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.sys.BootClock;
+import io.ashlar.testing.Eventually;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -208,6 +211,33 @@ final class AttachmentsTest {
     attachments.detach(VOLUME);
     Thread.sleep(500);
     assertThat(isOpen()).isFalse();
+  }
+
+  /** Only the attachment's coordinator revokes the device when it recovers from a power loss. */
+  @Test
+  void aRepairThatWaitsForReplicasYieldsToADeviceInUse() throws Exception {
+    CompletableFuture<Optional<String>> deleted = new CompletableFuture<>();
+    node.loop().execute(() -> replicas.delete(VOLUME, 2, deleted::complete));
+    assertThat(deleted.get()).isEmpty();
+    VolumeCoordinator repair =
+        node.onLoop(
+            () -> {
+              coordinators.openForRepair(VOLUME);
+              return coordinators.find(VOLUME).orElseThrow();
+            });
+    Eventually.await(() -> node.onLoop(repair::state) == CoordinatorState.SEALING);
+    VolumeCoordinator.Listener unheard =
+        new VolumeCoordinator.Listener() {
+          @Override
+          public void serving(io.ashlar.model.VolumeView view) {}
+
+          @Override
+          public void closed(String reason) {}
+        };
+    node.loop()
+        .execute(() -> coordinators.openForAttachment(VOLUME, 1, Optional.empty(), true, unheard));
+    assertThat(node.onLoop(repair::state)).isEqualTo(CoordinatorState.CLOSED);
+    Eventually.await(() -> node.onLoop(() -> coordinators.find(VOLUME).orElse(repair) != repair));
   }
 
   /** It may be fenced while the replicas are synced; the process would end before they are. */

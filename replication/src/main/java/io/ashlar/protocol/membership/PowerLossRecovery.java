@@ -48,6 +48,16 @@ public final class PowerLossRecovery {
     this.inUse = inUse;
   }
 
+  boolean inUse() {
+    return inUse;
+  }
+
+  /** Whether these members, which promised the epoch, both need and allow this recovery. */
+  boolean isPossible(List<MemberLink> promised, SealRound round) {
+    return promised.stream().noneMatch(member -> member.health().isTrusted())
+        && promised.stream().anyMatch(member -> isEligible(member, round.promiseOf(member)));
+  }
+
   /**
    * Runs the next step. Requires a current record and no record operation in flight.
    *

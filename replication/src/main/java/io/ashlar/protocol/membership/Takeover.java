@@ -6,12 +6,14 @@ import io.ashlar.model.Membership;
 import io.ashlar.protocol.CoordinatorCounters;
 import io.ashlar.protocol.CoordinatorState;
 import io.ashlar.protocol.Timing;
+import io.ashlar.protocol.internal.PowerLossWait;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.SealRound;
 import io.ashlar.protocol.state.CoordinatorContext;
 import io.ashlar.protocol.state.CoordinatorStatus;
 import io.ashlar.protocol.state.RecordClient;
 import io.ashlar.wire.Message.Sealed;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +42,11 @@ public final class Takeover {
   /** The largest count of mapped blocks that a member reported when sealed. */
   private long mappedBlocksSealed;
 
+  private Optional<PowerLossWait> powerLossWait = Optional.empty();
+
+  /** Members that failed no later than this are not awaited, at an operator's request. */
+  private long abandonedUpTo = -1;
+
   public Takeover(
       CoordinatorRef self,
       OptionalLong generation,
@@ -65,6 +72,30 @@ public final class Takeover {
 
   public long mappedBlocksSealed() {
     return mappedBlocksSealed;
+  }
+
+  /** Present while only the wait for missing members delays the recovery from a power loss. */
+  public Optional<PowerLossWait> powerLossWait() {
+    return status.state() == CoordinatorState.SEALING ? powerLossWait : Optional.empty();
+  }
+
+  /**
+   * Ends the current wait as its timeout would. A member that fails later is awaited as usual.
+   *
+   * @return the wait that was ended, if there was one
+   */
+  public Optional<PowerLossWait> stopWaiting() {
+    Optional<PowerLossWait> ended = powerLossWait();
+    ended.ifPresent(
+        wait -> {
+          abandonedUpTo = wait.endsAt() - timing.lostAfterPowerLoss();
+          status.log("event=power_loss_wait_stopped missing=" + names(wait));
+        });
+    return ended;
+  }
+
+  private static String names(PowerLossWait wait) {
+    return String.join(",", wait.missing().stream().map(Object::toString).toList());
   }
 
   /**
@@ -108,6 +139,8 @@ public final class Takeover {
     if (record.uncertain() || record.busy()) {
       return;
     }
+    boolean wasWaiting = powerLossWait.isPresent();
+    powerLossWait = Optional.empty();
     if (record.hasUnresolved() || context.fence().epochIsTaken()) {
       status.transitionTo(CoordinatorState.RECONFIGURING, "epoch must advance");
       return;
@@ -123,6 +156,9 @@ public final class Takeover {
     } else {
       recoverWithoutLost(inSync, round);
     }
+    if (!wasWaiting) {
+      powerLossWait.ifPresent(wait -> status.log("event=power_loss_wait missing=" + names(wait)));
+    }
   }
 
   /**
@@ -130,14 +166,31 @@ public final class Takeover {
    * but the others have all flushed ones.
    */
   private void recoverWithoutLost(long inSync, SealRound round) {
+    List<MemberLink> missing = new ArrayList<>();
     long reachable = 0;
+    long lastFailedAt = -1;
     for (MemberLink member : context.members().of(inSync)) {
       long failedAt = member.unresponsiveSince(context.now(), timing);
-      boolean lost = failedAt >= 0 && context.now() - failedAt >= timing.lostAfterPowerLoss();
-      reachable |= lost ? 0 : member.bit();
+      if (failedAt < 0) {
+        reachable |= member.bit();
+      } else {
+        missing.add(member);
+        lastFailedAt = Math.max(lastFailedAt, failedAt);
+      }
     }
-    if (reachable != 0 && reachable != inSync && round.promisedBy(reachable)) {
+    if (reachable == 0 || missing.isEmpty() || !round.promisedBy(reachable)) {
+      return;
+    }
+    long endsAt = lastFailedAt + timing.lostAfterPowerLoss();
+    if (context.now() - endsAt >= 0 || lastFailedAt <= abandonedUpTo) {
       recover(reachable, round);
+    } else if (powerLoss.isPossible(context.members().of(reachable), round)) {
+      PowerLossWait wait =
+          new PowerLossWait(
+              missing.stream().map(it -> it.member().node()).toList(), endsAt, powerLoss.inUse());
+      powerLossWait = Optional.of(wait);
+      status.waitFor(
+          "the replicas on " + names(wait) + ", because every reachable replica lost power");
     }
   }
 

@@ -1,0 +1,106 @@
+package io.ashlar.node.attach.internal;
+
+import io.ashlar.control.v1.NodeStatsReply;
+import io.ashlar.control.v1.internal.CoordinatorWait;
+import io.ashlar.control.v1.internal.PowerLossGrpc;
+import io.ashlar.control.v1.internal.PowerLossReport;
+import io.ashlar.control.v1.internal.StopWaitingRequest;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import io.ashlar.node.attach.Coordinators;
+import io.ashlar.node.loop.PerLoop;
+import io.ashlar.protocol.internal.PowerLossWait;
+import io.ashlar.runtime.ReplicaHost;
+import io.ashlar.runtime.VolumeCoordinator;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** Tells controllers which volumes wait for replicas after a power loss, and ends such a wait. */
+public final class PowerLossService extends PowerLossGrpc.PowerLossImplBase {
+  private final Executor storeLoop;
+  private final ReplicaHost replicas;
+  private final PerLoop<Coordinators> coordinators;
+  private final Predicate<VolumeId> attached;
+
+  /**
+   * @param attached whether this node has, or is resuming, an attachment of the volume
+   */
+  public PowerLossService(
+      Executor storeLoop,
+      ReplicaHost replicas,
+      PerLoop<Coordinators> coordinators,
+      Predicate<VolumeId> attached) {
+    this.storeLoop = storeLoop;
+    this.replicas = replicas;
+    this.coordinators = coordinators;
+    this.attached = attached;
+  }
+
+  /** Blocks until every loop has been visited. */
+  public void addReport(NodeStatsReply.Builder stats) {
+    PowerLossReport.Builder report = PowerLossReport.newBuilder();
+    report.addAllUnclean(CompletableFuture.supplyAsync(this::unclean, storeLoop).join());
+    Coordinators.visitAll(coordinators, each -> addWait(each, report)).join();
+    stats.setPowerLoss(report);
+  }
+
+  private List<String> unclean() {
+    return replicas.all().stream()
+        .filter(replica -> !replica.clean())
+        .map(replica -> replica.meta().volume().value())
+        .toList();
+  }
+
+  private static void addWait(VolumeCoordinator coordinator, PowerLossReport.Builder report) {
+    coordinator
+        .machine()
+        .powerLossWait()
+        .ifPresent(
+            wait ->
+                report.putWaits(
+                    coordinator.machine().view().orElseThrow().volume().value(),
+                    message(coordinator, wait)));
+  }
+
+  private static CoordinatorWait message(VolumeCoordinator coordinator, PowerLossWait wait) {
+    return CoordinatorWait.newBuilder()
+        .addAllMissing(wait.missing().stream().map(NodeId::value).toList())
+        .setMillisLeft(TimeUnit.NANOSECONDS.toMillis(coordinator.nanosLeft(wait)))
+        .setInUse(wait.inUse())
+        .build();
+  }
+
+  @Override
+  public void stopWaiting(StopWaitingRequest request, StreamObserver<CoordinatorWait> observer) {
+    VolumeId volume = new VolumeId(request.getVolumeId());
+    Coordinators home = coordinators.lookUp(volume);
+    home.loop().execute(() -> stopWaiting(home, volume, observer));
+  }
+
+  private void stopWaiting(
+      Coordinators home, VolumeId volume, StreamObserver<CoordinatorWait> observer) {
+    // Only the attachment's own coordinator knows whether a surviving device must be revoked.
+    if (home.find(volume).isEmpty() && !attached.test(volume)) {
+      home.openForRepair(volume);
+    }
+    Optional<VolumeCoordinator> coordinator = home.find(volume);
+    Optional<PowerLossWait> ended = coordinator.flatMap(VolumeCoordinator::stopWaiting);
+    if (ended.isPresent()) {
+      observer.onNext(message(coordinator.orElseThrow(), ended.get()));
+      observer.onCompleted();
+      return;
+    }
+    String reason =
+        coordinator
+            .map(it -> it.machine().waitingFor())
+            .filter(it -> !it.isEmpty())
+            .orElse("the coordinator is starting");
+    observer.onError(Status.ABORTED.withDescription(reason).asRuntimeException());
+  }
+}

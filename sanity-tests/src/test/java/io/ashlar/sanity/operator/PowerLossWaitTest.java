@@ -1,0 +1,116 @@
+package io.ashlar.sanity.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.sanity.cluster.DevCluster;
+import io.ashlar.testing.Eventually;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Every node loses power under mounted volumes, and node3 does not return. */
+@Tag("server")
+final class PowerLossWaitTest {
+  private static final Path TOP =
+      Path.of(System.getProperty("ashlar.top", "..")).toAbsolutePath().normalize();
+  private static final String END = "until \\d\\d:\\d\\d:\\d\\d UTC";
+  private static final String RISK = "discards unflushed writes";
+
+  @TempDir private Path work;
+  private DevCluster cluster;
+
+  @AfterEach
+  void stop() throws Exception {
+    if (cluster != null) {
+      try (DevCluster ending = cluster) {
+        ending.keepLogs(TOP.resolve("target/power-loss-wait-logs"));
+      }
+    }
+  }
+
+  private Shell shell(String node) {
+    return new Shell(
+        cluster.execCommand(
+            node,
+            List.of(
+                "env",
+                "--chdir=" + cluster.folder(node),
+                "PATH=" + work + ":" + System.getenv("PATH"),
+                "ASHLAR_API=unix://" + cluster.apiSocket(),
+                "CSI_ENDPOINT=unix://" + cluster.socket(node))));
+  }
+
+  @Test
+  void theWaitIsExplainedAndTheAdvisedCommandEndsIt() throws Exception {
+    Files.createSymbolicLink(work.resolve("ashlar"), TOP.resolve("deploy/launch"));
+    cluster = DevCluster.up(TOP, work.resolve("c"), 3);
+    Shell node1 = shell("node1");
+    fill(node1, "stays");
+    fill(shell("node3"), "moves");
+    fill(shell("node3"), "rests");
+    // The controller goes first, so that no replica is evicted between the power-offs.
+    for (String machine : List.of("controller", "node1", "node2", "node3")) {
+      cluster.act("poweroff", machine);
+    }
+    cluster.act("start", "controller");
+    cluster.act("start", "node1");
+    cluster.act("start", "node2");
+
+    // Attached: the node resumes the volume, and the wait runs before any mount.
+    Eventually.await(
+        () -> {
+          String status = cluster.cli(TOP, "status");
+          return status.contains("1 volume waits for node3")
+              && status.contains("2 volumes will wait");
+        });
+    assertThat(node1.fails(1, "ashlar status --check"))
+        .containsPattern(END)
+        .contains(RISK, "ashlar volume stop-waiting stays --yes")
+        .doesNotContain("redundancy is reduced");
+    assertThat(node1.fails(1, "ashlar volume stop-waiting stays")).contains("--yes");
+    mountAsAdvised(node1, "stays");
+    assertThat(node1.run("ashlar volume stop-waiting stays")).contains("does not wait");
+
+    // Attaching: the wait starts with the mount on another node.
+    assertThat(node1.fails(1, "ashlar volume stop-waiting moves --yes"))
+        .contains("attached to node node3", "--force");
+    node1.run("ashlar volume detach moves --force; ashlar volume detach rests --force");
+    mountAsAdvised(shell("node2"), "moves");
+
+    // Detached: the wait has not started, and is ended in advance.
+    assertThat(node1.run("ashlar status"))
+        .contains("1 volume will wait five minutes for node3", RISK);
+    assertThat(node1.run("ashlar volume stop-waiting --all --yes"))
+        .contains("volume rests continues without node3");
+    mountAndVerify(node1, "rests");
+    assertThat(node1.run("ashlar status")).doesNotContain("lost power");
+
+    cluster.act("start", "node3");
+    Eventually.await(() -> cluster.cli(TOP, "status").contains("Data is safe"));
+  }
+
+  private static void fill(Shell node, String volume) throws Exception {
+    node.run(
+        "ashlar volume create $V --size 64M replicas=2; ashlar volume mount $V $V; seq 100000 >$V/file; sync -f $V"
+            .replace("$V", volume));
+  }
+
+  private static void mountAsAdvised(Shell node, String volume) throws Exception {
+    String error = node.fails(5, "ashlar volume mount %1$s %1$s --timeout 15".formatted(volume));
+    assertThat(error).containsPattern("timed out: .*waits for node3 " + END).contains(RISK);
+    String command = error.substring(error.lastIndexOf("ashlar volume stop-waiting"));
+    assertThat(node.run(command.lines().findFirst().orElseThrow()))
+        .contains("continues without node3");
+    mountAndVerify(node, volume);
+  }
+
+  private static void mountAndVerify(Shell node, String volume) throws Exception {
+    node.run(
+        "ashlar volume mount $V $V --timeout 90; seq 100000 | cmp - $V/file; echo new >$V/new; sync -f $V"
+            .replace("$V", volume));
+  }
+}
