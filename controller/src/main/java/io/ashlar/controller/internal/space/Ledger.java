@@ -3,6 +3,7 @@ package io.ashlar.controller.internal.space;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.placement.Candidate;
 import io.ashlar.controller.placement.Candidates;
+import io.ashlar.controller.placement.PlacementRules;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.VolumeRecord;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The space of every pool: what is free, and what copies under way will still take. It is derived
@@ -30,6 +32,7 @@ public final class Ledger {
   private final Map<NodeId, Candidate> nodes = new HashMap<>();
   private final Map<VolumeId, VolumeRecord> volumes = new LinkedHashMap<>();
   private final Map<VolumeId, Footprint> footprints = new HashMap<>();
+  private final Map<VolumeId, PlacementRules> rules = new ConcurrentHashMap<>();
   private final Map<NodeId, Account> accounts = new LinkedHashMap<>();
 
   /**
@@ -162,6 +165,11 @@ public final class Ledger {
             status.record().withPools(List.of(pool)), status.reachable(), status.labels()),
         node.provisionedBytes(),
         node.copies());
+  }
+
+  /** Parsed once for each volume, since a forecast asks several times. */
+  PlacementRules rules(VolumeRecord volume) {
+    return rules.computeIfAbsent(volume.id(), _ -> PlacementRules.of(volume.spec()));
   }
 
   SpacePolicy policy() {

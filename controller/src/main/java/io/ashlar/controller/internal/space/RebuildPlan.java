@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Shares the available space among all missing replicas: least redundant volumes first, then the
@@ -56,7 +56,7 @@ public final class RebuildPlan {
 
   private final Ledger ledger;
   private final List<Target> targets = new ArrayList<>();
-  private final Map<PlacementRules, List<Target>> eligible = new HashMap<>();
+  private final Map<PlacementRules, Map<String, List<Target>>> eligible = new HashMap<>();
   private final List<Grant> grants = new ArrayList<>();
   private final Map<VolumeId, Outcome> outcomes = new LinkedHashMap<>();
   private final SortedMap<NodeId, Long> missingBytes = new TreeMap<>();
@@ -81,7 +81,7 @@ public final class RebuildPlan {
     }
     List<Demand> unplaced = new ArrayList<>();
     for (Demand demand : demands(volumes, lost)) {
-      Optional<Target> target = best(demand, it -> it.availableBytes >= demand.bytes());
+      Optional<Target> target = best(demand, demand.bytes());
       if (target.isPresent()) {
         take(demand, target.get());
         grants.add(new Grant(demand.rank(), target.get().node.id(), demand.bytes()));
@@ -113,9 +113,9 @@ public final class RebuildPlan {
   }
 
   /** Like placement, it prefers the failure domain with the fewest replicas of the volume. */
-  private Optional<Target> best(Demand demand, Predicate<Target> hasSpace) {
+  private Optional<Target> best(Demand demand, long availableMin) {
     VolumeRecord volume = demand.volume();
-    PlacementRules rules = PlacementRules.of(volume.spec());
+    PlacementRules rules = ledger.rules(volume);
     List<NodeId> taken = new ArrayList<>(demand.holders());
     volume.replicas().forEach(member -> taken.add(member.node()));
     List<String> domains =
@@ -123,18 +123,28 @@ public final class RebuildPlan {
             .flatMap(it -> ledger.node(it).stream())
             .map(rules::domain)
             .toList();
-    return eligible.computeIfAbsent(rules, this::allowedBy).stream()
-        .filter(hasSpace)
-        .filter(it -> it.provisionableBytes >= volume.spec().sizeBytes())
-        .filter(it -> !taken.contains(it.node.id()))
-        .min(
-            Comparator.comparingInt(
-                    (Target it) -> Collections.frequency(domains, rules.domain(it.node)))
-                .thenComparingLong(it -> -it.availableBytes));
+    Target best = null;
+    int bestCrowding = Integer.MAX_VALUE;
+    for (Map.Entry<String, List<Target>> domain : eligible.computeIfAbsent(rules, this::allowedBy).entrySet()) {
+      int crowding = Collections.frequency(domains, domain.getKey());
+      for (Target target : crowding <= bestCrowding ? domain.getValue() : List.<Target>of()) {
+        if ((crowding < bestCrowding || target.availableBytes > best.availableBytes)
+            && target.availableBytes >= availableMin
+            && target.provisionableBytes >= volume.spec().sizeBytes()
+            && !taken.contains(target.node.id())) {
+          best = target;
+          bestCrowding = crowding;
+        }
+      }
+    }
+    return Optional.ofNullable(best);
   }
 
-  private List<Target> allowedBy(PlacementRules rules) {
-    return targets.stream().filter(it -> rules.violation(it.node).isEmpty()).toList();
+  /** By failure domain. */
+  private Map<String, List<Target>> allowedBy(PlacementRules rules) {
+    return targets.stream()
+        .filter(it -> rules.violation(it.node).isEmpty())
+        .collect(Collectors.groupingBy(it -> rules.domain(it.node), TreeMap::new, Collectors.toList()));
   }
 
   private static void take(Demand demand, Target target) {
@@ -145,7 +155,7 @@ public final class RebuildPlan {
 
   /** Books a replica that does not fit where it would go, to learn how much that node lacks. */
   private void overdraw(Demand demand) {
-    Optional<Target> target = best(demand, _ -> true);
+    Optional<Target> target = best(demand, Long.MIN_VALUE);
     if (target.isPresent()) {
       take(demand, target.get());
       missingBytes.put(target.get().node.id(), -target.get().availableBytes);

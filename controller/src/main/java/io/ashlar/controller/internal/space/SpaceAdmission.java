@@ -120,7 +120,9 @@ public final class SpaceAdmission {
     }
     int rank = redundancy.rank();
     List<Placement.Chosen> inTurn =
-        place(now.ledger, volume, request, now.plan().reservedBelow(rank)).chosen();
+        rank == 1
+            ? anywhere
+            : place(now.ledger, volume, request, now.reservedBelow(rank)).chosen();
     if (inTurn.isEmpty() && yields(volume.id(), rank)) {
       return Optional.empty();
     }

@@ -11,10 +11,13 @@ import io.ashlar.env.Clock;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
@@ -24,6 +27,9 @@ import java.util.function.Supplier;
 public final class SpaceView {
   /** Replica sizes are not compared, so they are read again after this time. */
   private static final Duration LEDGER_AGE_MAX = Duration.ofSeconds(1);
+
+  /** From here on free space is not compared either, or every heartbeat would cost a new ledger. */
+  private static final int MANY_VOLUMES = 500;
 
   /** Bounds the share of time that forecasts take, whatever the number of volumes. */
   private static final Duration FORECAST_AGE_PER_VOLUME = Duration.ofMillis(5);
@@ -41,12 +47,26 @@ public final class SpaceView {
     final Ledger ledger;
     private final Inputs inputs;
     private final long atNanos;
+    private final Map<Integer, Map<NodeId, Long>> reserved = new HashMap<>();
     private Optional<RebuildPlan> plan = Optional.empty();
 
     private Snapshot(Ledger ledger, Inputs inputs, long atNanos) {
       this.ledger = ledger;
       this.inputs = inputs;
       this.atNanos = atNanos;
+    }
+
+    /** Plans only the less redundant volumes, since each admission makes a new ledger. */
+    synchronized Map<NodeId, Long> reservedBelow(int rank) {
+      return reserved.computeIfAbsent(
+          rank,
+          _ -> {
+            List<VolumeRecord> ahead =
+                ledger.volumes().stream()
+                    .filter(it -> Redundancy.of(ledger, it, Set.of()).rank() < rank)
+                    .toList();
+            return new RebuildPlan(ledger, ahead, Set.of()).reservedBelow(rank);
+          });
     }
 
     synchronized RebuildPlan plan() {
@@ -57,7 +77,10 @@ public final class SpaceView {
     }
   }
 
-  private record Predicted(Forecast forecast, Inputs inputs, long atNanos, boolean measured) {}
+  /**
+   * @param sinceNanos when these inputs were first seen
+   */
+  private record Predicted(Forecast forecast, Inputs inputs, long sinceNanos, long atNanos) {}
 
   private final Records<VolumeRecord> volumes;
   private final NodeDirectory nodes;
@@ -65,7 +88,8 @@ public final class SpaceView {
   private final ReplicaSizes sizes;
   private final Supplier<Map<VolumeId, Long>> restoring;
   private final Clock clock;
-  private volatile Optional<Snapshot> last = Optional.empty();
+  private final ReentrantLock building = new ReentrantLock();
+  private Optional<Snapshot> last = Optional.empty();
   private Optional<Predicted> predicted = Optional.empty();
 
   SpaceView(
@@ -118,32 +142,56 @@ public final class SpaceView {
   public synchronized Forecast forecast() {
     Inputs inputs = inputs();
     if (predicted.filter(it -> isFresh(it, inputs)).isEmpty()) {
-      Ledger ledger = ledger();
-      boolean measured = ledger.volumes().stream().allMatch(it -> ledger.footprint(it).reported());
-      predicted = Optional.of(new Predicted(Forecast.of(ledger), inputs, clock.nanos(), measured));
+      long now = clock.nanos();
+      long since =
+          predicted.filter(it -> it.inputs().equals(inputs)).map(Predicted::sinceNanos).orElse(now);
+      predicted = Optional.of(new Predicted(Forecast.of(ledger()), inputs, since, now));
     }
     return predicted.orElseThrow().forecast();
   }
 
   private boolean isFresh(Predicted old, Inputs inputs) {
     long ageNanos = clock.nanos() - old.atNanos();
-    boolean unchanged = old.measured() && old.inputs().equals(inputs);
+    // Replica sizes follow a change of their pool within seconds.
+    boolean unchanged =
+        old.atNanos() - old.sinceNanos() >= CopyWatchdog.SETTLE.toNanos()
+            && old.inputs().equals(inputs);
     return ageNanos < FORECAST_AGE_MAX.toNanos()
         && (unchanged || ageNanos < FORECAST_AGE_PER_VOLUME.toNanos() * inputs.volumes().size());
   }
 
   Snapshot snapshot() {
-    Inputs inputs = inputs();
-    long now = clock.nanos();
-    Optional<Snapshot> current =
-        last.filter(it -> now - it.atNanos < LEDGER_AGE_MAX.toNanos() && it.inputs.equals(inputs));
-    if (current.isEmpty()) {
-      List<VolumeRecord> records = inputs.volumes().stream().map(Versioned::value).toList();
-      Ledger ledger = new Ledger(policy, inputs.nodes(), records, sizes, inputs.restoring());
-      current = Optional.of(new Snapshot(ledger, inputs, now));
-      last = current;
+    building.lock();
+    try {
+      Inputs inputs = inputs();
+      if (last.filter(it -> isFresh(it, inputs)).isEmpty()) {
+        List<VolumeRecord> records = inputs.volumes().stream().map(Versioned::value).toList();
+        Ledger ledger = new Ledger(policy, inputs.nodes(), records, sizes, inputs.restoring());
+        last = Optional.of(new Snapshot(ledger, inputs, clock.nanos()));
+      }
+      return last.orElseThrow();
+    } finally {
+      building.unlock();
     }
-    return current.get();
+  }
+
+  /** A changed record always counts, since it may be a claim. */
+  private boolean isFresh(Snapshot old, Inputs inputs) {
+    long ageNanos = clock.nanos() - old.atNanos;
+    boolean sameNodes =
+        old.inputs.nodes().equals(inputs.nodes())
+            || (inputs.volumes().size() >= MANY_VOLUMES
+                && withoutPools(old.inputs.nodes()).equals(withoutPools(inputs.nodes())));
+    return ageNanos < LEDGER_AGE_MAX.toNanos()
+        && sameNodes
+        && old.inputs.volumes().equals(inputs.volumes())
+        && old.inputs.restoring().equals(inputs.restoring());
+  }
+
+  private static List<NodeStatus> withoutPools(List<NodeStatus> nodes) {
+    return nodes.stream()
+        .map(it -> new NodeStatus(it.record().withPools(List.of()), it.reachable(), it.labels()))
+        .toList();
   }
 
   private Inputs inputs() {
