@@ -110,6 +110,24 @@ groups:
           description: >-
             At the rate of the last six hours, the pool of {{ or $labels.node $labels.instance }} fills up within 24 hours.
           runbook_url: docs/guides/troubleshooting.md#a-pool-is-full
+      - alert: AshlarRebuildNeedsSpace
+        expr: max(ashlar_rebuild_missing_bytes) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Replicas cannot be rebuilt for lack of space
+          description: >-
+            {{ $value | humanize1024 }}B of free space is missing to rebuild all replicas.
+          runbook_url: docs/guides/troubleshooting.md#a-rebuild-lacks-space
+      - alert: AshlarNoSpaceToRebuild
+        expr: max by (kind) (ashlar_rebuild_forecast_missing_bytes) > 0 unless on () max(ashlar_rebuild_missing_bytes) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The loss of a node or zone could not be rebuilt
+          description: >-
+            After the loss of one {{ $labels.kind }}, the other nodes would lack up to {{ $value | humanize1024 }}B to rebuild its replicas.
+          runbook_url: docs/guides/troubleshooting.md#a-rebuild-lacks-space
       - alert: AshlarDiskFull
         expr: 1 - ashlar_disk_free_bytes / ashlar_disk_bytes > 0.95 and ashlar_disk_failed == 0 and on (instance) 1 - ashlar_pool_free_bytes / ashlar_pool_bytes <= 0.95
         for: 15m

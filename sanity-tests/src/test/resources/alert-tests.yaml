@@ -62,6 +62,24 @@ tests:
           - {labels: '{alertname="AshlarPoolFilling"}', value: 1}
           - {labels: '{alertname="AshlarPoolFull"}', value: 1}
 
+  - name: a node could not be rebuilt, and then fails
+    interval: 1m
+    input_series:
+      - {series: 'ashlar_leader', values: '1x120'}
+      - {series: 'ashlar_rebuild_forecast_missing_bytes{kind="node", name="a"}', values: '100x60'}
+      - {series: 'ashlar_rebuild_forecast_missing_bytes{kind="node", name="b"}', values: '200x60'}
+      - {series: 'ashlar_rebuild_forecast_missing_bytes{kind="zone", name="z"}', values: '0x60'}
+      - {series: 'ashlar_rebuild_missing_bytes', values: '0x40 100x20'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="AshlarNoSpaceToRebuild"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - {labels: '{alertname="AshlarRebuildNeedsSpace"}', value: 1}
+
   - name: bad disks in a pool with space
     interval: 1m
     input_series:

@@ -197,7 +197,9 @@ final class ControllerOptions {
       names = "--reserve-percent",
       paramLabel = "N",
       defaultValue = "5",
-      description = "Part of a pool that new copies leave free.")
+      description =
+          "Part of a pool that new replicas leave free. Copies of data start only if they leave"
+              + " five points more.")
   private int reservePercent;
 
   @Option(

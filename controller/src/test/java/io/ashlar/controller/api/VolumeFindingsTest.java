@@ -7,6 +7,7 @@ import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeSummary.State;
 import io.ashlar.controller.state.internal.DataLoss;
+import io.ashlar.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -35,6 +36,26 @@ final class VolumeFindingsTest {
             false,
             false),
         true);
+  }
+
+  @Test
+  void aResyncNeedsNoActionOnlyIfTheVolumeCanRecover() {
+    List<NodeId> target = List.of(new NodeId("n2"));
+    HealthReport report =
+        new HealthReport(State.DEGRADED, 1, 2, List.of(), target, target, List.of());
+    VolumeHealth health =
+        new VolumeHealth(
+            report, DataLoss.NONE, DataLoss.NONE, Optional.empty(), false, false, false);
+    for (boolean stalled : new boolean[] {false, true}) {
+      VolumeFindings.Volume volume =
+          new VolumeFindings.Volume(new Finding.Subject("vol-1", "a"), health, true, stalled);
+      assertThat(
+              VolumeFindings.of(List.of(volume))
+                  .getFirst()
+                  .remedy()
+                  .contains("No action is needed"))
+          .isEqualTo(!stalled);
+    }
   }
 
   @Test

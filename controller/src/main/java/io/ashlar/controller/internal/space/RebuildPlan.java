@@ -125,7 +125,8 @@ public final class RebuildPlan {
             .toList();
     Target best = null;
     int bestCrowding = Integer.MAX_VALUE;
-    for (Map.Entry<String, List<Target>> domain : eligible.computeIfAbsent(rules, this::allowedBy).entrySet()) {
+    for (Map.Entry<String, List<Target>> domain :
+        eligible.computeIfAbsent(rules, this::allowedBy).entrySet()) {
       int crowding = Collections.frequency(domains, domain.getKey());
       for (Target target : crowding <= bestCrowding ? domain.getValue() : List.<Target>of()) {
         if ((crowding < bestCrowding || target.availableBytes > best.availableBytes)
@@ -144,7 +145,8 @@ public final class RebuildPlan {
   private Map<String, List<Target>> allowedBy(PlacementRules rules) {
     return targets.stream()
         .filter(it -> rules.violation(it.node).isEmpty())
-        .collect(Collectors.groupingBy(it -> rules.domain(it.node), TreeMap::new, Collectors.toList()));
+        .collect(
+            Collectors.groupingBy(it -> rules.domain(it.node), TreeMap::new, Collectors.toList()));
   }
 
   private static void take(Demand demand, Target target) {

@@ -120,9 +120,7 @@ public final class SpaceAdmission {
     }
     int rank = redundancy.rank();
     List<Placement.Chosen> inTurn =
-        rank == 1
-            ? anywhere
-            : place(now.ledger, volume, request, now.reservedBelow(rank)).chosen();
+        rank == 1 ? anywhere : place(now.ledger, volume, request, now.reservedBelow(rank)).chosen();
     if (inTurn.isEmpty() && yields(volume.id(), rank)) {
       return Optional.empty();
     }
