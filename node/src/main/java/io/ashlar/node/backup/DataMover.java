@@ -43,9 +43,12 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What each kind of job does. Every method blocks. */
 public final class DataMover {
+  private static final Logger LOG = LoggerFactory.getLogger(DataMover.class);
   private static final Duration DELETION_POLL = Duration.ofSeconds(3);
 
   private final Executor loop;
@@ -88,7 +91,7 @@ public final class DataMover {
       Repository repository = Repository.open(store);
       if (job.hasBackup()) {
         Manifest made = backUp(repository, job.getBackup(), meter);
-        return Outcome.done(Optional.of(made), repository.findDamaged(made.volume().id(), meter));
+        return Outcome.done(Optional.of(made), findDamaged(repository, made.volume().id(), meter));
       } else if (job.hasRestore()) {
         restore(repository, job.getRestore(), meter);
         return Outcome.done(Optional.of(Manifest.parse(job.getRestore().getManifest())), Map.of());
@@ -113,7 +116,20 @@ public final class DataMover {
           JobStatus.State.DAMAGED,
           failed.getMessage(),
           Optional.empty(),
-          repository.findDamaged(backup.volume().id(), meter));
+          findDamaged(repository, backup.volume().id(), meter));
+    }
+  }
+
+  /** An older backup that cannot be read, such as an archived one, must not fail every new one. */
+  static Map<String, String> findDamaged(Repository repository, String volume, Meter meter) {
+    try {
+      return repository.findDamaged(volume, meter);
+    } catch (BackupException failed) {
+      if (failed.kind() != BackupException.Kind.PERMANENT) {
+        throw failed;
+      }
+      LOG.warn("event=backups_not_checked volume={} reason=\"{}\"", volume, failed.getMessage());
+      return Map.of();
     }
   }
 

@@ -8,7 +8,9 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.backup.BackupException;
+import io.ashlar.backup.Meter;
 import io.ashlar.backup.ObjectStore;
+import io.ashlar.backup.Repository;
 import io.ashlar.control.v1.TargetAccess;
 import java.io.IOException;
 import java.io.InputStream;
@@ -117,6 +119,17 @@ final class S3StoreTest {
         .isThrownBy(() -> store.delete("key"))
         .withMessageContaining("HTTP 403")
         .withMessageNotContaining("null");
+  }
+
+  @Test
+  void onlyAnOutageDuringTheDamageScanFailsTheJob() {
+    handler = exchange -> respond(exchange, 200, "{\"format\":1}");
+    Repository repository = Repository.open(store);
+    refuse(403, "InvalidObjectState", "archived");
+    assertThat(DataMover.findDamaged(repository, "vol-1", new Meter(0))).isEmpty();
+    refuse(501, "NotImplemented", "later");
+    assertThatExceptionOfType(BackupException.class)
+        .isThrownBy(() -> DataMover.findDamaged(repository, "vol-1", new Meter(0)));
   }
 
   @Test
