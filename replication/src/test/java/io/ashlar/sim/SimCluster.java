@@ -157,8 +157,10 @@ public final class SimCluster {
         ending.rollBack(rng.fork("roll back"), snapshots);
         ending.switchedOffInOrder(rng.fork("switched off"));
       } else {
-        ending.powerLossInUse(rng.fork("power loss in use"));
-        new SimMissingReplica(this, rng.fork("missing replica")).happen();
+        // Only one: the history would count writes that the first loses as flushed by the second.
+        if (!new SimMissingReplica(this, rng.fork("missing replica")).happens()) {
+          ending.powerLossInUse(rng.fork("power loss in use"));
+        }
         ending.promoteWhoWasLeftBehind(rng.fork("promotion"), snapshots);
         ending.powerLossAfterAnOrderlyEnd(rng.fork("orderly end"));
       }

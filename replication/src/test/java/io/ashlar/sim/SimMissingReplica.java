@@ -10,15 +10,15 @@ import java.util.List;
  * it. Every flushed write must survive, and the missing replica must give up its newer writes.
  */
 record SimMissingReplica(SimCluster cluster, SimRng rng) {
-  void happen() {
+  boolean happens() {
     if (cluster.options().copies() == 1 || cluster.options().tight() || !rng.oneIn(2)) {
-      return;
+      return false;
     }
     cluster.loadFor(rng.between(SimCluster.SECOND / 10, 2 * SimCluster.SECOND));
     SimNode consumer = cluster.consumer();
     Membership before = cluster.records().view().membership();
     if (!cluster.allWell()) {
-      return;
+      return false;
     }
     List<Member> others =
         before.members().stream().filter(it -> !it.node().equals(consumer.id())).toList();
@@ -50,6 +50,7 @@ record SimMissingReplica(SimCluster cluster, SimRng rng) {
     cluster.await("healed after the missing replica returned", cluster::allWell);
     cluster.checks().membersAreEqual("after a power loss with a missing replica");
     cluster.checks().flushedIsThere();
+    return true;
   }
 
   private static boolean isWaiting(SimNode node) {
