@@ -99,6 +99,7 @@ final class NodeDaemon implements AutoCloseable {
   private final Rng rng = Host.rng();
   private final Clock clock = Host.clock();
   private final StateDir stateDir;
+  private final ClusterFeatureLevel level;
   private final DataLoops loops;
 
   /** The store loop. */
@@ -150,7 +151,7 @@ final class NodeDaemon implements AutoCloseable {
     this.loop = loops.store().loop();
     this.payloads = loops.store().pool();
     this.sampler = new EngineSampler(loop, metrics);
-    ClusterFeatureLevel level = new ClusterFeatureLevel(stateDir.path().resolve("feature-level"));
+    this.level = new ClusterFeatureLevel(stateDir.path().resolve("feature-level"));
     NodeStatus status = new NodeStatus(level, problems);
     VolumeClaims claims = new VolumeClaims(metrics::volumeIds, clock);
     this.memory = memory();
@@ -335,7 +336,14 @@ final class NodeDaemon implements AutoCloseable {
   private NodeDisks openDisks(String cluster) throws IOException, InterruptedException {
     DiskOpening.Owner owner = new DiskOpening.Owner(cluster, config.node(), EngineSampler.POOL);
     return new DiskOpening(
-            config.stateDir(), config.disks(), owner, rng::nextLong, payloads, loop, memory)
+            config.stateDir(),
+            config.disks(),
+            owner,
+            rng::nextLong,
+            payloads,
+            loop,
+            memory,
+            level::current)
         .open();
   }
 

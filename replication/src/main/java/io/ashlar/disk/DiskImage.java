@@ -1,6 +1,7 @@
 package io.ashlar.disk;
 
 import io.ashlar.block.PayloadPool;
+import io.ashlar.disk.internal.DiskLabel;
 import io.ashlar.env.Disk;
 import io.ashlar.store.DiskIdentity;
 import io.ashlar.store.DiskInspection;
@@ -47,12 +48,31 @@ public final class DiskImage implements Disk {
   /** Empty if the disk is missing, unreadable, blank or not Ashlar's. */
   public static Optional<DiskIdentity> identify(Path path, PayloadPool pool) {
     try {
-      var _ = FileDisk.isDevice(path); // opening a FIFO would block
-      try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
-        return StoreFormat.identify(new DiskImage(path, file), pool);
-      }
-    } catch (IOException | IllegalArgumentException unreadable) {
+      return label(path, pool).map(DiskLabel::identity);
+    } catch (IOException unreadable) {
       return Optional.empty();
+    }
+  }
+
+  /**
+   * Reads the two superblocks and nothing else. Empty if there are none.
+   *
+   * @throws IOException if the disk is missing, unreadable, corrupt or not Ashlar's
+   */
+  public static Optional<DiskLabel> label(Path path, PayloadPool pool) throws IOException {
+    var _ = FileDisk.isDevice(path); // opening a FIFO would block
+    try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
+      DiskImage image = new DiskImage(path, file);
+      Optional<DiskIdentity> identity = StoreFormat.identify(image, pool);
+      return identity.isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              new DiskLabel(
+                  identity.get(),
+                  StoreFormat.generation(image, pool),
+                  StoreFormat.hasBothSuperblocks(image, pool)));
+    } catch (IllegalArgumentException invalid) {
+      throw new IOException(invalid.getMessage(), invalid);
     }
   }
 

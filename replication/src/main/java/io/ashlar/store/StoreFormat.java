@@ -37,6 +37,15 @@ public final class StoreFormat {
     };
   }
 
+  /** The generation of a formatted disk's newest intact superblock. */
+  public static long generation(Disk disk, PayloadPool pool) throws IOException {
+    return SuperblockPair.read(disk, pool).current().generation();
+  }
+
+  public static boolean hasBothSuperblocks(Disk disk, PayloadPool pool) throws IOException {
+    return SuperblockPair.probe(disk, pool).bothIntact();
+  }
+
   /**
    * Formats a blank disk, or accepts one of the same cluster, node and pool.
    *

@@ -136,6 +136,17 @@ final class Findings {
                 "ashlar node get " + node));
   }
 
+  private static Finding ofMissingDisk(NodeId node, Disk disk) {
+    return new Finding(
+        Severity.WARNING,
+        "DiskMissing",
+        "Disk %s of node %s is not in use (%s)."
+            .formatted(disk.getDiskId(), node, disk.getDetail()),
+        "Reattach it under any name and restart the node daemon. It may hold the only copy of a"
+            + " volume. If it is lost for good:",
+        "ashlar disk remove --node %s %s".formatted(node, disk.getDiskId()));
+  }
+
   static Optional<Finding> ofDisk(NodeId node, Disk disk) {
     String subject = "Disk %s of node %s".formatted(disk.getPath(), node);
     return switch (disk.getState()) {
@@ -149,12 +160,14 @@ final class Findings {
                   "ashlar disk remove --node %s %s".formatted(node, disk.getDiskId())));
       case LEFT_OUT ->
           Optional.of(
-              new Finding(
-                  Severity.INFO,
-                  "DiskUnused",
-                  subject + " is not used: " + disk.getDetail(),
-                  "No action is needed if the disk is not meant for Ashlar.",
-                  "ashlar disk list --node " + node));
+              !disk.getDiskId().isEmpty()
+                  ? ofMissingDisk(node, disk)
+                  : new Finding(
+                      Severity.INFO,
+                      "DiskUnused",
+                      subject + " is not used: " + disk.getDetail(),
+                      "No action is needed if the disk is not meant for Ashlar.",
+                      "ashlar disk list --node " + node));
       default -> Optional.empty();
     };
   }

@@ -110,7 +110,7 @@ components:
       required: [node, id, path, state, totalBytes, freeBytes, shards, detail]
       properties:
         node: {type: string}
-        id: {type: string, description: "Empty for a disk that is left out."}
+        id: {type: string, description: "Empty for a left-out path that holds none of the node's disks. A left-out disk with an id is missing or cannot be opened."}
         path: {type: string}
         state: {enum: [in-use, draining, drained, failed, left-out]}
         totalBytes: {type: integer}

@@ -63,11 +63,11 @@ abstract class DiskVerb implements Callable<Integer> {
     }
 
     private static String row(Disk disk) {
-      boolean used = !disk.getDiskId().isEmpty();
+      boolean used = disk.getState() != Disk.State.LEFT_OUT;
       String row =
           "%-16s  %-9s %9s %9s %6s  %s"
               .formatted(
-                  used ? disk.getDiskId() : "-",
+                  disk.getDiskId().isEmpty() ? "-" : disk.getDiskId(),
                   state(disk),
                   used ? size(disk.getTotalBytes()) : "-",
                   used ? size(disk.getFreeBytes()) : "-",
@@ -187,7 +187,7 @@ abstract class DiskVerb implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = {
         "Takes a disk out of use, now and whenever the node daemon starts.",
-        "It has to be drained, or to have failed."
+        "It has to be drained, to have failed, or to be missing."
       })
   static final class Remove extends DiskVerb {
     @Parameters(paramLabel = "ID", description = "Of the disk, as list shows it.")

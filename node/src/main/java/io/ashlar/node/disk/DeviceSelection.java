@@ -59,6 +59,16 @@ public final class DeviceSelection {
         .list().stream().filter(device -> device.matches(filter)).map(Device::path).toList();
   }
 
+  /** The devices on which a disk that changed its name is looked for. */
+  public static List<Path> searchable() throws IOException {
+    return new Devices().searchable();
+  }
+
+  /** Whether this file or device is an attached volume, or lies on one. Does not open it. */
+  public static boolean isVolume(Path path) throws IOException {
+    return new Devices().isVolumePath(path);
+  }
+
   static Found select(Pattern filter, List<Device> devices, Look look) throws NoDeviceException {
     DeviceSelection selection = new DeviceSelection(filter);
     devices.forEach(device -> selection.consider(device, look));

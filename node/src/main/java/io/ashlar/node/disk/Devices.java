@@ -3,7 +3,6 @@ package io.ashlar.node.disk;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,6 +14,9 @@ import java.util.regex.Pattern;
 final class Devices {
   /** The backing name of a volume's loop or NBD device: TAG@VOLUME@GENERATION. */
   private static final Pattern VOLUME_FILE = Pattern.compile("(.*/)?[A-Za-z0-9-]+@vol-[^/]*");
+
+  /** Opening an optical or floppy drive moves it. */
+  private static final Pattern DRIVE = Pattern.compile("(sr|fd)[0-9]+");
 
   private final Path sysBlock;
   private final Path dev;
@@ -29,14 +31,14 @@ final class Devices {
     this.dev = dev;
   }
 
-  /** Ordered by path; excludes attached Ashlar volumes. */
+  /** Ordered by path; excludes attached Ashlar volumes and devices stacked on them. */
   List<Device> list() throws IOException {
     Map<Path, List<Path>> links = links();
     List<Device> found = new ArrayList<>();
     for (Path entry : entries(sysBlock)) {
       // A slash in a device's name is an exclamation mark in sysfs.
       Path path = dev.resolve(entry.getFileName().toString().replace('!', '/'));
-      if (!isVolume(entry)) {
+      if (!isVolume(entry, /* anyUblk= */ true)) {
         List<String> holders =
             entries(entry.resolve("holders")).stream()
                 .map(holder -> holder.getFileName().toString())
@@ -47,21 +49,70 @@ final class Devices {
     return found;
   }
 
-  /** A raw volume looks blank, and a pool on top of it would deadlock. */
-  private static boolean isVolume(Path entry) throws IOException {
-    Path disk = Files.exists(entry.resolve("partition")) ? entry.toRealPath().getParent() : entry;
-    // sysfs does not tell who serves a ublk device.
-    return disk.getFileName().toString().startsWith("ublkb")
-        || namesVolume(disk.resolve("loop/backing_file"))
-        || namesVolume(disk.resolve("backend"));
+  /** The devices that can hold a disk and are safe to read: not empty, and not part of another. */
+  List<Path> searchable() throws IOException {
+    List<Path> found = new ArrayList<>();
+    for (Device device : list()) {
+      String name = dev.relativize(device.path()).toString().replace('/', '!');
+      boolean empty = attribute(sysBlock.resolve(name).resolve("size")).equals("0");
+      if (device.holders().isEmpty() && !empty && !DRIVE.matcher(name).matches()) {
+        found.add(device.path());
+      }
+    }
+    return found;
   }
 
-  private static boolean namesVolume(Path attribute) throws IOException {
-    try {
-      String file = Files.readString(attribute).strip();
-      return VOLUME_FILE.matcher(file).matches();
-    } catch (NoSuchFileException otherDriver) {
+  /** Whether this file or device is an attached volume, or lies on one. Does not open it. */
+  boolean isVolumePath(Path path) throws IOException {
+    if (!Files.exists(path)) {
       return false;
+    }
+    Path real = path.toRealPath();
+    if (VOLUME_FILE.matcher(real.toString()).matches()) {
+      return true;
+    }
+    long number =
+        (long) Files.getAttribute(real, Files.isRegularFile(real) ? "unix:dev" : "unix:rdev");
+    long major = (number >>> 8) & 0xfff;
+    long minor = (number & 0xff) | ((number >>> 12) & 0xfff00);
+    Path entry = sysBlock.resolve("../../dev/block/" + major + ":" + minor).normalize();
+    return Files.exists(entry) && isVolume(entry.toRealPath(), /* anyUblk= */ false);
+  }
+
+  /**
+   * A raw volume looks blank, and a pool on top of it would deadlock.
+   *
+   * @param anyUblk sysfs does not tell who serves a ublk device; one that is named gets the benefit
+   */
+  private boolean isVolume(Path entry, boolean anyUblk) throws IOException {
+    Path disk = Files.exists(entry.resolve("partition")) ? entry.toRealPath().getParent() : entry;
+    String backing = attribute(disk.resolve("loop/backing_file"));
+    if ((anyUblk && disk.getFileName().toString().startsWith("ublkb"))
+        || VOLUME_FILE.matcher(backing).matches()
+        || VOLUME_FILE.matcher(attribute(disk.resolve("backend"))).matches()) {
+      return true;
+    }
+    List<Path> below = new ArrayList<>(entries(disk.resolve("slaves")));
+    if (backing.startsWith(dev + "/")) {
+      below.add(Path.of(backing));
+    }
+    for (Path lower : below) {
+      if (isVolume(sysBlock.resolve(lower.getFileName()), anyUblk)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Empty if the driver has no such attribute, or the device has just gone. */
+  private static String attribute(Path file) throws IOException {
+    try {
+      return Files.readString(file).strip();
+    } catch (IOException failed) {
+      if (Files.exists(file)) {
+        throw failed;
+      }
+      return "";
     }
   }
 

@@ -1,7 +1,8 @@
 package io.ashlar.node.disk;
 
-import static io.ashlar.node.disk.CheckedLines.after;
+import static io.ashlar.node.disk.internal.CheckedLines.after;
 
+import io.ashlar.node.disk.internal.CheckedLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -27,7 +28,8 @@ import java.util.TreeSet;
  * crc32c 89abcdef
  * </pre>
  *
- * <p>If the file is lost, the commands must be repeated.
+ * <p>A path is only where to look first. Disks that moved or went missing are listed as added too.
+ * If the file is lost, the commands must be repeated.
  *
  * @param added paths by disk id
  * @param removed paths by disk id
@@ -49,11 +51,36 @@ public record DiskOrders(Map<Long, Path> added, Map<Long, Path> removed, Set<Lon
 
   // ---- changes
 
-  /** Adds a disk, replacing earlier entries for its path. */
+  /**
+   * Adds a disk, or records where it is now. Another disk that was added at this path stays listed,
+   * under a path that does not exist: releases up to 0.2.0 accept only one id for a path.
+   */
   public DiskOrders adding(long id, Path path) {
-    Map<Long, Path> nextAdded = without(added, path);
+    Map<Long, Path> nextAdded = new TreeMap<>(added);
+    nextAdded.replaceAll((other, at) -> at.equals(path) ? placeholder(other, at) : at);
     nextAdded.put(id, path);
-    return new DiskOrders(nextAdded, without(removed, path), draining);
+    Map<Long, Path> nextRemoved = new TreeMap<>(removed);
+    nextRemoved.remove(id);
+    return new DiskOrders(nextAdded, nextRemoved, draining);
+  }
+
+  /** Lists a missing disk whose last path now belongs to another one. */
+  public DiskOrders displaced(long id, Path path) {
+    return adding(id, placeholder(id, path));
+  }
+
+  /** Where an added disk was last, even if another one is there now. */
+  public Optional<Path> lastPath(long id) {
+    return Optional.ofNullable(added.get(id))
+        .map(path -> Path.of(path.toString().replace(placeholderSuffix(id), "")));
+  }
+
+  private static Path placeholder(long id, Path path) {
+    return Path.of(path + placeholderSuffix(id));
+  }
+
+  private static String placeholderSuffix(long id) {
+    return ".missing-%016x".formatted(id);
   }
 
   /** Undoes a failed addition. */
@@ -79,12 +106,6 @@ public record DiskOrders(Map<Long, Path> added, Map<Long, Path> removed, Set<Lon
       next.remove(id);
     }
     return new DiskOrders(added, removed, next);
-  }
-
-  private static Map<Long, Path> without(Map<Long, Path> disks, Path path) {
-    Map<Long, Path> rest = new TreeMap<>(disks);
-    rest.values().removeIf(path::equals);
-    return rest;
   }
 
   /** The id of the disk that was added at this path. */

@@ -1,8 +1,9 @@
 package io.ashlar.node.disk;
 
-import static io.ashlar.node.disk.CheckedLines.after;
+import static io.ashlar.node.disk.internal.CheckedLines.after;
 
 import io.ashlar.env.Roster.Known;
+import io.ashlar.node.disk.internal.CheckedLines;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.ashlar.node.pool;
 
 import io.ashlar.disk.DiskInUseException;
 import io.ashlar.disk.DiskRefusedException;
+import io.ashlar.disk.internal.DiskLabel;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.DiskOrders;
 import io.ashlar.node.disk.Remedies;
@@ -42,14 +43,14 @@ public final class DiskChanges {
     /** It holds no shards and can be removed. */
     DRAINED,
     FAILED,
-    /** It is configured, but could not be opened. */
+    /** It is missing, or is configured but could not be opened. */
     LEFT_OUT
   }
 
   /**
    * A disk's status.
    *
-   * @param id 16 hex digits; empty if left out
+   * @param id 16 hex digits; empty if it is left out and not one of the node's disks
    * @param totalBytes usable capacity; 0 if left out
    * @param shards the number of shards on it
    * @param detail why it is left out, has failed or cannot drain; may be empty
@@ -65,6 +66,7 @@ public final class DiskChanges {
 
   private final NodeDisks disks;
   private final DiskOrdersFile orders;
+  private final DiskHistoryFile history;
   private final NewDiskOpener adding;
   private final DataLoop loop;
   private final DiskDrains drains;
@@ -73,7 +75,13 @@ public final class DiskChanges {
   /** Disks whose removal is not yet persisted. Guarded by {@link #changing}. */
   private final Map<Long, NodeDisk> halfRemoved = new HashMap<>();
 
-  DiskChanges(NodeDisks disks, DiskOrdersFile orders, NewDiskOpener adding, DataLoop loop) {
+  DiskChanges(
+      NodeDisks disks,
+      DiskOrdersFile orders,
+      DiskHistoryFile history,
+      NewDiskOpener adding,
+      DataLoop loop) {
+    this.history = history;
     this.disks = disks;
     this.orders = orders;
     this.adding = adding;
@@ -88,11 +96,14 @@ public final class DiskChanges {
         () -> {
           List<View> all = new ArrayList<>();
           disks.all().forEach(disk -> all.add(view(disk)));
-          disks
-              .leftOut()
-              .forEach((path, why) -> all.add(new View("", path, State.LEFT_OUT, 0, 0, 0, why)));
+          disks.leftOut().forEach(disk -> all.add(view(disk)));
           return all;
         });
+  }
+
+  private static View view(LeftOutDisk disk) {
+    String id = disk.id().map(it -> NodeDisk.name(it)).orElse("");
+    return new View(id, disk.path(), State.LEFT_OUT, 0, 0, 0, disk.reason());
   }
 
   private View view(NodeDisk disk) {
@@ -139,10 +150,63 @@ public final class DiskChanges {
             throw new DiskRefusal(
                 Kind.WRONG_STATE, "the node has the maximum of %s disks: remove one first", count);
           }
+          Optional<DiskLabel> own = protectOwnDisk(path, erase);
           DiskOpener.Ready ready =
               openNew(new NewDiskOpener.Request(path, fileBytes, erase), count + 1);
-          return addToPool(ready);
+          View added = addToPool(ready);
+          if (erase && own.isPresent() && !isStale(own.get())) {
+            forgetMissing(own.get().identity().diskId());
+          }
+          return added;
         });
+  }
+
+  /** Refuses what would lose or revert this node's data. Returns the label if it is this node's. */
+  private Optional<DiskLabel> protectOwnDisk(Path path, boolean erase)
+      throws DiskRefusal, InterruptedException {
+    Sighting there = Sighting.at(path);
+    if (there.kind() == Sighting.Kind.VOLUME) {
+      throw new DiskRefusal(Kind.INVALID, "%s %s: use a local disk", path, there.what());
+    }
+    Optional<DiskLabel> own = there.label().filter(label -> adding.isOurs(label.identity()));
+    if (own.isEmpty()) {
+      return own;
+    }
+    long id = own.get().identity().diskId();
+    Optional<NodeDisk> inPool = onLoop(() -> disks.find(id).filter(disk -> !disk.store().failed()));
+    if (inPool.isPresent() || isStale(own.get())) {
+      if (!erase) {
+        throw new DiskRefusal(
+            Kind.WRONG_STATE,
+            "%s has the id of disk %s, %s: see \"ashlar disk list\"",
+            path,
+            NodeDisk.name(id),
+            inPool
+                .map(it -> "which is in use at " + it.path())
+                .orElse("but is a stale copy of it"));
+      }
+      return own;
+    }
+    boolean removed = orders.current().removed().containsKey(id);
+    if (!(erase && removed) && onLoop(() -> disks.hasShardsOn(id))) {
+      throw recoverAtNextStart(id, path);
+    }
+    return own;
+  }
+
+  private boolean isStale(DiskLabel label) {
+    return label.isOlderThan(history.current().generation(label.identity().diskId()));
+  }
+
+  /** Only recovery at a start can tell what is current on a disk that returns. */
+  private DiskRefusal recoverAtNextStart(long id, Path path) throws DiskRefusal {
+    persist(now -> now.adding(id, path));
+    return new DiskRefusal(
+        Kind.WRONG_STATE,
+        "%s is this node's disk %s and holds replicas; it was not changed, and its path is"
+            + " recorded: start the daemon again to recover them",
+        path,
+        NodeDisk.name(id));
   }
 
   private static void requirePath(Path path) throws DiskRefusal {
@@ -174,12 +238,7 @@ public final class DiskChanges {
     NodeDisk disk = ready.disk();
     boolean holds = onLoop(() -> closeIfNotEmpty(ready));
     if (holds) {
-      throw new DiskRefusal(
-          Kind.WRONG_STATE,
-          "%s is this node's disk %s and holds replicas: start the daemon again to"
-              + " recover them, or add it with --erase to discard them",
-          disk.path(),
-          disk.name());
+      throw recoverAtNextStart(disk.id(), disk.path());
     }
     persistAddition(disk);
     halfRemoved.remove(disk.id());
@@ -196,6 +255,8 @@ public final class DiskChanges {
           "%s failed while being added: check the kernel log, and replace the disk",
           disk.path());
     }
+    DiskHistory.Entry entry = history.opened(disk, List.of(disk.path()));
+    history.change(now -> now.with(disk.id(), entry));
     LOG.info("event=disk_added disk={} path={}", disk.name(), disk.path());
     return onLoop(
         () -> {
@@ -259,6 +320,12 @@ public final class DiskChanges {
   }
 
   private NodeDisk requireDisk(long id) throws DiskRefusal, InterruptedException {
+    if (onLoop(() -> disks.missing(id)).isPresent()) {
+      throw new DiskRefusal(
+          Kind.WRONG_STATE,
+          "disk %s is missing: reattach it and restart the daemon, or remove it if it is lost",
+          NodeDisk.name(id));
+    }
     Optional<NodeDisk> disk = onLoop(() -> disks.find(id));
     return disk.orElseThrow(
         () ->
@@ -270,18 +337,38 @@ public final class DiskChanges {
 
   // ---- remove
 
-  /** Permanently removes a drained or failed disk. */
+  /** Permanently removes a drained, failed or missing disk. */
   public void remove(long id) throws DiskRefusal, InterruptedException {
     oneAtATime(
         () -> {
+          if (forgetMissing(id)) {
+            return null;
+          }
           if (!halfRemoved.containsKey(id)) {
             removeFromPool(requireDisk(id));
           }
           NodeDisk disk = halfRemoved.get(id);
           persist(now -> now.removing(id, disk.path()));
           halfRemoved.remove(id);
+          history.forget(id);
           LOG.info("event=disk_removed disk={} path={}", disk.name(), disk.path());
           return null;
+        });
+  }
+
+  /** Returns false if no such disk is missing. */
+  private boolean forgetMissing(long id) throws DiskRefusal, InterruptedException {
+    Optional<LeftOutDisk> missing = onLoop(() -> disks.missing(id));
+    if (missing.isEmpty()) {
+      return false;
+    }
+    persist(now -> now.removing(id, missing.get().path()));
+    history.forget(id);
+    LOG.info("event=disk_removed disk={} path={}", NodeDisk.name(id), missing.get().path());
+    return onLoop(
+        () -> {
+          disks.forgetMissing(id);
+          return true;
         });
   }
 

@@ -59,6 +59,11 @@ final class DiskOpener {
     this.loop = loop;
   }
 
+  /** Whether it belongs to this cluster, node and pool. */
+  boolean isOurs(DiskIdentity disk) {
+    return disk.serves(owner.disk(random));
+  }
+
   /**
    * Opens a disk, formatting it if blank.
    *

@@ -7,13 +7,14 @@ import io.ashlar.disk.DataDisk;
 import io.ashlar.disk.DiskInUseException;
 import io.ashlar.disk.FileDisk;
 import io.ashlar.disk.KeptMemory;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.DeviceSelection;
 import io.ashlar.node.disk.DiskOrders;
 import io.ashlar.node.disk.NoDeviceException;
-import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.disk.RosterFile;
+import io.ashlar.node.pool.DiskLocator.Plan;
 import io.ashlar.node.pool.DiskOpener.Ready;
 import io.ashlar.store.DiskIdentity;
 import io.ashlar.store.LogStore;
@@ -27,20 +28,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Discovers the node's disks and opens them in parallel as one pool. An unusable disk is left out
- * if another works, and its replicas are rebuilt. A node that never had a disk and whose filter
- * matches none is compute-only. Blocks the starting thread.
+ * Opens the disks that {@link DiskLocator} finds, in parallel, as one pool. An unusable disk is
+ * left out if another works, and its replicas are rebuilt. A node that never had a disk and whose
+ * filter matches none is compute-only. Blocks the starting thread.
  */
 public final class DiskOpening {
   private static final Logger LOG = LoggerFactory.getLogger(DiskOpening.class);
@@ -50,6 +50,10 @@ public final class DiskOpening {
   private static final String ROSTER = "disks";
 
   private static final String ORDERS = "disk-orders";
+  private static final String HISTORY = "disk-history";
+
+  /** Stands for the name of a missing device that an earlier release did not record. */
+  static final Path UNKNOWN_DEVICE = DEV.resolve("unknown");
 
   /**
    * The owner recorded in each superblock.
@@ -73,8 +77,10 @@ public final class DiskOpening {
   private final DeferredTimers timers;
   private final DiskOpener opener;
   private final Optional<KeptMemory> memory;
+  private final IntSupplier featureLevel;
+  private final DiskSearch search;
   private final List<Ready> opened = new ArrayList<>();
-  private final Map<Path, IOException> leftOut = new LinkedHashMap<>();
+  private final Map<Path, IOException> failures = new LinkedHashMap<>();
 
   /**
    * @param payloads used exclusively until {@link #open} returns, then owned by the loop
@@ -88,6 +94,23 @@ public final class DiskOpening {
       PayloadPool payloads,
       DataLoop loop,
       Optional<KeptMemory> memory) {
+    this(stateDir, settings, owner, random, payloads, loop, memory, () -> FeatureLevel.SUPPORTED);
+  }
+
+  /**
+   * @param featureLevel the cluster's, which decides what the state directory may hold
+   */
+  public DiskOpening(
+      Path stateDir,
+      DiskSettings settings,
+      Owner owner,
+      LongSupplier random,
+      PayloadPool payloads,
+      DataLoop loop,
+      Optional<KeptMemory> memory,
+      IntSupplier featureLevel) {
+    this.featureLevel = featureLevel;
+    this.search = new DiskSearch(DeviceSelection::searchable);
     this.stateDir = stateDir;
     this.settings = settings;
     this.owner = owner;
@@ -112,21 +135,26 @@ public final class DiskOpening {
     RosterFile roster = RosterFile.open(stateDir.resolve(ROSTER), loop);
     try {
       memory.ifPresent(kept -> roster.known().ifPresent(kept::dropUntrustedMarks));
-      List<Path> paths = paths(orders.current(), roster);
-      if (paths.isEmpty() && settings.filter().isPresent()) {
-        LOG.warn(
-            "event=compute_only: this node has no disk; it stores no replicas and attaches volumes"
-                + " over the network");
-      } else {
-        openAll(paths, orders.current());
+      DiskHistoryFile history = new DiskHistoryFile(stateDir.resolve(HISTORY), featureLevel);
+      KnownDisks known = new KnownDisks(roster.known(), orders.current(), history.current());
+      Plan plan = locate(known, roster.acceptsStaleDisks());
+      openAll(plan, known.orders());
+      DiskReport report = new DiskReport(plan, known, failures);
+      if (opened.isEmpty()) {
+        requireComputeOnly(plan, report);
       }
       List<NodeDisk> disks = opened.stream().map(Ready::disk).toList();
       List<LogStore> stores = disks.stream().map(NodeDisk::store).toList();
       DiskPool pool = DiskPool.open(stores, payloads, timers, roster, PoolOptions.DEFAULT);
+      orders.change(_ -> report.orders(disks));
+      history.change(_ -> report.history(disks, history));
       roster.resetStaleConsent();
+      report.log();
       opened.forEach(each -> each.timers().release());
       timers.release();
-      return new NodeDisks(pool, disks, leftOut, roster, orders, new NewDiskOpener(opener), loop);
+      history.start();
+      return new NodeDisks(
+          pool, disks, report.leftOut(), roster, orders, history, new NewDiskOpener(opener), loop);
     } catch (IOException | InterruptedException | RuntimeException e) {
       opened.forEach(each -> each.disk().store().close());
       roster.close();
@@ -136,39 +164,26 @@ public final class DiskOpening {
 
   // ---- discovery
 
-  private List<Path> paths(DiskOrders orders, RosterFile roster) throws IOException {
-    List<Path> there =
-        new ArrayList<>(
-            settings.filter().isPresent() ? devicesIfAny(orders, roster) : files(orders));
-    Set<String> known = new HashSet<>();
-    for (Path path : there) {
-      if (Files.exists(path)) {
-        known.add(fileKey(path));
+  private Plan locate(KnownDisks known, boolean acceptsStale) throws IOException {
+    boolean byFilter = settings.filter().isPresent();
+    requireDifferent(byFilter ? List.of() : settings.paths());
+    List<Path> configured = List.of();
+    Optional<NoDeviceException> noMatch = Optional.empty();
+    try {
+      configured = byFilter ? devices() : settings.paths();
+    } catch (NoDeviceException none) {
+      if (Arrays.stream(none.getSuppressed()).anyMatch(DiskInUseException.class::isInstance)) {
+        throw none;
       }
+      noMatch = Optional.of(none);
     }
-    for (Path added : orders.added().values()) {
-      if (!Files.exists(added) || known.add(fileKey(added))) {
-        there.add(added);
-      }
+    Plan plan =
+        new DiskLocator(owner.disk(random), known, configured, byFilter, acceptsStale, search)
+            .locate();
+    if (noMatch.isPresent()) {
+      requireNoneMissing(noMatch.get(), known, plan);
     }
-    return there;
-  }
-
-  private List<Path> files(DiskOrders orders) throws IOException {
-    List<Path> there = new ArrayList<>();
-    for (Path disk : settings.paths()) {
-      if (orders.removed().containsValue(disk) && !Files.exists(disk)) {
-        continue; // do not recreate the file of a removed disk
-      }
-      try {
-        createIfMissing(disk);
-        there.add(disk);
-      } catch (IOException failed) {
-        leftOut.put(disk, failed);
-      }
-    }
-    requireDifferent(there);
-    return there;
+    return plan;
   }
 
   /** Never creates a file in place of a missing device or a dangling link. */
@@ -178,46 +193,29 @@ public final class DiskOpening {
     }
   }
 
-  private static void requireDifferent(List<Path> disks) throws IOException {
+  private static void requireDifferent(List<Path> disks) {
     Map<String, Path> seen = new HashMap<>();
     for (Path disk : disks) {
-      if (Files.exists(disk)) {
-        Path same = seen.put(fileKey(disk), disk);
-        require(same == null, "--disk %s and --disk %s are the same: name it once", same, disk);
-      }
+      Path same = seen.put(Sighting.key(disk), disk);
+      require(same == null, "--disk %s and --disk %s are the same: name it once", same, disk);
     }
-  }
-
-  /** A key that is equal for all paths to one file or device. */
-  private static String fileKey(Path disk) throws IOException {
-    Map<String, Object> found = Files.readAttributes(disk, "unix:dev,ino,rdev");
-    return Files.isRegularFile(disk)
-        ? "file " + found.get("dev") + " " + found.get("ino")
-        : "device " + found.get("rdev");
   }
 
   /** The filter may match nothing, unless it matched disks that the node still has in use. */
-  private List<Path> devicesIfAny(DiskOrders orders, RosterFile roster) throws IOException {
-    try {
-      return devices();
-    } catch (NoDeviceException none) {
-      if (Arrays.stream(none.getSuppressed()).anyMatch(DiskInUseException.class::isInstance)) {
-        throw none;
-      }
-      List<String> missing =
-          roster.known().stream()
-              .flatMap(known -> known.disks().stream())
-              .filter(id -> !orders.added().containsKey(id))
-              .map(id -> NodeDisk.name(id))
-              .toList();
-      if (!missing.isEmpty()) {
-        throw new NoDeviceException(
-            "%s. This node's disks %s are missing: bring them back or, if they are lost for good, remove %s to run compute-only"
-                .formatted(none.getMessage(), missing, stateDir.resolve(ROSTER)));
-      }
-      LOG.warn("event=no_matching_device reason=\"{}\"", none.getMessage());
-      return List.of();
+  private void requireNoneMissing(NoDeviceException none, KnownDisks known, Plan plan)
+      throws NoDeviceException {
+    List<String> missing =
+        known.roster().stream()
+            .flatMap(roster -> roster.disks().stream())
+            .filter(id -> !known.isAdded(id) && !plan.found().containsKey(id))
+            .map(id -> NodeDisk.name(id))
+            .toList();
+    if (!missing.isEmpty()) {
+      throw new NoDeviceException(
+          "%s. This node's disks %s are missing: bring them back or, if they are lost for good, remove %s to run compute-only"
+              .formatted(none.getMessage(), missing, stateDir.resolve(ROSTER)));
     }
+    LOG.warn("event=no_matching_device reason=\"{}\"", none.getMessage());
   }
 
   private List<Path> devices() throws IOException {
@@ -249,17 +247,28 @@ public final class DiskOpening {
   // ---- opening
 
   /** In parallel, so that a restart waits only for the slowest disk. */
-  private void openAll(List<Path> disks, DiskOrders orders)
-      throws IOException, InterruptedException {
-    Map<Path, Opening<Optional<Ready>>> opening = new LinkedHashMap<>();
-    for (Path path : disks) {
-      opening.put(
-          path,
-          Opening.begin(
-              "opening-" + path.getFileName(),
-              () ->
-                  opener.open(path, disks.size(), (disk, ours) -> shouldOpen(path, disk, orders))));
+  private void openAll(Plan plan, DiskOrders orders) throws IOException, InterruptedException {
+    Map<Path, DiskOpener.Check> checks = new LinkedHashMap<>();
+    plan.found().forEach((id, path) -> checks.put(path, (disk, _) -> isStill(id, path, disk)));
+    for (Path path : plan.fresh()) {
+      if (orders.removed().containsValue(path) && !Files.exists(path)) {
+        continue; // do not recreate the file of a removed disk
+      }
+      try {
+        createIfMissing(path);
+        checks.put(path, (disk, _) -> isNotRemoved(path, disk, orders));
+      } catch (IOException failed) {
+        failures.put(path, failed);
+      }
     }
+    int count = checks.size();
+    Map<Path, Opening<Optional<Ready>>> opening = new LinkedHashMap<>();
+    checks.forEach(
+        (path, check) ->
+            opening.put(
+                path,
+                Opening.begin(
+                    "opening-" + path.getFileName(), () -> opener.open(path, count, check))));
     Optional<DiskInUseException> inUse = Optional.empty();
     for (Map.Entry<Path, Opening<Optional<Ready>>> each : opening.entrySet()) {
       try {
@@ -267,50 +276,48 @@ public final class DiskOpening {
       } catch (DiskInUseException used) {
         inUse = Optional.of(used);
       } catch (IOException failed) {
-        leftOut.put(each.getKey(), failed);
+        failures.put(each.getKey(), failed);
       }
     }
     if (inUse.isPresent()) {
       throw inUse.get();
     }
-    if (opened.isEmpty()) {
-      throw leftOut.isEmpty()
-          ? new NoDeviceException(
-              "all disks of this node were removed: configure a blank one with --disk or"
-                  + " --device-filter")
-          : leftOut.values().iterator().next();
-    }
-    leftOut.forEach(
-        (disk, failed) ->
-            LOG.error(
-                "event=disk_left_out path={} reason=\"{}\": its replicas are rebuilt from"
-                    + " other nodes; repair or replace the disk and restart the daemon",
-                disk,
-                Remedies.explain(failed)));
   }
 
-  /** Skips a removed disk, and refuses a different disk at an added disk's path. */
-  private static boolean shouldOpen(Path path, DataDisk disk, DiskOrders orders)
-      throws IOException {
-    Optional<Long> id = disk.found().map(DiskIdentity::diskId);
-    if (id.isPresent() && orders.removed().containsKey(id.get())) {
-      LOG.info(
-          "event=disk_not_used disk={} path={}: it was removed; \"ashlar disk add\" reuses it",
-          NodeDisk.name(id.get()),
-          path);
-      return false;
+  private void requireComputeOnly(Plan plan, DiskReport report) throws IOException {
+    Optional<IOException> refusal = report.whyNoDisk();
+    if (refusal.isPresent()) {
+      throw refusal.get();
     }
-    Optional<Long> added = orders.addedAt(path);
-    if (added.isPresent() && !added.equals(id)) {
-      throw new IOException(
-          ("%s was added as disk %s, but is now %s: reattach the original, or accept"
-                  + " this one with \"ashlar disk add\". If the daemon cannot start, delete"
-                  + " \"disk-orders\" in its state directory first")
-              .formatted(
-                  path,
-                  NodeDisk.name(added.get()),
-                  id.map(other -> "the disk " + NodeDisk.name(other)).orElse("a blank one")));
+    if (settings.filter().isEmpty() || !plan.fresh().isEmpty()) {
+      throw new NoDeviceException(
+          "all disks of this node were removed: configure a blank one with --disk or"
+              + " --device-filter");
+    }
+    LOG.warn(
+        "event=compute_only: this node has no disk; it stores no replicas and attaches volumes"
+            + " over the network");
+  }
+
+  /** Names can change again between the search and the lock. */
+  private static boolean isStill(long id, Path path, DataDisk disk) throws IOException {
+    if (!disk.found().map(DiskIdentity::diskId).equals(Optional.of(id))) {
+      throw new IOException(path + " changed while the daemon started: restart the daemon");
     }
     return true;
+  }
+
+  private static boolean isNotRemoved(Path path, DataDisk disk, DiskOrders orders)
+      throws IOException {
+    Optional<Long> removed =
+        disk.found().map(DiskIdentity::diskId).filter(orders.removed()::containsKey);
+    removed.ifPresent(
+        id ->
+            LOG.info(
+                "event=disk_not_used disk={} path={}: it was removed; \"ashlar disk add\" reuses"
+                    + " it",
+                NodeDisk.name(id),
+                path));
+    return removed.isEmpty();
   }
 }

@@ -56,6 +56,10 @@ final class NewDiskOpener {
         .orElseThrow();
   }
 
+  boolean isOurs(DiskIdentity disk) {
+    return opener.isOurs(disk);
+  }
+
   private static void create(Path path, long bytes) throws DiskRefusal {
     try {
       FileDisk.createFile(path, bytes);

@@ -1,17 +1,14 @@
 package io.ashlar.node.pool;
 
 import io.ashlar.net.DataLoop;
-import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.disk.RosterFile;
 import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.store.LogStore;
 import io.ashlar.store.pool.DiskPool;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +25,8 @@ public final class NodeDisks implements AutoCloseable {
 
   private final DiskPool pool;
   private final List<NodeDisk> disks;
-  private final Map<Path, String> leftOut = new LinkedHashMap<>();
+  private final List<LeftOutDisk> leftOut;
+  private final DiskHistoryFile history;
   private final RosterFile roster;
   private final DiskChanges changes;
   private final Map<NodeDisk, Long> lossesTold = new HashMap<>();
@@ -39,16 +37,18 @@ public final class NodeDisks implements AutoCloseable {
   NodeDisks(
       DiskPool pool,
       List<NodeDisk> disks,
-      Map<Path, IOException> leftOut,
+      List<LeftOutDisk> leftOut,
       RosterFile roster,
       DiskOrdersFile orders,
+      DiskHistoryFile history,
       NewDiskOpener adding,
       DataLoop loop) {
     this.pool = pool;
     this.disks = new ArrayList<>(disks);
-    leftOut.forEach((path, failed) -> this.leftOut.put(path, Remedies.explain(failed)));
+    this.leftOut = new ArrayList<>(leftOut);
+    this.history = history;
     this.roster = roster;
-    this.changes = new DiskChanges(this, orders, adding, loop);
+    this.changes = new DiskChanges(this, orders, history, adding, loop);
   }
 
   public DiskPool pool() {
@@ -88,13 +88,27 @@ public final class NodeDisks implements AutoCloseable {
   }
 
   /** Disks that could not be opened, with the reason. */
-  Map<Path, String> leftOut() {
-    return new LinkedHashMap<>(leftOut);
+  List<LeftOutDisk> leftOut() {
+    return List.copyOf(leftOut);
+  }
+
+  Optional<LeftOutDisk> missing(long id) {
+    return leftOut.stream().filter(disk -> disk.id().equals(Optional.of(id))).findFirst();
+  }
+
+  void forgetMissing(long id) {
+    missing(id).ifPresent(leftOut::remove);
+  }
+
+  /** Whether a replica has a shard on this disk, present or not. */
+  boolean hasShardsOn(long id) {
+    return pool.replicas().stream().anyMatch(replica -> replica.meta().spread().countOn(id) > 0);
   }
 
   void add(NodeDisk disk) {
     disks.add(disk);
-    leftOut.remove(disk.path());
+    forgetMissing(disk.id());
+    leftOut.removeIf(it -> it.id().isEmpty() && it.path().equals(disk.path()));
   }
 
   void remove(NodeDisk disk) {
@@ -151,6 +165,7 @@ public final class NodeDisks implements AutoCloseable {
   /** Waits for pending roster writes. Call after {@link #stop}, on any thread. */
   @Override
   public void close() {
+    history.close();
     roster.close();
   }
 }

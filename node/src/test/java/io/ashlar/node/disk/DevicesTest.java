@@ -13,6 +13,29 @@ final class DevicesTest {
   @TempDir Path sys;
 
   @Test
+  void theSearchSkipsWhatLiesOnAVolumeOrCannotBeADisk() throws IOException {
+    Path dev = sys.resolve("dev");
+    Path block = sys.resolve("block");
+    for (String name :
+        List.of(
+            "sda",
+            "sdb/holders/md0",
+            "md0/slaves/sdb",
+            "sr0",
+            "loop0/loop",
+            "loop1/loop",
+            "loop2",
+            "dm-0/slaves/loop1")) {
+      Files.createDirectories(block.resolve(name));
+    }
+    Files.writeString(block.resolve("loop0/loop/backing_file"), "/run/fuse/ashlar@vol-1@1\n");
+    Files.writeString(block.resolve("loop1/loop/backing_file"), dev + "/loop0\n");
+    Files.writeString(block.resolve("loop2/size"), "0\n");
+    assertThat(new Devices(block, dev).searchable())
+        .containsExactly(dev.resolve("md0"), dev.resolve("sda"));
+  }
+
+  @Test
   void volumesAndTheirPartitionsAreNoCandidatesForThePool() throws IOException {
     for (String name : List.of("sda", "nbd0", "nbd1000/nbd1000p1", "ublkb0")) {
       Files.createDirectories(sys.resolve(name));

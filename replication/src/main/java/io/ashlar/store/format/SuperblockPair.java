@@ -30,6 +30,7 @@ public final class SuperblockPair {
   private final Superblock current;
   private final boolean currentIsA;
   private final int checksum;
+  private final boolean bothIntact;
 
   private SuperblockPair(
       Disk disk,
@@ -37,13 +38,15 @@ public final class SuperblockPair {
       State state,
       Superblock current,
       boolean currentIsA,
-      int checksum) {
+      int checksum,
+      boolean bothIntact) {
     this.disk = disk;
     this.pool = pool;
     this.state = state;
     this.current = current;
     this.currentIsA = currentIsA;
     this.checksum = checksum;
+    this.bothIntact = bothIntact;
   }
 
   /** Reads both copies without rejecting blank, foreign or corrupt disks. */
@@ -64,7 +67,8 @@ public final class SuperblockPair {
       boolean useA = inA != null && (inB == null || inA.generation() > inB.generation());
       Superblock current = useA ? inA : inB;
       int checksum = Superblock.checksumIn((useA ? a : b).view());
-      return new SuperblockPair(disk, pool, classify(a, b, current), current, useA, checksum);
+      return new SuperblockPair(
+          disk, pool, classify(a, b, current), current, useA, checksum, inA != null && inB != null);
     } finally {
       a.release();
       b.release();
@@ -108,6 +112,10 @@ public final class SuperblockPair {
 
   public Superblock current() {
     return current;
+  }
+
+  public boolean bothIntact() {
+    return bothIntact;
   }
 
   public boolean currentIsA() {

@@ -1,4 +1,4 @@
-package io.ashlar.node.disk;
+package io.ashlar.node.disk.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /** A text format with a version header and a checksum trailer. Stateless. */
-final class CheckedLines {
+public final class CheckedLines {
   private static final String CHECK = "crc32c ";
 
   private CheckedLines() {}
 
-  static byte[] write(String head, List<String> lines) {
+  public static byte[] write(String head, List<String> lines) {
     StringBuilder text = new StringBuilder(head + "\n");
     lines.forEach(line -> text.append(line).append('\n'));
     return (text + checkLine(text.toString())).getBytes(UTF_8);
@@ -22,7 +22,7 @@ final class CheckedLines {
    *
    * @throws IllegalArgumentException if either is wrong
    */
-  static List<String> read(byte[] content, String head) {
+  public static List<String> read(byte[] content, String head) {
     String text = new String(content, UTF_8);
     int check = text.lastIndexOf(CHECK);
     if (check < 0 || !text.substring(check).equals(checkLine(text.substring(0, check)))) {
@@ -40,7 +40,7 @@ final class CheckedLines {
    *
    * @throws IllegalArgumentException if the line lacks it
    */
-  static String after(String word, String line) {
+  public static String after(String word, String line) {
     if (!line.startsWith(word)) {
       throw new IllegalArgumentException("'" + line + "' where '" + word + "' was wanted");
     }

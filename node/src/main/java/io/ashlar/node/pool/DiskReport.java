@@ -1,0 +1,168 @@
+package io.ashlar.node.pool;
+
+import io.ashlar.node.disk.DiskOrders;
+import io.ashlar.node.disk.NoDeviceException;
+import io.ashlar.node.disk.Remedies;
+import io.ashlar.node.pool.DiskLocator.Plan;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The outcome of opening the disks, for operators and for the state directory.
+ *
+ * @param failures the paths of the plan that could not be opened
+ */
+record DiskReport(Plan plan, KnownDisks known, Map<Path, IOException> failures) {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskReport.class);
+
+  /** The node's own disks come first. */
+  List<LeftOutDisk> leftOut() {
+    List<LeftOutDisk> all = new ArrayList<>();
+    plan.missing()
+        .forEach(
+            (id, reason) ->
+                all.add(new LeftOutDisk(Optional.of(id), lastPath(id), "missing: " + reason)));
+    failures.forEach(
+        (path, failed) -> all.add(new LeftOutDisk(idAt(path), path, Remedies.explain(failed))));
+    for (Sighting stranger : plan.strangers()) {
+      if (all.stream().noneMatch(it -> it.path().equals(stranger.path().toAbsolutePath()))) {
+        all.add(new LeftOutDisk(Optional.empty(), stranger.path(), describe(stranger)));
+      }
+    }
+    return all;
+  }
+
+  private Optional<Long> idAt(Path path) {
+    return plan.found().keySet().stream()
+        .filter(id -> plan.found().get(id).equals(path))
+        .findFirst();
+  }
+
+  private Path lastPath(long id) {
+    return known
+        .lastPath(id)
+        .or(() -> plan.names().get(id).stream().findFirst())
+        .orElse(DiskOpening.UNKNOWN_DEVICE);
+  }
+
+  private String describe(Sighting stranger) {
+    Optional<Long> id = stranger.label().map(label -> label.identity().diskId());
+    if (id.filter(plan.found()::containsKey).isPresent()) {
+      return "%s is a copy of disk %s, which is in use at %s"
+          .formatted(stranger.path(), NodeDisk.name(id.get()), plan.found().get(id.get()));
+    }
+    return "%s %s; it is not the disk that had this name, and was not changed"
+        .formatted(stranger.path(), stranger.what());
+  }
+
+  /** Why the start is refused when no disk was opened; empty if the node needs none. */
+  Optional<IOException> whyNoDisk() {
+    List<Long> awaited =
+        plan.missing().keySet().stream()
+            .filter(id -> known.isAdded(id) || !plan.strangers().isEmpty())
+            .toList();
+    if (!failures.isEmpty() || (awaited.isEmpty() && plan.strangers().isEmpty())) {
+      return failures.values().stream().findFirst();
+    }
+    if (awaited.isEmpty()) {
+      return Optional.of(new NoDeviceException(describe(plan.strangers().getFirst())));
+    }
+    boolean onlyBlank =
+        plan.strangers().stream()
+            .allMatch(it -> it.kind() == Sighting.Kind.BLANK || it.kind() == Sighting.Kind.ABSENT);
+    return Optional.of(
+        new NoDeviceException(
+            ("this node's disks %s are missing%s: %s. Nothing was changed. Check that they are"
+                    + " attached and mounted. If they are lost for good, delete %s in the state"
+                    + " directory and start with a blank disk")
+                .formatted(
+                    awaited.stream().map(id -> NodeDisk.name(id)).collect(Collectors.joining(", ")),
+                    onlyBlank ? ", and only blank ones were found, if any" : "",
+                    awaited.stream().map(plan.missing()::get).collect(Collectors.joining("; ")),
+                    known.orders().added().isEmpty()
+                        ? "the file \"disks\""
+                        : "the files \"disks\" and \"disk-orders\"")));
+  }
+
+  void log() {
+    plan.found()
+        .forEach(
+            (id, path) ->
+                known
+                    .lastPath(id)
+                    .filter(last -> !Sighting.key(last).equals(Sighting.key(path)))
+                    .ifPresent(
+                        last ->
+                            LOG.info(
+                                "event=disk_moved disk={} from={} to={}",
+                                NodeDisk.name(id),
+                                last,
+                                path)));
+    for (LeftOutDisk disk : leftOut()) {
+      LOG.error(
+          "event=disk_left_out path={} disk={} reason=\"{}\"",
+          disk.path(),
+          disk.id().map(id -> NodeDisk.name(id)).orElse("-"),
+          disk.reason());
+    }
+  }
+
+  /**
+   * Lists every disk that the configuration does not lead to, so that earlier releases find it too,
+   * and every missing one, which the roster forgets.
+   */
+  DiskOrders orders(List<NodeDisk> opened) {
+    DiskOrders next = known.orders();
+    for (NodeDisk disk : opened) {
+      Path path = disk.path().toAbsolutePath();
+      boolean configured = plan.names().getOrDefault(disk.id(), List.of(path)).contains(path);
+      boolean unchanged =
+          Optional.ofNullable(next.added().get(disk.id()))
+              .map(added -> Sighting.key(added).equals(Sighting.key(path)))
+              .orElse(configured);
+      if (!unchanged && DiskHistory.isStorable(path)) {
+        next = next.adding(disk.id(), path);
+      }
+    }
+    List<String> taken = opened.stream().map(disk -> Sighting.key(disk.path())).toList();
+    for (long id : plan.missing().keySet()) {
+      Path last = lastPath(id);
+      if (known.isExpected(id)
+          && !plan.unconfigured().contains(id)
+          && DiskHistory.isStorable(last)) {
+        boolean free = !taken.contains(Sighting.key(last)) && next.addedAt(last).orElse(id) == id;
+        next = free ? next.adding(id, last) : next.displaced(id, last);
+      }
+    }
+    return next;
+  }
+
+  DiskHistory history(List<NodeDisk> opened, DiskHistoryFile file) {
+    DiskHistory next = DiskHistory.NONE;
+    for (long id : plan.names().keySet()) {
+      Path last =
+          known
+              .history()
+              .of(id)
+              .map(DiskHistory.Entry::last)
+              .orElseGet(() -> Sighting.realPath(plan.found().getOrDefault(id, lastPath(id))));
+      next =
+          next.with(
+              id,
+              new DiskHistory.Entry(known.history().generation(id), last, plan.names().get(id)));
+    }
+    for (NodeDisk disk : opened) {
+      List<Path> names =
+          plan.names().getOrDefault(disk.id(), List.of(disk.path().toAbsolutePath()));
+      next = next.with(disk.id(), file.opened(disk, names));
+    }
+    return next;
+  }
+}
