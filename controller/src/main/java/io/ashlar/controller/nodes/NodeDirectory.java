@@ -49,6 +49,15 @@ public final class NodeDirectory implements NodeLiveness {
   private final Observations observations;
   private final Map<NodeId, Heard> heard = new ConcurrentSkipListMap<>();
 
+  /** The addresses in {@link #heard}; {@link #add} and {@link #remove} change both together. */
+  private final PeerList peers = new PeerList();
+
+  /** A node that the orchestrator knew at the last search. */
+  private volatile Optional<NodeId> orchestratedNode = Optional.empty();
+
+  /** That search found none. It is repeated after the next registration or read of the records. */
+  private volatile boolean noneOrchestrated;
+
   /** Nodes of the records that have not spoken to this controller yet. */
   private final Set<NodeId> silentSoFar = ConcurrentHashMap.newKeySet();
 
@@ -90,9 +99,7 @@ public final class NodeDirectory implements NodeLiveness {
     this.observations = new Observations(clock);
     this.findUsNanos = clock.nanos() + TIME_TO_FIND_US.toNanos();
     this.heardAllAtNanos = clock.nanos() + TIME_TO_BE_HEARD.toNanos();
-    records
-        .list()
-        .forEach(node -> heard.put(node.value().id(), new Heard(node.value(), findUsNanos)));
+    records.list().forEach(node -> add(node.value(), findUsNanos));
     silentSoFar.addAll(heard.keySet());
     if (silentSoFar.isEmpty()) {
       allHeard.countDown();
@@ -124,7 +131,7 @@ public final class NodeDirectory implements NodeLiveness {
             });
     NodeRecord kept = store(node);
     observations.registered(node.id(), node.instance());
-    heard.put(node.id(), new Heard(kept, clock.nanos()));
+    add(kept, clock.nanos());
     log.info(
         "node registered node={} instance={} boot={} agent={}",
         node.id(),
@@ -132,6 +139,17 @@ public final class NodeDirectory implements NodeLiveness {
         node.bootId(),
         node.agentAddress());
     onReturn.accept(node.id());
+  }
+
+  private synchronized void add(NodeRecord node, long heardAtNanos) {
+    heard.put(node.id(), new Heard(node, heardAtNanos));
+    peers.put(node.id().value(), node.replicationAddress());
+    noneOrchestrated = false;
+  }
+
+  private synchronized void remove(NodeId id) {
+    heard.remove(id);
+    peers.remove(id.value());
   }
 
   private NodeRecord store(NodeRecord node) {
@@ -186,11 +204,12 @@ public final class NodeDirectory implements NodeLiveness {
 
   /** Picks up what other controllers have recorded. */
   public void readScheduling() {
+    noneOrchestrated = false;
     List<Versioned<NodeRecord>> all = records.cached().all();
     Set<NodeId> there = all.stream().map(node -> node.value().id()).collect(Collectors.toSet());
     List<NodeId> deleted =
         heard.keySet().stream().filter(id -> !there.contains(id) && !isReachable(id)).toList();
-    deleted.forEach(heard::remove);
+    deleted.forEach(this::remove);
     deleted.forEach(this::heardOut);
     deleted.forEach(observations::forget);
     deleted.forEach(id -> faults.report(id, List.of()));
@@ -224,7 +243,17 @@ public final class NodeDirectory implements NodeLiveness {
       return false;
     }
     boolean back = !isReachable(known);
-    heard.put(id, new Heard(known.node().withPools(pools), clock.nanos()));
+    // A late heartbeat must not undo a concurrent registration or deletion.
+    Heard updated =
+        heard.computeIfPresent(
+            id,
+            (_, current) ->
+                current.node().instance() == instance
+                    ? new Heard(current.node().withPools(pools), clock.nanos())
+                    : current);
+    if (updated == null || updated.node().instance() != instance) {
+      return false;
+    }
     if (back) {
       log.info("node is back node={}", id);
       onReturn.accept(id);
@@ -310,9 +339,25 @@ public final class NodeDirectory implements NodeLiveness {
     return machine(id).map(Machine::cordoned).orElseGet(this::isOrchestrated);
   }
 
-  /** False also where Kubernetes serves only as the metadata store, and knows none of the nodes. */
+  /**
+   * False also where Kubernetes serves only as the metadata store, and knows none of the nodes.
+   * Heartbeats get here, so the search over all nodes is not repeated for every call.
+   */
   private boolean isOrchestrated() {
-    return machines.isPresent() && heard.keySet().stream().anyMatch(id -> machine(id).isPresent());
+    if (machines.isEmpty() || noneOrchestrated) {
+      return false;
+    }
+    Optional<NodeId> found =
+        orchestratedNode
+            .filter(this::hasMachine)
+            .or(() -> heard.keySet().stream().filter(this::hasMachine).findFirst());
+    orchestratedNode = found;
+    noneOrchestrated = found.isEmpty();
+    return found.isPresent();
+  }
+
+  private boolean hasMachine(NodeId id) {
+    return heard.containsKey(id) && machine(id).isPresent();
   }
 
   /** Unreachable and removed from the orchestrator, so not worth waiting for. */
@@ -326,6 +371,10 @@ public final class NodeDirectory implements NodeLiveness {
     return isDeleted(id)
         || (unreachableFor(id).compareTo(replaceGrace) > 0
             && machine(id).filter(Machine::ready).isEmpty());
+  }
+
+  PeerList peers() {
+    return peers;
   }
 
   public ReportedFaults faults() {

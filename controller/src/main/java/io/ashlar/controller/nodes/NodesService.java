@@ -84,6 +84,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     observer.onCompleted();
   }
 
+  /** Every node calls this every second, so nothing in it may visit all nodes. */
   @Override
   public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatReply> observer) {
     NodeId caller = new NodeId(request.getNodeId());
@@ -115,12 +116,13 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
       claimOf(id).ifPresent(claim -> reply.putClaims(id, claim));
     }
     reply.getStoreAgeBuilder().setEra(clock.age().era()).setTicks(clock.age().ticks());
-    for (NodeStatus node : nodes.all()) {
-      reply
-          .addPeersBuilder()
-          .setNodeId(node.record().id().value())
-          .setReplicationAddress(node.record().replicationAddress());
-    }
+    nodes
+        .peers()
+        .addTo(
+            reply,
+            request.hasPeersVersion()
+                ? OptionalLong.of(request.getPeersVersion())
+                : OptionalLong.empty());
     observer.onNext(reply.build());
     observer.onCompleted();
   }

@@ -147,10 +147,11 @@ public final class ControllerClient implements AutoCloseable {
     }
 
     @Override
-    public void answered(HeartbeatReply reply) {
+    public void answered(HeartbeatReply reply, List<NodeAddress> addresses) {
       var _ = ages.apply(reply.getStoreAge());
       connectTo(reply.getControllersList());
-      peers.accept(reply.getPeersList());
+      // Also if unchanged: a lagging controller may have replaced an address with an old one.
+      peers.accept(addresses);
     }
 
     @Override

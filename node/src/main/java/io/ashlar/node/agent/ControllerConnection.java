@@ -2,6 +2,7 @@ package io.ashlar.node.agent;
 
 import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
+import io.ashlar.control.v1.NodeAddress;
 import io.ashlar.control.v1.NodesGrpc;
 import io.ashlar.control.v1.Pool;
 import io.ashlar.control.v1.RegisterRequest;
@@ -40,7 +41,10 @@ final class ControllerConnection implements AutoCloseable {
 
     void registered(String clusterId);
 
-    void answered(HeartbeatReply reply);
+    /**
+     * @param peers this controller's complete list; the reply may hold only the changes
+     */
+    void answered(HeartbeatReply reply, List<NodeAddress> peers);
 
     void unanswered();
   }
@@ -51,6 +55,7 @@ final class ControllerConnection implements AutoCloseable {
   private final ScheduledExecutorService heart =
       Executors.newSingleThreadScheduledExecutor(
           task -> Thread.ofPlatform().name("heartbeat").daemon().unstarted(task));
+  private final KnownPeers peers = new KnownPeers();
   private boolean registered;
   private boolean silent;
 
@@ -111,6 +116,7 @@ final class ControllerConnection implements AutoCloseable {
               .setInstance(reports.registration().getInstance())
               .addAllPools(reports.pools())
               .setStoreAge(reports.storeAge());
+      peers.addVersionTo(request);
       Consumer<HeartbeatReply> onReply = reports.sending(request);
       HeartbeatReply reply = nodes().heartbeat(request.build());
       registered = !reply.getRegister();
@@ -119,7 +125,7 @@ final class ControllerConnection implements AutoCloseable {
       if (registered) {
         onReply.accept(reply);
       }
-      reports.answered(reply);
+      reports.answered(reply, peers.update(reply));
     } catch (StatusRuntimeException e) {
       registered = false;
       answering = false;

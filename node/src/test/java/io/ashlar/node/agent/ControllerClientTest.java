@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.control.v1.GetVolumeRequest;
 import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
+import io.ashlar.control.v1.NodeAddress;
 import io.ashlar.control.v1.NodesGrpc;
 import io.ashlar.control.v1.RegisterReply;
 import io.ashlar.control.v1.RegisterRequest;
@@ -41,6 +42,7 @@ final class ControllerClientTest {
   private final List<FakeController> controllers = new ArrayList<>();
   private final List<String> told = new CopyOnWriteArrayList<>();
   private final List<WatchedChannel> channels = new CopyOnWriteArrayList<>();
+  private final List<List<NodeAddress>> peerLists = new CopyOnWriteArrayList<>();
   private HeartbeatListener listener = HeartbeatListener.NONE;
   private ControllerClient client;
 
@@ -53,6 +55,7 @@ final class ControllerClientTest {
     private final AtomicBoolean silent = new AtomicBoolean();
     private final AtomicBoolean forgetful = new AtomicBoolean();
     private final AtomicInteger problems = new AtomicInteger();
+    private final AtomicInteger completeLists = new AtomicInteger();
     private final Server server;
 
     FakeController() throws Exception {
@@ -89,11 +92,18 @@ final class ControllerClientTest {
           if (silent.get()) {
             return;
           }
-          observer.onNext(
+          HeartbeatReply.Builder reply =
               HeartbeatReply.newBuilder()
                   .addAllControllers(told)
                   .setRegister(forgetful.get())
-                  .build());
+                  .setPeersVersion(server.getPort());
+          if (request.getPeersVersion() == reply.getPeersVersion()) {
+            reply.setPeerChangesOnly(true);
+          } else {
+            completeLists.incrementAndGet();
+            reply.addPeersBuilder().setNodeId("n2").setReplicationAddress(address());
+          }
+          observer.onNext(reply.build());
           observer.onCompleted();
         }
       };
@@ -130,7 +140,7 @@ final class ControllerClientTest {
             this::channel,
             RegisterRequest.newBuilder().setNodeId("n1").setInstance(1).build(),
             List::of,
-            peers -> {},
+            peerLists::add,
             age -> StoreAge.newBuilder().setTicks(TICKS).build(),
             listener);
     client.start();
@@ -159,6 +169,18 @@ final class ControllerClientTest {
     controller.forgetful.set(false);
     await(() -> !replies.isEmpty());
     assertThat(controller.problems).hasValue(1);
+  }
+
+  @Test
+  void eachControllerSendsItsPeerListOnce() throws Exception {
+    FakeController first = new FakeController();
+    FakeController second = new FakeController();
+    told.addAll(List.of(first.address(), second.address()));
+    connect(first);
+    await(() -> second.beats.get() >= 3);
+    assertThat(first.completeLists).hasValue(1);
+    assertThat(second.completeLists).hasValue(1);
+    assertThat(peerLists).hasSizeGreaterThan(2).allMatch(list -> list.size() == 1);
   }
 
   @Test
