@@ -1,6 +1,7 @@
 package io.ashlar.controller;
 
 import io.ashlar.controller.admission.ReplicaLocations;
+import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.keys.ClusterKey;
 import io.ashlar.controller.keys.WrappingKeys;
 import io.ashlar.controller.kubernetes.PodPlacement;
@@ -21,12 +22,13 @@ final class IntegrationTasks implements AutoCloseable {
   private static final Duration OFTEN = Duration.ofSeconds(10);
   private static final Duration HOURLY = Duration.ofHours(1);
 
-  private final Periodic periodic = new Periodic();
+  private final Periodic periodic;
   private final WrappingKeys keys;
   private final Optional<PodPlacement> placement;
 
   IntegrationTasks(
       ControllerConfig config, Backend backend, Cluster cluster, BooleanSupplier leads) {
+    periodic = new Periodic(cluster.platform());
     ControllerConfig.Integrations wanted = config.integrations();
     ReplicaLocations locations = new ReplicaLocations(cluster.volumes(), cluster.nodes());
     placement = wanted.podPlacement().flatMap(options -> backend.placePods(options, locations));

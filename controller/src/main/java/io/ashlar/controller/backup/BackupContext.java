@@ -32,8 +32,12 @@ public record BackupContext(
     return work.cluster();
   }
 
+  long epochMillis() {
+    return cluster().platform().epochMillis();
+  }
+
   Movers movers() {
-    return new Movers(channels, cluster().nodes());
+    return new Movers(channels, cluster().nodes(), cluster().platform());
   }
 
   Map<String, String> secret(String nameOrEmpty) {

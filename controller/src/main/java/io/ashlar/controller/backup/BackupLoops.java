@@ -69,7 +69,8 @@ public final class BackupLoops implements AutoCloseable {
   }
 
   private ReconcileLoop loop(String name, Function<String, Step> step) {
-    return new ReconcileLoop(name, key -> isActive() ? step.apply(key) : Step.DONE);
+    return new ReconcileLoop(
+        name, key -> isActive() ? step.apply(key) : Step.DONE, context.cluster().platform());
   }
 
   private boolean isActive() {

@@ -77,8 +77,7 @@ final class BackupMetrics {
         new Schedules(context)
             .select(spec).stream()
                 .map(it -> new Scheduled(schedule.key(), spec, it.id()))
-                .forEach(
-                    it -> next.put(it, scheduled.getOrDefault(it, System.currentTimeMillis())));
+                .forEach(it -> next.put(it, scheduled.getOrDefault(it, context.epochMillis())));
       }
     }
     scheduled = next;
@@ -116,7 +115,7 @@ final class BackupMetrics {
             .toList(),
         true);
     registerDamage();
-    registerStandbys(System.currentTimeMillis());
+    registerStandbys(context.epochMillis());
     return registry.scrape();
   }
 
@@ -179,8 +178,8 @@ final class BackupMetrics {
         .map(BackupRecord::createdMillis);
   }
 
-  private static Row<?> since(Tags tags, long millis) {
-    return Row.of(tags, Math.max(0, System.currentTimeMillis() - millis) / 1000);
+  private Row<?> since(Tags tags, long millis) {
+    return Row.of(tags, Math.max(0, context.epochMillis() - millis) / 1000);
   }
 
   private static Tags tags(VolumeRecord volume) {

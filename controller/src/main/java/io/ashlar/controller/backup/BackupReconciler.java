@@ -45,7 +45,7 @@ final class BackupReconciler {
   }
 
   boolean wanted(BackupRecord backup) {
-    return (backup.busy() && backup.attempt().isDue(System.currentTimeMillis()))
+    return (backup.busy() && backup.attempt().isDue(context.epochMillis()))
         || catalog.targets.cached().get(backup.target()).isEmpty();
   }
 
@@ -122,11 +122,11 @@ final class BackupReconciler {
     }
   }
 
-  private static BackupRecord delayed(BackupRecord backup, String why) {
-    return backup.with(backup.attempt().failed(why, false, System.currentTimeMillis()));
+  private BackupRecord delayed(BackupRecord backup, String why) {
+    return backup.with(backup.attempt().failed(why, false, context.epochMillis()));
   }
 
-  private static BackupRecord givenUp(BackupRecord backup, String why) {
+  private BackupRecord givenUp(BackupRecord backup, String why) {
     return delayed(backup.in(Phase.FAILED, backup.manifest()), why);
   }
 

@@ -47,7 +47,7 @@ final class BackupSnapshots {
     }
     List<BackupRecord> group = catalog.groupOf(backup);
     if (group.size() != backup.manifest().groupSize()) {
-      if (System.currentTimeMillis() - backup.createdMillis() > GROUP_TIMEOUT.toMillis()) {
+      if (context.epochMillis() - backup.createdMillis() > GROUP_TIMEOUT.toMillis()) {
         throw new RefusedException(Kind.WRONG_STATE, "other backups of its group are missing");
       }
     } else if (group.stream()

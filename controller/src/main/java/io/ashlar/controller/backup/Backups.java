@@ -105,7 +105,7 @@ public record Backups(BackupContext context) {
             group,
             request.volumes().size(),
             Manifests.volume(volume),
-            Manifests.untaken(volume, System.currentTimeMillis()),
+            Manifests.untaken(volume, context.epochMillis()),
             Manifest.Content.NONE);
     Records<BackupRecord> records = context.catalog().backups;
     BackupRecord backup =

@@ -6,6 +6,7 @@ import io.ashlar.control.v1.JobRef;
 import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.control.v1.JobStatus.State;
+import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.NodeStatus;
@@ -26,7 +27,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Calls the data movers of the nodes, and chooses among them. */
-record Movers(NodeChannels channels, NodeDirectory nodes) {
+record Movers(NodeChannels channels, NodeDirectory nodes, Platform platform) {
   static final Duration TIMEOUT = Duration.ofSeconds(20);
   static final Step POLL = Step.after(Duration.ofMillis(200), "a job is running");
 
@@ -69,7 +70,7 @@ record Movers(NodeChannels channels, NodeDirectory nodes) {
   Attempt failed(Attempt attempt, JobStatus status) {
     var _ = cancel(attempt);
     return attempt.failed(
-        status.getMessage(), status.getState() != State.INTERRUPTED, System.currentTimeMillis());
+        status.getMessage(), status.getState() != State.INTERRUPTED, platform.epochMillis());
   }
 
   private JobStatus status(

@@ -119,7 +119,7 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
         .space()
         .fills()
         .continueRestore(volume, status.getDoneBytes(), status.getTotalBytes())
-        .map(why -> restore.attempt().failed(why, true, System.currentTimeMillis()))
+        .map(why -> restore.attempt().failed(why, true, context.epochMillis()))
         .map(failed -> RestoreChanges.with(RestoreChanges.released(volume), restore.with(failed)))
         .orElse(volume);
   }
@@ -129,7 +129,7 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
     if (isSuperseded(restore)) {
       return RestoreChanges.reverted(volume);
     }
-    if (!restore.attempt().isDue(System.currentTimeMillis())) {
+    if (!restore.attempt().isDue(context.epochMillis())) {
       return volume;
     }
     try {
@@ -141,9 +141,7 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
               restore
                   .attempt()
                   .failed(
-                      refused.getMessage(),
-                      !Movers.isTransient(refused),
-                      System.currentTimeMillis())));
+                      refused.getMessage(), !Movers.isTransient(refused), context.epochMillis())));
     }
   }
 

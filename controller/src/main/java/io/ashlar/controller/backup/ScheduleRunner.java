@@ -57,7 +57,7 @@ final class ScheduleRunner {
         .get(name)
         .ifPresent(
             stored -> {
-              ScheduleRecord next = advanced(name, stored.value(), System.currentTimeMillis());
+              ScheduleRecord next = advanced(name, stored.value(), context.epochMillis());
               if (!next.equals(stored.value())) {
                 catalog.schedules.swap(stored, next);
               }

@@ -34,7 +34,7 @@ public record Schedules(BackupContext context) {
     List<String> unknown = unknown(spec, select(spec));
     require(unknown.isEmpty(), "no such volume: %s", unknown);
     return records()
-        .create(name, ScheduleRecord.of(spec).countingFrom(System.currentTimeMillis()))
+        .create(name, ScheduleRecord.of(spec).countingFrom(context.epochMillis()))
         .or(() -> records().update(name, old -> old.with(spec)))
         .orElseGet(() -> get(name));
   }

@@ -53,7 +53,7 @@ final class TargetSync {
             : Math.min(RETRY_SECONDS, target.spec().pollSeconds());
     return target.pending()
         || last == null
-        || System.nanoTime() - last > TimeUnit.SECONDS.toNanos(seconds);
+        || context.cluster().platform().nanos() - last > TimeUnit.SECONDS.toNanos(seconds);
   }
 
   Step step(String name) {
@@ -65,7 +65,7 @@ final class TargetSync {
         .ifPresent(
             stored -> {
               TargetRecord next = list(name, stored.value());
-              listedNanos.put(name, System.nanoTime());
+              listedNanos.put(name, context.cluster().platform().nanos());
               if (!next.equals(stored.value()) && catalog.targets.swap(stored, next).isPresent()) {
                 log.info(
                     "backup target listed target={} available={} message=\"{}\"",

@@ -16,12 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionService;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,27 +106,9 @@ public final class Fencer {
   private List<Answer> askUntilPromised(VolumeRecord record) {
     View view = MembershipRules.view(record.membership());
     List<Member> members = record.membership().members().stream().filter(Member::inSync).toList();
-    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    CompletionService<Answer> calls = new ExecutorCompletionService<>(threads);
-    members.forEach(member -> calls.submit(() -> ask(record, member, view)));
-    List<Answer> answers = new ArrayList<>();
-    try {
-      for (int count = 0; count < members.size(); count++) {
-        Answer answer = calls.take().get();
-        answers.add(answer);
-        if (promised(answer)) {
-          break;
-        }
-      }
-    } catch (ExecutionException failed) {
-      throw new IllegalStateException("asking for a promise broke", failed.getCause());
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", interrupted);
-    } finally {
-      threads.shutdownNow();
-    }
-    return answers;
+    List<Supplier<Answer>> calls = new ArrayList<>();
+    members.forEach(member -> calls.add(() -> ask(record, member, view)));
+    return cluster.platform().concurrently(calls, Fencer::promised);
   }
 
   private Answer ask(VolumeRecord record, Member member, View view) {

@@ -31,7 +31,7 @@ public final class HealthMonitor implements AutoCloseable {
    *     is outdated
    */
   public HealthMonitor(Cluster cluster, Events events, BiConsumer<String, HealthReport> status) {
-    this(cluster, events, status, System::nanoTime);
+    this(cluster, events, status, cluster.platform());
   }
 
   public HealthMonitor(

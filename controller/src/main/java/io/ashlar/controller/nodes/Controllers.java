@@ -1,5 +1,7 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.controller.internal.ports.Periodic;
+import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.state.ControllerRecord;
 import io.ashlar.controller.store.ClusterStore.StoreException;
 import io.ashlar.controller.store.Records;
@@ -10,9 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,8 +29,7 @@ public final class Controllers implements AutoCloseable {
   private final ControllerRecord self;
   private final Clock clock;
   private final Map<String, Seen> seen = new ConcurrentSkipListMap<>();
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("presence").factory());
+  private volatile Optional<Periodic> timer = Optional.empty();
   private volatile List<String> addresses;
 
   private record Seen(long revision, long atNanos) {}
@@ -44,7 +42,12 @@ public final class Controllers implements AutoCloseable {
   }
 
   public Controllers start() {
-    var _ = timer.scheduleWithFixedDelay(this::beat, 0, BEAT.toMillis(), TimeUnit.MILLISECONDS);
+    return start(Platform.SYSTEM);
+  }
+
+  public Controllers start(Platform platform) {
+    timer = Optional.of(new Periodic(platform));
+    timer.get().every(BEAT, "presence", this::beat);
     return this;
   }
 
@@ -109,7 +112,7 @@ public final class Controllers implements AutoCloseable {
   /** Ends in order: the others need not wait to see that this one is gone. */
   @Override
   public void close() {
-    timer.shutdownNow();
+    timer.ifPresent(Periodic::close);
     try {
       Optional<Versioned<ControllerRecord>> own = records.get(self.name());
       own.ifPresent(this::forget);

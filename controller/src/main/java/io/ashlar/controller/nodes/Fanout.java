@@ -1,14 +1,12 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.controller.internal.ports.Platform;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.function.Supplier;
 
 /** Calls to several nodes at the same time; waits for all. */
 public final class Fanout {
@@ -22,21 +20,21 @@ public final class Fanout {
 
   /** What each target's call came to: empty if it was done. */
   public static <T> Map<T, Optional<AgentException>> toAll(List<T> targets, Call<T> call) {
+    return toAll(Platform.SYSTEM, targets, call);
+  }
+
+  /** The outcome of each target's call, in the order of the targets: empty if it succeeded. */
+  public static <T> Map<T, Optional<AgentException>> toAll(
+      Platform platform, List<T> targets, Call<T> call) {
     Map<T, Optional<AgentException>> outcomes = new LinkedHashMap<>();
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<Future<Optional<AgentException>>> futures = new ArrayList<>();
-      for (T target : targets) {
-        futures.add(threads.submit(() -> outcome(target, call)));
-      }
-      for (int index = 0; index < targets.size(); index++) {
-        outcomes.put(targets.get(index), futures.get(index).get());
-      }
-    } catch (ExecutionException failed) {
-      throw new IllegalStateException("a call to a node broke", failed.getCause());
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", interrupted);
+    List<Supplier<Map.Entry<T, Optional<AgentException>>>> calls = new ArrayList<>();
+    for (T target : targets) {
+      outcomes.put(target, Optional.empty());
+      calls.add(() -> Map.entry(target, outcome(target, call)));
     }
+    platform
+        .concurrently(calls, _ -> false)
+        .forEach(it -> outcomes.put(it.getKey(), it.getValue()));
     return outcomes;
   }
 

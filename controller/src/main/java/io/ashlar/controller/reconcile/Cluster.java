@@ -1,7 +1,10 @@
 package io.ashlar.controller.reconcile;
 
+import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.internal.space.SpaceAdmission;
+import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.nodes.Fanout;
 import io.ashlar.controller.nodes.NodeAgents;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.VolumeHealthView;
@@ -18,6 +21,7 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -30,7 +34,8 @@ public record Cluster(
     NodeAgents agents,
     Placement placement,
     Rng rng,
-    SpaceAdmission space) {
+    SpaceAdmission space,
+    Platform platform) {
 
   /** With a space ledger of its own, on the system's clock. */
   public Cluster(
@@ -50,7 +55,8 @@ public record Cluster(
         placement,
         rng,
         new SpaceAdmission(
-            volumes, nodes, placement, ReplicaSizes.observedBy(nodes), System::nanoTime));
+            volumes, nodes, placement, ReplicaSizes.observedBy(nodes), Platform.SYSTEM),
+        Platform.SYSTEM);
   }
 
   /**
@@ -63,6 +69,11 @@ public record Cluster(
 
   boolean isOfThisEra(VolumeRecord record) {
     return record.era() >= clock.age().era();
+  }
+
+  /** See {@link Fanout#toAll}. */
+  public <T> Map<T, Optional<AgentException>> toAll(List<T> targets, Fanout.Call<T> call) {
+    return Fanout.toAll(platform, targets, call);
   }
 
   public CloneSources cloneSources() {

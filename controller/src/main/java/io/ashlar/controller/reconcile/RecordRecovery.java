@@ -2,7 +2,6 @@ package io.ashlar.controller.reconcile;
 
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.controller.nodes.AgentException;
-import io.ashlar.controller.nodes.Fanout;
 import io.ashlar.controller.nodes.NodeAgents.Testimony;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.state.RecordRecovered;
@@ -79,7 +78,10 @@ public final class RecordRecovery {
             .filter(NodeStatus::reachable)
             .map(node -> node.record().id())
             .toList();
-    Fanout.toAll(nodes, node -> heard.put(node, cluster.agents().testimony(node))).values().stream()
+    cluster
+        .toAll(nodes, node -> heard.put(node, cluster.agents().testimony(node)))
+        .values()
+        .stream()
         .flatMap(Optional::stream)
         .map(AgentException::getMessage)
         .forEach(failed -> log.info("node did not respond error={}", failed));
@@ -119,7 +121,8 @@ public final class RecordRecovery {
   }
 
   private VolumeRecord corrected(VolumeRecord old, Known known, List<Copy> copies, int era) {
-    VolumeRecord next = RecordRecovered.of(old, known, copies, era, System.currentTimeMillis());
+    VolumeRecord next =
+        RecordRecovered.of(old, known, copies, era, cluster.platform().epochMillis());
     return cluster.volumes().allowsLevel(RecoveredRollback.LEVEL)
         ? RecoveredRollback.carriedOver(old, next)
         : next;

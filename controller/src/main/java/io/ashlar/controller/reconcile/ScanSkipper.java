@@ -17,7 +17,10 @@ import java.util.function.Predicate;
 /**
  * Skips a scan of all volumes while its inputs are unchanged and every node is healthy, so that an
  * idle controller does not pay per volume. Thread-safe.
+ *
+ * @deprecated the controller visits only the volumes that have changed
  */
+@Deprecated
 public final class ScanSkipper {
   /** A safety net for inputs that are not compared. */
   static final Duration SKIP_MAX = Duration.ofSeconds(20);

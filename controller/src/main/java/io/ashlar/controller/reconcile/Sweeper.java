@@ -1,36 +1,38 @@
 package io.ashlar.controller.reconcile;
 
+import com.google.common.collect.Lists;
+import io.ashlar.controller.internal.observe.ChangedVolumes;
+import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.NodeId;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodic full scans, which pick up work left by a controller crash, a missed watch event or a
- * returning node. Runs on the leader.
+ * Periodic sweeps, which pick up work left by a controller crash, a missed watch event or a change
+ * of a node. Runs on the leader.
  */
 public final class Sweeper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Sweeper.class);
 
-  /** Each has a thread: a slow node delays no other sweep. */
-  private static final int SWEEPS = 5;
+  private static final Duration START_POLL_INTERVAL = Duration.ofMillis(50);
 
   private final Cluster cluster;
   private final VolumeReconciler reconciler;
   private final ReplicaCollector collector;
-  private final ScanSkipper skipper;
+  private final ChangedVolumes changes;
   private final Consumer<String> kick;
   private final Consumer<List<VolumeRecord>> observer;
-  private final ScheduledExecutorService timer =
-      Executors.newScheduledThreadPool(SWEEPS, Thread.ofVirtual().name("sweeper-", 0).factory());
+  private final Periodic periodic;
+  private final AtomicBoolean sweepRequested = new AtomicBoolean();
+  private volatile boolean closed;
 
   /**
    * @param kick enqueues a volume
@@ -44,64 +46,59 @@ public final class Sweeper implements AutoCloseable {
     this.cluster = cluster;
     this.reconciler = reconciler;
     this.collector = new ReplicaCollector(cluster);
-    this.skipper = new ScanSkipper(cluster, System::nanoTime);
+    this.changes = new ChangedVolumes(cluster, cluster.platform());
+    this.periodic = new Periodic(cluster.platform());
     this.kick = kick;
     this.observer = observer;
   }
 
+  /** Begins once the nodes have sent a heartbeat: until then every record is unverified. */
   public Sweeper start(Duration volumesEvery, Duration orphansEvery) {
-    every(volumesEvery, this::sweepVolumes);
-    every(volumesEvery, reconciler::recoverRecords);
-    every(volumesEvery, collector::emptyGraves);
-
-    every(orphansEvery, this::forgetDeletedNodes);
-    every(orphansEvery, this::sweepOrphans);
-
+    if (cluster.nodes().haveSpoken()) {
+      periodic.every(volumesEvery, "sweep-volumes", this::sweepVolumes);
+      periodic.every(volumesEvery, "recover-records", reconciler::recoverRecords);
+      periodic.every(volumesEvery, "collect-tombstones", collector::emptyGraves);
+      periodic.every(orphansEvery, "forget-nodes", this::forgetDeletedNodes);
+      periodic.every(orphansEvery, "collect-orphans", this::sweepOrphans);
+    } else if (!closed) {
+      var _ =
+          cluster
+              .platform()
+              .after(START_POLL_INTERVAL, "sweeper", () -> start(volumesEvery, orphansEvery));
+    }
     return this;
   }
 
   /** Sweeps the volumes now, because a node has joined or returned. */
   public void sweepSoon() {
-    timer.execute(guarded(this::sweepVolumes));
-  }
-
-  private void every(Duration period, Runnable sweep) {
-    var _ =
-        timer.scheduleWithFixedDelay(guarded(sweep), 0, period.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  /** An exception would cancel the schedule. */
-  private static Runnable guarded(Runnable sweep) {
-    return () -> {
-      try {
-        sweep.run();
-      } catch (RuntimeException failed) {
-        log.warn("sweep failed error={}", failed.toString());
-      }
-    };
-  }
-
-  private void sweepVolumes() {
-    cluster
-        .nodes()
-        .awaitAllSpoken(); // until then every record is in doubt, and would be read again
-
-    cluster.nodes().readScheduling();
-
-    skipper.run(this::kickPending);
-  }
-
-  /** True if no volume needs work. */
-  private boolean kickPending(List<Versioned<VolumeRecord>> volumes) {
-    boolean idle = true;
-    for (Versioned<VolumeRecord> volume : volumes) {
-      if (reconciler.needsWork(volume.value())) {
-        kick.accept(volume.key());
-        idle = false;
-      }
+    if (!closed && cluster.nodes().haveSpoken() && !sweepRequested.getAndSet(true)) {
+      var _ = cluster.platform().after(Duration.ZERO, "sweep-volumes", this::sweepVolumes);
     }
-    observer.accept(volumes.stream().map(Versioned::value).toList());
-    return idle;
+  }
+
+  private synchronized void sweepVolumes() {
+    sweepRequested.set(false);
+    cluster.nodes().readScheduling();
+    changes.forEach((key, record) -> record.ifPresent(it -> sweep(key, it)));
+    observer.accept(
+        closed ? List.of() : Lists.transform(cluster.volumes().cached().all(), Versioned::value));
+  }
+
+  private void sweep(String key, VolumeRecord record) {
+    boolean pending = reconciler.needsWork(record);
+    if (pending) {
+      kick.accept(key);
+    }
+    if (pending || awaitsTimeout(record)) {
+      changes.revisit(key);
+    }
+  }
+
+  /** A grace period can end, or a pool fill up, without any change being reported. */
+  private boolean awaitsTimeout(VolumeRecord record) {
+    return record.membership().inSyncCount() < record.membership().members().size()
+        || record.indexTerms().stream()
+            .anyMatch(node -> !cluster.nodes().isHeard(new NodeId(node)));
   }
 
   /** Their records would pile up under an autoscaler, and hold the feature level back. */
@@ -118,9 +115,9 @@ public final class Sweeper implements AutoCloseable {
   }
 
   private void sweepOrphans() {
-    cluster.nodes().awaitAllSpoken(); // before that nothing is deleted, and the next sweep is far
+
     for (NodeStatus node : cluster.nodes().all()) {
-      if (node.reachable() && !timer.isShutdown()) {
+      if (node.reachable() && !closed) {
         try {
           collector.collectOrphans(node.id());
         } catch (AgentException failed) {
@@ -132,6 +129,8 @@ public final class Sweeper implements AutoCloseable {
 
   @Override
   public void close() {
-    timer.shutdownNow();
+    closed = true;
+    periodic.close();
+    changes.close();
   }
 }

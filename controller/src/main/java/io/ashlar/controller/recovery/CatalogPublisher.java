@@ -2,7 +2,6 @@ package io.ashlar.controller.recovery;
 
 import io.ashlar.control.v1.CatalogEntry;
 import io.ashlar.controller.nodes.AgentException;
-import io.ashlar.controller.nodes.Fanout;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
@@ -67,7 +66,8 @@ public final class CatalogPublisher {
         due.add(node.id());
       }
     }
-    Fanout.toAll(due, node -> publish(node, all))
+    cluster
+        .toAll(due, node -> publish(node, all))
         .forEach((node, failure) -> failure.ifPresent(it -> failed(node, it)));
   }
 

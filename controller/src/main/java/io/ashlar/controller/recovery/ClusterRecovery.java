@@ -214,7 +214,7 @@ public final class ClusterRecovery {
             verdict.membership().orElseThrow(),
             evidence.copies(),
             cluster.clock().age().era(),
-            System.currentTimeMillis());
+            cluster.platform().epochMillis());
     if (cluster.volumes().create(VolumeKeys.ofName(record.spec().name()), record).isEmpty()) {
       return nameTaken();
     }

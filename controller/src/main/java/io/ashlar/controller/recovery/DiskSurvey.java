@@ -1,6 +1,5 @@
 package io.ashlar.controller.recovery;
 
-import io.ashlar.controller.nodes.Fanout;
 import io.ashlar.controller.nodes.NodeAgents.Testimony;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.Cluster;
@@ -28,7 +27,7 @@ record DiskSurvey(Set<NodeId> responding, List<Evidence> volumes) {
     Map<NodeId, Report> reports = new ConcurrentSkipListMap<>();
     List<NodeId> nodes =
         cluster.nodes().all().stream().filter(NodeStatus::reachable).map(NodeStatus::id).toList();
-    Fanout.toAll(
+    cluster.toAll(
         nodes,
         node ->
             reports.put(

@@ -1,14 +1,13 @@
 package io.ashlar.controller.store;
 
+import io.ashlar.controller.internal.ports.Periodic;
+import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.state.StoreAge;
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.ClusterStore.StoreException;
 import io.ashlar.controller.store.Records.Versioned;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,8 +25,7 @@ public final class StoreClock implements AutoCloseable {
   private static final Duration TICK = Duration.ofSeconds(10);
 
   private final Records<StoreAge> records;
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("store-clock").factory());
+  private volatile Optional<Periodic> timer = Optional.empty();
   private volatile StoreAge now;
 
   /** Blocks until the store has answered. */
@@ -38,7 +36,12 @@ public final class StoreClock implements AutoCloseable {
   }
 
   public StoreClock start() {
-    var _ = timer.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+    return start(Platform.SYSTEM);
+  }
+
+  public StoreClock start(Platform platform) {
+    timer = Optional.of(new Periodic(platform));
+    timer.get().every(TICK, "store-clock", this::tick);
     return this;
   }
 
@@ -94,6 +97,6 @@ public final class StoreClock implements AutoCloseable {
 
   @Override
   public void close() {
-    timer.shutdownNow();
+    timer.ifPresent(Periodic::close);
   }
 }

@@ -2,6 +2,7 @@ package io.ashlar.controller.telemetry;
 
 import com.google.common.base.Ascii;
 import io.ashlar.control.v1.ClusterEvent;
+import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
@@ -18,11 +19,17 @@ public final class EventLog implements Events.Sink {
 
   private final Deque<ClusterEvent> events = new ArrayDeque<>();
   private final Optional<Events.Sink> next;
+  private final Platform platform;
 
   /**
    * @param next also receives the events of volumes and nodes
    */
   public EventLog(Optional<Events.Sink> next) {
+    this(next, Platform.SYSTEM);
+  }
+
+  public EventLog(Optional<Events.Sink> next, Platform platform) {
+    this.platform = platform;
     this.next = next;
   }
 
@@ -42,7 +49,7 @@ public final class EventLog implements Events.Sink {
   public synchronized void add(ClusterEvent.Builder subject, Events.Notice notice) {
     events.addFirst(
         subject
-            .setEpochMillis(System.currentTimeMillis())
+            .setEpochMillis(platform.epochMillis())
             .setSeverity(notice.severity().name().toLowerCase(Locale.ROOT))
             .setReason(notice.reason())
             .setMessage(Ascii.truncate(notice.message(), MESSAGE_LENGTH_MAX, "..."))

@@ -4,6 +4,7 @@ import io.ashlar.control.v1.ApplyShareRequest;
 import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.control.v1.ShareReport;
 import io.ashlar.controller.internal.observe.ReplicaSurvey;
+import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.internal.space.SpaceAdmission;
 import io.ashlar.controller.nodes.AgentException;
@@ -119,7 +120,8 @@ final class CopyBench implements AutoCloseable {
             placement,
             Rng.of(new SplittableRandom(1)),
             new SpaceAdmission(
-                volumes, nodes, placement, (node, volume) -> sizes.of(node, volume), () -> now));
+                volumes, nodes, placement, (node, volume) -> sizes.of(node, volume), () -> now),
+            Platform.SYSTEM);
   }
 
   static NodeId node(int number) {

@@ -126,6 +126,7 @@ final class VolumeHealthTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // released
   void aScanIsSkippedOnlyWhileNothingChanges() {
     ScanSkipper skipper = new ScanSkipper(bench.cluster, () -> bench.now);
     AtomicInteger scans = new AtomicInteger();

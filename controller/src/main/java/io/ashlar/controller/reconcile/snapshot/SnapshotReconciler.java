@@ -152,7 +152,7 @@ public final class SnapshotReconciler {
                 wanted.name(),
                 wanted.hidden(),
                 wanted.group(),
-                System.currentTimeMillis()));
+                cluster.platform().epochMillis()));
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.ashlar.controller.reconcile.volume;
 
 import io.ashlar.controller.nodes.AgentException;
-import io.ashlar.controller.nodes.Fanout;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.reconcile.Cluster;
@@ -52,7 +51,7 @@ public final class CreationReconciler {
     }
     View born = MembershipRules.view(MembershipRules.created(record.membership()));
     Map<Member, Optional<AgentException>> outcomes =
-        Fanout.toAll(
+        cluster.toAll(
             record.membership().members(),
             member ->
                 cluster

@@ -1,7 +1,6 @@
 package io.ashlar.controller.reconcile.volume;
 
 import io.ashlar.controller.nodes.AgentException;
-import io.ashlar.controller.nodes.Fanout;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.ContentSource;
@@ -38,7 +37,7 @@ public final class DeletionReconciler {
     record.membership().coordinator().ifPresent(coordinator -> close(record, coordinator));
     record.replicas().forEach(member -> cluster.tombstones().add(record.id(), member));
     Map<Member, Optional<AgentException>> outcomes =
-        Fanout.toAll(
+        cluster.toAll(
             reachable(record),
             member ->
                 cluster

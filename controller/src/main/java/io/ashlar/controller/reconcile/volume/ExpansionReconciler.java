@@ -1,7 +1,6 @@
 package io.ashlar.controller.reconcile.volume;
 
 import io.ashlar.controller.nodes.AgentException;
-import io.ashlar.controller.nodes.Fanout;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.Operations.Expanding;
@@ -40,7 +39,7 @@ public final class ExpansionReconciler {
     List<Long> left = new ArrayList<>();
     StringBuilder problem = new StringBuilder();
     Map<Member, Optional<AgentException>> outcomes =
-        Fanout.toAll(
+        cluster.toAll(
             members,
             member ->
                 cluster.agents().resize(member.node(), record.id(), record.spec().sizeBytes()));

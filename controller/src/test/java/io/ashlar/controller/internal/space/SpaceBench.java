@@ -1,8 +1,13 @@
 package io.ashlar.controller.internal.space;
 
 import io.ashlar.control.v1.ListBlocksReply;
+import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents;
+import io.ashlar.controller.nodes.NodeAgents.Promise;
+import io.ashlar.controller.nodes.NodeAgents.Replica;
+import io.ashlar.controller.nodes.NodeAgents.Resync;
+import io.ashlar.controller.nodes.NodeAgents.Testimony;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.placement.Placement;
@@ -125,7 +130,8 @@ public final class SpaceBench implements AutoCloseable {
             new Agents(),
             placement,
             rng,
-            new SpaceAdmission(volumes, nodes, placement, sizes, () -> now));
+            new SpaceAdmission(volumes, nodes, placement, sizes, () -> now),
+            Platform.SYSTEM);
     reconciler = new VolumeReconciler(cluster, () -> now, Duration.ofDays(1), GRACE);
     watchdog = new CopyWatchdog(cluster, events(), () -> now);
   }

@@ -1,6 +1,7 @@
 package io.ashlar.controller;
 
 import io.ashlar.controller.failover.Fencer;
+import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.ReconcileLoop;
 import io.ashlar.controller.reconcile.Sweeper;
@@ -17,7 +18,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** One term of the leader: the loops that work on volumes, and what tells them where to look. */
-final class Leading implements AutoCloseable {
+final class LeaderTerm implements AutoCloseable {
   private static final Duration SWEEP_VOLUMES = Duration.ofSeconds(2);
   private static final Duration SWEEP_ORPHANS = Duration.ofSeconds(30);
 
@@ -26,25 +27,26 @@ final class Leading implements AutoCloseable {
   private final ReconcileLoop fences;
   private final Sweeper sweeper;
   private final Subscription watch;
-  private final Periodic periodic = new Periodic();
+  private final Periodic periodic;
   private final Consumer<List<VolumeRecord>> observer;
 
-  Leading(
+  LeaderTerm(
       Cluster cluster,
       VolumeReconciler reconciler,
       Fencer fencer,
-      Supervision supervision,
+      PeriodicTasks tasks,
       Consumer<List<VolumeRecord>> observer) {
     this.reconciler = reconciler;
     this.observer = observer;
-    this.volumes = new ReconcileLoop("volume", reconciler::step);
-    this.fences = new ReconcileLoop("fence", fencer::step);
+    this.periodic = new Periodic(cluster.platform());
+    this.volumes = new ReconcileLoop("volume", reconciler::step, cluster.platform());
+    this.fences = new ReconcileLoop("fence", fencer::step, cluster.platform());
     this.sweeper = new Sweeper(cluster, reconciler, this::kick, observer);
     // Calls at other controllers change records too. The first sweep sees earlier changes.
     CachedRecords<VolumeRecord> cached = cluster.volumes().cached();
     this.watch = cached.onChange(key -> cached.get(key).ifPresent(this::changed));
     sweeper.start(SWEEP_VOLUMES, SWEEP_ORPHANS);
-    supervision.lead(periodic);
+    tasks.lead(periodic);
   }
 
   private void changed(Versioned<VolumeRecord> volume) {

@@ -9,6 +9,7 @@ import io.ashlar.controller.health.PoolWarnings;
 import io.ashlar.controller.health.RolloutGate;
 import io.ashlar.controller.internal.observe.LossRecorder;
 import io.ashlar.controller.internal.observe.ReplicaSurvey;
+import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.internal.space.CopyWatchdog;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Orchestrator;
@@ -29,8 +30,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** Wires the periodic work that keeps a cluster running unattended. */
-final class Supervision {
+/** The schedule of the periodic reconcilers: those of every controller, and the leader's. */
+final class PeriodicTasks {
   private static final Duration TICK = Duration.ofSeconds(1);
 
   private final Cluster cluster;
@@ -46,16 +47,12 @@ final class Supervision {
   /** Empty if pods are never deleted. */
   private final Optional<NodeLossDetector> detector;
 
-  Supervision(
-      Cluster cluster,
-      Backend backend,
-      NodeStats stats,
-      ControllerConfig.Automation automation,
-      Clock clock) {
+  PeriodicTasks(
+      Cluster cluster, Backend backend, NodeStats stats, ControllerConfig.Automation automation) {
     this.cluster = cluster;
-    this.clock = clock;
+    this.clock = cluster.platform();
     orchestrator = backend.orchestrator();
-    eventLog = new EventLog(orchestrator.map(Orchestrator::events));
+    eventLog = new EventLog(orchestrator.map(Orchestrator::events), cluster.platform());
     events = new Events(Optional.of(eventLog));
     status = backend.showHealth(cluster.health());
     usage = () -> backend.showUsage(() -> stats.usageOf(cluster.volumes().cached().all()));
@@ -78,7 +75,8 @@ final class Supervision {
   /** The work of every controller. */
   void observe(Periodic periodic) {
     periodic.every(TICK, "node-records", cluster.nodes()::readScheduling);
-    ReconcileLoop surveys = new ReconcileLoop("replica-survey", new ReplicaSurvey(cluster)::step);
+    ReconcileLoop surveys =
+        new ReconcileLoop("replica-survey", new ReplicaSurvey(cluster)::step, cluster.platform());
     cluster.nodes().observations().onDue(node -> surveys.kick(node.value()));
     periodic.onClose(surveys::close);
     periodic.every(TICK, "rollout-gate", rollouts::step);
@@ -113,7 +111,7 @@ final class Supervision {
             volume -> orchestrator.map(it -> it.claims().stageSecrets(volume)).orElse(Map.of()),
             events,
             clock);
-    ReconcileLoop loop = new ReconcileLoop("share", shares::step);
+    ReconcileLoop loop = new ReconcileLoop("share", shares::step, cluster.platform());
     term.onClose(loop::close);
     term.every(TICK.dividedBy(2), "shares", () -> shares.active().forEach(loop::kick));
   }

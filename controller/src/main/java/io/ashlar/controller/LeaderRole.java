@@ -8,18 +8,18 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Works while this controller is the leader. Safe to call from any thread. */
-final class Leadership implements Candidate, Attention {
-  private static final Logger log = LoggerFactory.getLogger(Leadership.class);
+/** Starts a {@link LeaderTerm} when this controller is elected, and ends it again. Thread-safe. */
+final class LeaderRole implements Candidate, Attention {
+  private static final Logger log = LoggerFactory.getLogger(LeaderRole.class);
 
-  private final Supplier<Leading> begin;
-  private volatile Optional<Leading> term = Optional.empty();
+  private final Supplier<LeaderTerm> begin;
+  private volatile Optional<LeaderTerm> term = Optional.empty();
 
   /**
    * @param begin starts the work of one term; may fail when the store is away, and is tried again
    *     with the next election
    */
-  Leadership(Supplier<Leading> begin) {
+  LeaderRole(Supplier<LeaderTerm> begin) {
     this.begin = begin;
   }
 
@@ -31,9 +31,9 @@ final class Leadership implements Candidate, Attention {
 
   @Override
   public void deposed() {
-    Optional<Leading> ended = term;
+    Optional<LeaderTerm> ended = term;
     term = Optional.empty();
-    ended.ifPresent(Leading::close);
+    ended.ifPresent(LeaderTerm::close);
     log.info("not leading any more");
   }
 
@@ -52,10 +52,10 @@ final class Leadership implements Candidate, Attention {
   }
 
   Map<String, String> problems() {
-    return term.map(Leading::problems).orElse(Map.of());
+    return term.map(LeaderTerm::problems).orElse(Map.of());
   }
 
   void sweepSoon() {
-    term.ifPresent(Leading::sweepSoon);
+    term.ifPresent(LeaderTerm::sweepSoon);
   }
 }

@@ -1,0 +1,227 @@
+package io.ashlar.controller;
+
+import io.ashlar.controller.api.ClusterStatus;
+import io.ashlar.controller.backup.BackupContext;
+import io.ashlar.controller.backup.BackupLoops;
+import io.ashlar.controller.backup.Catalog;
+import io.ashlar.controller.csi.VolumeWaits;
+import io.ashlar.controller.csi.VolumeWork;
+import io.ashlar.controller.failover.Fencer;
+import io.ashlar.controller.http.ControllerMetrics;
+import io.ashlar.controller.internal.ports.Periodic;
+import io.ashlar.controller.internal.ports.Platform;
+import io.ashlar.controller.internal.space.ReplicaSizes;
+import io.ashlar.controller.internal.space.SpaceAdmission;
+import io.ashlar.controller.keys.WrappingKeys;
+import io.ashlar.controller.nodes.ClusterIdentity;
+import io.ashlar.controller.nodes.Controllers;
+import io.ashlar.controller.nodes.NodeAgents;
+import io.ashlar.controller.nodes.NodeChannels;
+import io.ashlar.controller.nodes.NodeDirectory;
+import io.ashlar.controller.nodes.NodesService;
+import io.ashlar.controller.nodes.VolumesService;
+import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.orchestrator.Orchestrator;
+import io.ashlar.controller.placement.Placement;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.VolumeReconciler;
+import io.ashlar.controller.state.ControllerRecord;
+import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.controller.store.StoreClock;
+import io.ashlar.controller.telemetry.NodeStats;
+import io.ashlar.controller.upgrade.FeatureGate;
+import io.ashlar.controller.upgrade.FeatureNegotiation;
+import io.ashlar.model.FeatureLevel;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * A controller without its sockets: records, services and reconcilers, wired to ports. {@link
+ * Controller} runs it in production, and the cluster simulator on virtual time.
+ */
+final class ControlPlane {
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  /** How the controller reaches the nodes. */
+  record NodeLinks(NodeAgents agents, NodeChannels channels) {}
+
+  final Cluster cluster;
+  final NodeChannels channels;
+  final ControllerMetrics metrics;
+  final NodeStats stats;
+  final PeriodicTasks tasks;
+  final LeaderRole leader;
+  final WrappingKeys keys;
+  final VolumeWork work;
+  final BackupContext backups;
+  final BackupLoops backupLoops;
+  final NodesService nodesService;
+  final VolumesService volumesService;
+
+  /** Where nodes find all controllers; empty if there is only this one. */
+  final Supplier<List<String>> controllers;
+
+  private final ControllerConfig config;
+  private final Platform platform;
+  private final Parts parts;
+  private final FeatureGate features;
+  private final Metadata metadata;
+  private final FeatureNegotiation negotiation;
+
+  /**
+   * Starts the background work.
+   *
+   * @param parts receives what has to be closed, also if the start fails
+   */
+  ControlPlane(
+      ControllerConfig config,
+      Backend backend,
+      Platform platform,
+      Function<NodeDirectory, NodeLinks> connect,
+      Parts parts) {
+    this.config = config;
+    this.platform = platform;
+    this.parts = parts;
+    ClusterStore store = backend.store();
+    features = new FeatureGate(store);
+    StoreClock storeClock = parts.add(new StoreClock(store)).start(platform);
+    metadata = parts.add(new Metadata(store, storeClock, features::reached));
+    metadata.loadCaches(platform);
+    NodeDirectory nodes =
+        new NodeDirectory(
+            metadata.nodes,
+            platform,
+            config.times().nodeSilence(),
+            config.times().replaceGrace(),
+            backend.orchestrator().map(Orchestrator::machines));
+    NodeLinks links = connect.apply(nodes);
+    channels = links.channels();
+    cluster = cluster(storeClock, nodes, links.agents());
+    metrics = metrics();
+    stats = new NodeStats(channels);
+    negotiation =
+        new FeatureNegotiation(
+            features,
+            metadata.nodes,
+            metadata.controllers,
+            config.backend().self(),
+            config.automation().maxFeatureLevel());
+    tasks = new PeriodicTasks(cluster, backend, stats, config.automation());
+    startObserving();
+    controllers = startPresence();
+    nodesService = nodesService(store);
+    leader = leaderRole();
+    parts.add(backend.election().stand(leader));
+    keys = parts.add(new IntegrationTasks(config, backend, cluster, leader::leads)).keys();
+    volumesService = new VolumesService(metadata.volumes, nodes, storeClock, keys.cluster());
+    work =
+        new VolumeWork(
+            cluster,
+            leader,
+            parts.add(new VolumeWaits(metadata.volumes)),
+            backend.claims(),
+            config.times().callWait(),
+            config.keyFile(),
+            keys);
+    backups =
+        new BackupContext(
+            work,
+            parts.add(new Catalog(store, features::reached)),
+            channels,
+            backend.backupEnvironment(),
+            new Events(Optional.of(tasks.eventLog())));
+    backupLoops = startBackups();
+  }
+
+  private Cluster cluster(StoreClock storeClock, NodeDirectory nodes, NodeAgents agents) {
+    Placement placement = new Placement(config.space());
+    SpaceAdmission space =
+        new SpaceAdmission(
+            metadata.volumes, nodes, placement, ReplicaSizes.observedBy(nodes), platform);
+    return new Cluster(
+        metadata.volumes,
+        metadata.graves,
+        storeClock,
+        nodes,
+        agents,
+        placement,
+        platform.rng(),
+        space,
+        platform);
+  }
+
+  private ControllerMetrics metrics() {
+    ControllerMetrics all = new ControllerMetrics(cluster.nodes());
+    all.showMetadata(features::level, () -> metadata.unreadable().size());
+    all.showSpace(cluster.space().view());
+    return all;
+  }
+
+  private void startObserving() {
+    Periodic periodic = parts.add(new Periodic(platform));
+    periodic.every(TICK, "caches", metadata::reloadStaleCaches);
+    periodic.every(TICK.multipliedBy(2), "feature-level", negotiation::step);
+    tasks.observe(periodic);
+  }
+
+  private Supplier<List<String>> startPresence() {
+    Optional<String> name = config.backend().self();
+    if (name.isEmpty()) {
+      return List::of;
+    }
+    ControllerRecord self = new ControllerRecord(name.get(), config.controlListen().toString(), 1);
+    return parts.add(new Controllers(metadata.controllers, self, platform)).start(platform)
+        ::addresses;
+  }
+
+  private NodesService nodesService(ClusterStore store) {
+    return new NodesService(
+        cluster.nodes(),
+        cluster.clock(),
+        new ClusterIdentity(store, platform.rng()::nextLong),
+        controllers,
+        Optional.of(features),
+        tasks.rollouts()::notReadyReason,
+        key -> metadata.volumes.cached().get(key).map(Versioned::value));
+  }
+
+  private LeaderRole leaderRole() {
+    VolumeReconciler reconciler =
+        new VolumeReconciler(
+            cluster, platform, config.times().repairDelay(), config.times().replaceGrace());
+    Fencer fencer = new Fencer(cluster, platform, metrics);
+    LeaderRole role =
+        new LeaderRole(
+            () -> new LeaderTerm(cluster, reconciler, fencer, tasks, metrics::showVolumes));
+    metrics.showLeadership(role::leads);
+    cluster.nodes().onReturn(_ -> role.sweepSoon());
+    return role;
+  }
+
+  private BackupLoops startBackups() {
+    BackupLoops loops = parts.add(new BackupLoops(backups, leader::leads));
+    Periodic periodic = parts.add(new Periodic(platform));
+    periodic.every(
+        TICK,
+        "backup-caches",
+        () -> backups.catalog().refresh(platform, cluster.clock().age().era()));
+    periodic.every(TICK, "backups", loops::scan);
+    periodic.every(TICK.multipliedBy(30), "backup-metrics", loops::refreshMetrics);
+    return loops;
+  }
+
+  ClusterStatus status() {
+    return new ClusterStatus(
+        Controller.version(),
+        features.level(),
+        FeatureLevel.SUPPORTED,
+        negotiation.waitingFor(),
+        metadata.unreadable().stream()
+            .map(record -> new ClusterStatus.Unreadable(record.name(), record.reason()))
+            .toList());
+  }
+}
