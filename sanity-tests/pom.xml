@@ -31,6 +31,7 @@
       <groupId>io.ashlar</groupId>
       <artifactId>replication</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
