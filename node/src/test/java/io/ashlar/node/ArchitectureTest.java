@@ -1,7 +1,11 @@
 package io.ashlar.node;
 
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -14,6 +18,11 @@ final class ArchitectureTest {
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.ashlar.node");
 
+  private static final DescribedPredicate<JavaClass> DEPRECATED =
+      DescribedPredicate.describe(
+          "are deprecated node classes",
+          it -> it.getName().startsWith("io.ashlar.node.") && it.isAnnotatedWith(Deprecated.class));
+
   private static void neverKnows(String inside, String... outside) {
     noClasses()
         .that()
@@ -21,6 +30,29 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(outside)
+        .check(CLASSES);
+  }
+
+  /** Released signatures tie the deprecated delegates to their packages. */
+  @Test
+  void packagesAreFreeOfCycles() {
+    // Once for single packages, and once with subpackages counted as their parent.
+    for (String packages : new String[] {"io.ashlar.(**)", "io.ashlar.node.(*).."}) {
+      slices()
+          .matching(packages)
+          .should()
+          .beFreeOfCycles()
+          .ignoreDependency(DEPRECATED, alwaysTrue())
+          .check(CLASSES);
+    }
+  }
+
+  @Test
+  void productionCodeUsesNoDeprecatedDelegate() {
+    noClasses()
+        .that(DescribedPredicate.not(DEPRECATED))
+        .should()
+        .dependOnClassesThat(DEPRECATED)
         .check(CLASSES);
   }
 
@@ -40,6 +72,7 @@ final class ArchitectureTest {
         "io.ashlar.control..",
         "io.ashlar.csi..",
         "io.ashlar.node.agent..",
+        "io.ashlar.node.internal.rpc..",
         "io.ashlar.node.attach..",
         "io.ashlar.node.csi..",
         "io.ashlar.node.http..",
@@ -72,6 +105,7 @@ final class ArchitectureTest {
         "io.ashlar.net..",
         "io.ashlar.wire..",
         "io.ashlar.node.agent..",
+        "io.ashlar.node.internal.rpc..",
         "io.ashlar.node.frontend..");
   }
 
@@ -103,6 +137,7 @@ final class ArchitectureTest {
         "io.ashlar.wire..",
         "io.ashlar.control..",
         "io.ashlar.node.agent..",
+        "io.ashlar.node.internal.rpc..",
         "io.ashlar.node.attach..",
         "io.ashlar.node.csi..",
         "io.ashlar.node.frontend..");

@@ -3,7 +3,6 @@ package io.ashlar.node.agent;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.control.MembershipMapping;
-import io.ashlar.model.Blocks;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.IoLimits;
@@ -14,15 +13,7 @@ import java.util.Optional;
 
 /** control/v1 messages as values and back, the node's side of it. */
 final class ControlMapping {
-  /** Block addresses have 40 bits. */
-  private static final long SIZE_BYTES_MAX = (1L << 40) * Blocks.BLOCK_BYTES;
-
   private ControlMapping() {}
-
-  static long size(long bytes) {
-    require(bytes > 0 && bytes <= SIZE_BYTES_MAX, "a volume of %s bytes", bytes);
-    return bytes;
-  }
 
   static VolumeView view(io.ashlar.control.v1.VolumeView message) {
     return new VolumeView(

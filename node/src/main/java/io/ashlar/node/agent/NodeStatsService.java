@@ -3,34 +3,26 @@ package io.ashlar.node.agent;
 import io.ashlar.control.v1.NodeStatsGrpc;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.control.v1.NodeStatsRequest;
-import io.ashlar.control.v1.ReplicaUsage;
-import io.ashlar.model.Blocks;
-import io.ashlar.model.VolumeId;
 import io.ashlar.node.admin.DisksService;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.frontend.FrontEndChoice;
 import io.ashlar.node.http.NodeMetrics;
+import io.ashlar.node.internal.rpc.StatsService;
 import io.ashlar.node.loop.PerLoop;
-import io.ashlar.runtime.VolumeCoordinator;
-import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.pool.DiskPool;
 import io.grpc.stub.StreamObserver;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Reports this node's disks, space usage, I/O counters and resyncs when an operator asks. */
+/**
+ * Reports this node's disks, space usage, I/O counters and resyncs when an operator asks.
+ *
+ * @deprecated the daemon serves this with an internal class
+ */
+@Deprecated
 public final class NodeStatsService extends NodeStatsGrpc.NodeStatsImplBase {
-  private final Executor loop;
-  private final DiskPool pool;
-  private final DisksService disks;
-  private final PerLoop<Coordinators> coordinators;
-  private final NodeMetrics metrics;
-  private final LongSupplier nanos;
-  private final Supplier<FrontEndChoice> frontEnd;
-  private final Consumer<NodeStatsReply.Builder> otherReports;
+  private final StatsService service;
 
   public NodeStatsService(
       Executor loop,
@@ -40,75 +32,12 @@ public final class NodeStatsService extends NodeStatsGrpc.NodeStatsImplBase {
       NodeMetrics metrics,
       LongSupplier nanos,
       Supplier<FrontEndChoice> frontEnd) {
-    this(loop, pool, disks, coordinators, metrics, nanos, frontEnd, _ -> {});
-  }
-
-  /**
-   * @param otherReports adds to each reply; may block
-   */
-  public NodeStatsService(
-      Executor loop,
-      DiskPool pool,
-      DisksService disks,
-      PerLoop<Coordinators> coordinators,
-      NodeMetrics metrics,
-      LongSupplier nanos,
-      Supplier<FrontEndChoice> frontEnd,
-      Consumer<NodeStatsReply.Builder> otherReports) {
-    this.otherReports = otherReports;
-    this.loop = loop;
-    this.pool = pool;
-    this.disks = disks;
-    this.coordinators = coordinators;
-    this.metrics = metrics;
-    this.nanos = nanos;
-    this.frontEnd = frontEnd;
+    this.service =
+        new StatsService(loop, pool, disks, coordinators, metrics, nanos, frontEnd, _ -> {});
   }
 
   @Override
   public void get(NodeStatsRequest request, StreamObserver<NodeStatsReply> observer) {
-    try {
-      NodeStatsReply.Builder reply = CompletableFuture.supplyAsync(this::sample, loop).join();
-      Coordinators.visitAll(
-              coordinators,
-              each -> each.machine().view().ifPresent(view -> add(view.volume(), each, reply)))
-          .join();
-      otherReports.accept(reply);
-      FrontEndChoice choice = frontEnd.get();
-      reply
-          .setFrontEnd(choice.usable() ? choice.kind().toString() : "none")
-          .setFrontEndWarning(choice.warning());
-      observer.onNext(reply.addAllDisks(disks.all()).build());
-      observer.onCompleted();
-    } catch (InterruptedException stopping) {
-      Thread.currentThread().interrupt();
-      observer.onError(stopping);
-    }
-  }
-
-  /** Loop thread only. */
-  private NodeStatsReply.Builder sample() {
-    NodeStatsReply.Builder reply = NodeStatsReply.newBuilder().setSampledNanos(nanos.getAsLong());
-    for (ReplicaStore replica : pool.replicas()) {
-      reply.putReplicas(
-          replica.meta().volume().value(),
-          ReplicaUsage.newBuilder()
-              .setUsedBytes(replica.mappedBlocks() * Blocks.BLOCK_BYTES)
-              .setStoredBytes(replica.storedBytes())
-              .setSnapshotBytes(replica.snapshotBlocks() * Blocks.BLOCK_BYTES)
-              .build());
-    }
-
-    return reply;
-  }
-
-  private void add(VolumeId volume, VolumeCoordinator coordinator, NodeStatsReply.Builder reply) {
-    reply.putIo(volume.value(), metrics.volume(volume).totals());
-    coordinator
-        .machine()
-        .progress()
-        .ifPresent(
-            at ->
-                reply.putResyncs(volume.value(), NodeAgentService.progress(at, nanos.getAsLong())));
+    service.get(request, observer);
   }
 }

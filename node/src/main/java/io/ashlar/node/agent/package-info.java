@@ -1,2 +1,2 @@
-/** The conversation with the controller, both ways: control/v1 as client and as server. */
+/** The node as a client of the controllers: enrolment, heartbeats and volume records. */
 package io.ashlar.node.agent;

@@ -1,4 +1,4 @@
-package io.ashlar.node.agent;
+package io.ashlar.node.internal.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +12,7 @@ import io.ashlar.model.Version;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.SmallNode;
+import io.ashlar.node.loop.PerLoop;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.sys.BootClock;
 import io.grpc.stub.StreamObserver;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a controller hears of a node's copies. */
-final class NodeAgentServiceTest {
+final class AgentServiceTest {
   private static final VolumeId SOURCE = new VolumeId("source");
   private static final VolumeId CLONE = new VolumeId("clone");
   private static final Snapshot SNAPSHOT = new Snapshot(1, Version.of(1, 1));
@@ -36,15 +37,19 @@ final class NodeAgentServiceTest {
   @TempDir Path folder;
   private SmallNode node;
   private ReplicaHost replicas;
-  private NodeAgentService agent;
+  private AgentService agent;
 
   @BeforeEach
   void start() throws Exception {
     node = new SmallNode(folder, (transport, loop) -> null);
     replicas = node.replicas();
     agent =
-        new NodeAgentService(
-            Runnable::run, replicas, node.coordinators(), (volume, size) -> {}, BootClock::nanos);
+        new AgentService(
+            Runnable::run,
+            replicas,
+            PerLoop.single(node.coordinators()),
+            (volume, size) -> {},
+            BootClock::nanos);
   }
 
   @AfterEach

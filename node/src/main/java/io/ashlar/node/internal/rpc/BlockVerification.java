@@ -1,4 +1,4 @@
-package io.ashlar.node.agent;
+package io.ashlar.node.internal.rpc;
 
 import io.ashlar.block.BlockKind;
 import io.ashlar.model.Address;

@@ -1,4 +1,4 @@
-package io.ashlar.node.agent;
+package io.ashlar.node.internal.rpc;
 
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.control.v1.ListReplicasReply;

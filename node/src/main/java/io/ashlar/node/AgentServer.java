@@ -1,0 +1,92 @@
+package io.ashlar.node;
+
+import io.ashlar.csi.server.CallInterceptor;
+import io.ashlar.csi.server.CallObserver;
+import io.ashlar.net.DataLoop;
+import io.ashlar.node.admin.DisksService;
+import io.ashlar.node.attach.Coordinators;
+import io.ashlar.node.attach.internal.PowerLossService;
+import io.ashlar.node.backup.BackupAgentService;
+import io.ashlar.node.backup.DataMover;
+import io.ashlar.node.csi.StatusMapper;
+import io.ashlar.node.http.NodeMetrics;
+import io.ashlar.node.internal.rpc.AgentService;
+import io.ashlar.node.internal.rpc.StatsService;
+import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.recovery.CatalogService;
+import io.ashlar.node.share.ShareAgentService;
+import io.ashlar.runtime.ReplicaHost;
+import io.grpc.Server;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** The gRPC server for the controllers' requests. */
+final class AgentServer implements AutoCloseable {
+  final AgentService service;
+  private final EventLoopGroup eventLoops =
+      new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+  private final CatalogService catalog;
+  private final BackupAgentService backups;
+  private final Server server;
+
+  AgentServer(
+      NodeResources node,
+      ClusterConnections cluster,
+      Engine engine,
+      VolumeDevices devices,
+      MountServices mounts,
+      DisksService disks,
+      NodeMetrics metrics)
+      throws IOException {
+    DataLoop loop = node.storeLoop;
+    ReplicaHost replicas = engine.replicas;
+    PerLoop<Coordinators> coordinators = engine.coordinators;
+    this.catalog = new CatalogService(engine.disks, loop);
+    this.backups =
+        new BackupAgentService(
+            new DataMover(loop, replicas, coordinators, cluster.controller, devices.keySources));
+    this.service =
+        new AgentService(
+            loop, replicas, coordinators, devices.attachments::resized, node.clock::nanos);
+    PowerLossService powerLoss =
+        new PowerLossService(loop, replicas, coordinators, devices.attachments::has);
+    StatsService stats =
+        new StatsService(
+            loop,
+            engine.disks.pool(),
+            disks,
+            coordinators,
+            metrics,
+            node.clock::nanos,
+            devices.frontEnds::choice,
+            powerLoss::addReport);
+    this.server =
+        cluster
+            .setup
+            .agentServer(eventLoops, cluster.tls)
+            // Adding a disk can erase any device, so it needs an authenticated controller.
+            .addServices(cluster.tls.isPresent() ? List.of(disks.bindService()) : List.of())
+            .addService(catalog)
+            .addService(stats)
+            .addService(powerLoss)
+            .intercept(new CallInterceptor(new StatusMapper(), CallObserver.NONE))
+            .addService(mounts.local.pageCacheService())
+            .addService(new ShareAgentService(mounts.shares))
+            .addService(backups)
+            .addService(service)
+            .build()
+            .start();
+  }
+
+  @Override
+  public void close() {
+    server.shutdownNow();
+    backups.close();
+    catalog.close();
+    var _ = eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+  }
+}

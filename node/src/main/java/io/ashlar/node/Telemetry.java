@@ -1,0 +1,42 @@
+package io.ashlar.node;
+
+import io.ashlar.http.VolumeLabels;
+import io.ashlar.node.agent.NodeStatus;
+import io.ashlar.node.agent.VolumeClaims;
+import io.ashlar.node.agent.VolumeProblems;
+import io.ashlar.node.http.NodeMetrics;
+import io.ashlar.node.internal.rpc.AgentService;
+
+/** The state that heartbeats, metrics and readiness report. */
+final class Telemetry {
+  final NodeMetrics metrics = new NodeMetrics();
+  final EngineSampler sampler;
+  final VolumeProblems problems;
+  final NodeStatus status;
+  final VolumeClaims claims;
+  private final NodeResources node;
+
+  Telemetry(NodeResources node) {
+    this.node = node;
+    this.sampler = new EngineSampler(node.storeLoop, metrics);
+    this.problems = new VolumeProblems(node.clock);
+    this.status = new NodeStatus(node.level, problems);
+    this.claims = new VolumeClaims(metrics::volumeIds, node.clock);
+  }
+
+  /** From here on, heartbeats carry the pool's space and the inventory version. Blocks. */
+  void sampleOnce(Engine engine, AgentService agent) throws InterruptedException {
+    node.onStoreLoop(() -> sampler.samplePool(engine.disks));
+    node.onStoreLoop(agent::sampleInventory);
+    status.announceInventory(agent::inventoryVersion);
+  }
+
+  void startSampling(Engine engine, AgentService agent) {
+    sampler.start(engine.disks, engine.replicas, engine.coordinators, agent::sampleInventory);
+    metrics.node(node.level::current);
+  }
+
+  String scrape() {
+    return VolumeLabels.add(metrics.scrape(), claims::of);
+  }
+}

@@ -1,0 +1,105 @@
+package io.ashlar.node.internal.rpc;
+
+import static io.ashlar.node.internal.rpc.Calls.onLoop;
+import static io.ashlar.node.internal.rpc.Calls.respond;
+
+import io.ashlar.control.v1.ListBlocksReply;
+import io.ashlar.control.v1.ListBlocksRequest;
+import io.ashlar.control.v1.VerifyBlocksReply;
+import io.ashlar.control.v1.VerifyBlocksRequest;
+import io.ashlar.model.Snapshot;
+import io.ashlar.model.VolumeId;
+import io.ashlar.runtime.ReplicaHost;
+import io.ashlar.runtime.SnapshotBlocks;
+import io.ashlar.store.ReplicaStore;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** Lists and verifies the blocks of a complete local replica, on the store loop. */
+final class BlockRequests {
+  private final Executor loop;
+  private final ReplicaHost replicas;
+
+  BlockRequests(Executor loop, ReplicaHost replicas) {
+    this.loop = loop;
+    this.replicas = replicas;
+  }
+
+  void verifyBlocks(VerifyBlocksRequest request, StreamObserver<VerifyBlocksReply> observer) {
+    Consumer<Optional<Set<Long>>> done =
+        corrupt ->
+            corrupt.ifPresentOrElse(
+                blocks ->
+                    respond(
+                        observer,
+                        VerifyBlocksReply.newBuilder().addAllCorruptBlocks(blocks).build()),
+                () ->
+                    observer.onError(
+                        Status.FAILED_PRECONDITION
+                            .withDescription("no complete replica is readable here")
+                            .asException()));
+    onLoop(
+        loop,
+        observer,
+        () ->
+            trustedStore(request.getVolumeId())
+                .ifPresentOrElse(
+                    store -> new BlockVerification(store, request.getBlocksList(), done).run(),
+                    () -> done.accept(Optional.empty())));
+  }
+
+  void listBlocks(ListBlocksRequest request, StreamObserver<ListBlocksReply> observer) {
+    onLoop(
+        loop,
+        observer,
+        () -> {
+          Optional<ReplicaStore> store = trustedStore(request.getVolumeId());
+          Optional<Snapshot> base =
+              store.flatMap(
+                  its ->
+                      its.snapshots().stream()
+                          .filter(each -> each.number() == request.getBaseSnapshot())
+                          .findFirst());
+          if (store.isEmpty() || (request.getBaseSnapshot() != 0 && base.isEmpty())) {
+            listed(observer, Optional.empty());
+          } else {
+            SnapshotBlocks.list(
+                store.get(),
+                request.getSnapshot(),
+                base,
+                request.getFromBlock(),
+                page -> listed(observer, page));
+          }
+        });
+  }
+
+  private static void listed(
+      StreamObserver<ListBlocksReply> observer, Optional<SnapshotBlocks.Page> page) {
+    if (page.isEmpty()) {
+      observer.onError(
+          Status.FAILED_PRECONDITION
+              .withDescription("no whole copy with these snapshots is here")
+              .asRuntimeException());
+      return;
+    }
+    ListBlocksReply.Builder reply = ListBlocksReply.newBuilder();
+    for (SnapshotBlocks.Range range : page.get().ranges()) {
+      reply.addRangesBuilder().setFirstBlock(range.first()).setBlocks(range.count());
+    }
+    if (page.get().nextBlock() >= 0) {
+      reply.setNextBlock(page.get().nextBlock());
+    }
+    respond(observer, reply.build());
+  }
+
+  private Optional<ReplicaStore> trustedStore(String volume) {
+    return replicas
+        .replica(new VolumeId(volume))
+        .filter(machine -> machine.clean() && machine.whole())
+        .flatMap(machine -> replicas.store(machine.meta().volume()));
+  }
+}
