@@ -123,7 +123,7 @@ public final class Placement {
         : Optional.of(
             "the replica needs %s, but the pool has %s free after copies under way, and keeps %s for running volumes"
                 .formatted(
-                    ByteText.of(bytes),
+                    ByteText.of(Math.max(1, bytes)),
                     ByteText.of(pool.freeBytes()),
                     ByteText.of(space.marginBytes(pool))));
   }

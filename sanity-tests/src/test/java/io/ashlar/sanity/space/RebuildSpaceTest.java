@@ -76,8 +76,7 @@ final class RebuildSpaceTest {
     long mib = (long) ((usable / REPLICAS_PER_NODE - CREDIT_BYTES) / 0.95) / MIB;
     cluster.exec("node1", "sh", "-c", "head -c %d /dev/urandom >%s".formatted(mib * MIB, data));
     for (int index = 0; index < VOLUMES; index++) {
-      CsiVolume volume =
-          CsiVolume.createOn(cluster, "v" + index, 2 * mib * MIB, "node" + (1 + index % 3));
+      CsiVolume volume = CsiVolume.create(cluster, "v" + index, 2 * mib * MIB, 1, CsiVolume.BLOCK);
       String node = "node" + (1 + index % 2);
       volume.attach(node);
       volume.mount(node);
@@ -91,7 +90,7 @@ final class RebuildSpaceTest {
     double before = freeShare("node1");
     cluster.exec("node1", "sh", "-c", "head -c 300M /dev/urandom >" + image);
     assertThatThrownBy(() -> cluster.cli(top, "volume", "import", "image", image.toString()))
-        .hasMessageContaining("not enough space");
+        .hasMessageContaining("for running volumes");
     while (freeShare("node1") < before - 0.01) {
       Thread.sleep(500);
     }
@@ -112,6 +111,7 @@ final class RebuildSpaceTest {
   }
 
   private JsonNode awaitStatus(Predicate<JsonNode> wanted) throws Exception {
+    JsonNode last = null;
     while (true) {
       String socket = cluster.apiSocket().toString();
       String text =
@@ -122,6 +122,10 @@ final class RebuildSpaceTest {
               "curl -sf --unix-socket \"$0\" http://ashlar/api/v1/status || echo {}",
               socket);
       JsonNode status = new ObjectMapper().readTree(text);
+      if (last == null || !status.path("findings").equals(last.path("findings"))) {
+        System.out.println(status.path("volumes") + " " + status.findValuesAsText("message"));
+      }
+      last = status;
       if (wanted.test(status)) {
         return status;
       }
