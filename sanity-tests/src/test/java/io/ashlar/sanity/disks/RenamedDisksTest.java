@@ -43,9 +43,9 @@ final class RenamedDisksTest {
 
   @Test
   void disksAreFoundByIdAndAMissingOneIsReported() throws Exception {
-    cluster = DevCluster.up(TOP, work.resolve("c"), 1, "--disk-size", "800M");
-    disk("add", path("one").toString(), "--size=800M");
-    disk("add", path("two").toString(), "--size=800M");
+    cluster = DevCluster.up(TOP, work.resolve("c"), 1, "--disk-size", "1300M");
+    disk("add", path("one").toString(), "--size=1300M");
+    disk("add", path("two").toString(), "--size=1300M");
     volume = CsiVolume.create(cluster, "data", SHARDS * (4L << 30), 0, CsiVolume.BLOCK, Map.of());
     volume.attach(NODE);
     io("write");
@@ -59,7 +59,7 @@ final class RenamedDisksTest {
 
     // New names, and strangers under the old ones.
     reboot(
-        "mv disk a; mv one b; mv two c; truncate -s 800M disk one two; mkfs.ext4 -qF two;"
+        "mv disk a; mv one b; mv two c; truncate -s 1300M disk one two; mkfs.ext4 -qF two;"
             + " touch -d @0 disk one two");
     assertThat(at("b").path("id").asText()).isEqualTo(lost);
     io("read");
