@@ -4,7 +4,7 @@ import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.admission.ReplicaLocations;
 import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.backup.StandaloneEnvironment;
-import io.ashlar.controller.csi.ClaimLabels;
+import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.keys.ClusterKeyStore;
 import io.ashlar.controller.kubernetes.PodPlacement;
 import io.ashlar.controller.nodes.Trust;
@@ -27,7 +27,7 @@ interface Backend extends AutoCloseable {
 
   LeaderElection election();
 
-  ClaimLabels claims();
+  ClaimSource claims();
 
   /** None where daemons talk in plain text. */
   Optional<Trust> trust();

@@ -4,12 +4,12 @@ import io.ashlar.controller.api.ClusterStatus;
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.BackupLoops;
 import io.ashlar.controller.backup.Catalog;
-import io.ashlar.controller.csi.VolumeWaits;
-import io.ashlar.controller.csi.VolumeWork;
 import io.ashlar.controller.failover.Fencer;
 import io.ashlar.controller.http.ControllerMetrics;
 import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.internal.ports.Platform;
+import io.ashlar.controller.internal.request.VolumeWatch;
+import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.internal.space.SpaceAdmission;
 import io.ashlar.controller.keys.WrappingKeys;
@@ -56,7 +56,10 @@ final class ControlPlane {
   final PeriodicTasks tasks;
   final LeaderRole leader;
   final WrappingKeys keys;
-  final VolumeWork work;
+
+  /** Volumes, snapshots and attachments. Their calls take {@code services.deadline()}. */
+  final Services services;
+
   final BackupContext backups;
   final BackupLoops backupLoops;
   final NodesService nodesService;
@@ -118,18 +121,18 @@ final class ControlPlane {
     parts.add(backend.election().stand(leader));
     keys = parts.add(new IntegrationTasks(config, backend, cluster, leader::leads)).keys();
     volumesService = new VolumesService(metadata.volumes, nodes, storeClock, keys.cluster());
-    work =
-        new VolumeWork(
-            cluster,
-            leader,
-            parts.add(new VolumeWaits(metadata.volumes)),
-            backend.claims(),
-            config.times().callWait(),
-            config.keyFile(),
-            keys);
+    services =
+        Services.create(
+            new Services.Ports(
+                cluster,
+                leader,
+                parts.add(new VolumeWatch(metadata.volumes)),
+                backend.claims(),
+                keys),
+            config.times().callWait());
     backups =
         new BackupContext(
-            work,
+            services,
             parts.add(new Catalog(store, features::reached)),
             channels,
             backend.backupEnvironment(),

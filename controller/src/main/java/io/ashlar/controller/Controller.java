@@ -134,9 +134,9 @@ public final class Controller implements AutoCloseable {
     List<BindableService> services =
         List.of(
             new IdentityService(version(), ready::get),
-            new ControllerService(plane.work, Optional.of(new CsiBackups(plane.backups))),
-            new GroupControllerService(plane.work),
-            new SnapshotMetadataService(plane.work));
+            new ControllerService(plane.services, Optional.of(new CsiBackups(plane.backups))),
+            new GroupControllerService(plane.services),
+            new SnapshotMetadataService(plane.services.snapshots()));
     parts
         .add(
             new CsiServer(
@@ -156,7 +156,7 @@ public final class Controller implements AutoCloseable {
     Files.createDirectories(config.api().socket().getParent());
     ApiContext context =
         new ApiContext(
-            plane.work.waiting(API_WAIT),
+            plane.services.waiting(API_WAIT),
             trust,
             plane::status,
             plane.channels,

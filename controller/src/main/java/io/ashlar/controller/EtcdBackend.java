@@ -1,7 +1,7 @@
 package io.ashlar.controller;
 
 import io.ashlar.controller.ControllerConfig.BackendConfig;
-import io.ashlar.controller.csi.ClaimLabels;
+import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.LeaderElection;
@@ -37,8 +37,8 @@ final class EtcdBackend implements Backend {
   }
 
   @Override
-  public ClaimLabels claims() {
-    return ClaimLabels.NONE;
+  public ClaimSource claims() {
+    return ClaimSource.NONE;
   }
 
   @Override

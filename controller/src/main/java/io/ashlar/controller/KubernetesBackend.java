@@ -4,7 +4,7 @@ import io.ashlar.controller.ControllerConfig.BackendConfig;
 import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.admission.ReplicaLocations;
 import io.ashlar.controller.backup.BackupEnvironment;
-import io.ashlar.controller.csi.ClaimLabels;
+import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.keys.ClusterKeyStore;
 import io.ashlar.controller.kubernetes.AuthoritySecret;
 import io.ashlar.controller.kubernetes.ClusterKeySecret;
@@ -78,7 +78,7 @@ final class KubernetesBackend implements Backend {
   }
 
   @Override
-  public ClaimLabels claims() {
+  public ClaimSource claims() {
     return new PersistentVolumeClaims(client);
   }
 

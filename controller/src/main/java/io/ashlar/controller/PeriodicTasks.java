@@ -1,6 +1,5 @@
 package io.ashlar.controller;
 
-import io.ashlar.controller.csi.LabelSync;
 import io.ashlar.controller.failover.DeadMountRestarts;
 import io.ashlar.controller.failover.NodeLossDetector;
 import io.ashlar.controller.failover.PodFailover;
@@ -11,6 +10,7 @@ import io.ashlar.controller.internal.observe.LossRecorder;
 import io.ashlar.controller.internal.observe.ReplicaSurvey;
 import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.internal.space.CopyWatchdog;
+import io.ashlar.controller.internal.volume.ClaimLabelSync;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.reconcile.Cluster;
@@ -120,7 +120,7 @@ final class PeriodicTasks {
     term.every(
         TICK.multipliedBy(2),
         "label-sync",
-        new LabelSync(cluster, ports.claims(), events, clock)::step);
+        new ClaimLabelSync(cluster, ports.claims(), events, clock)::step);
     // Also when it is turned off, to lift the quarantines from before.
     PodFailover failover =
         new PodFailover(cluster, ports.machines(), ports.workloads(), events, clock);

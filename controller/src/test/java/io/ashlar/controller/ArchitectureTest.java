@@ -1,11 +1,20 @@
 package io.ashlar.controller;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.AccessTarget;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Who may know whom. */
@@ -14,6 +23,15 @@ final class ArchitectureTest {
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.ashlar.controller");
+
+  private static final String[] SERVICES = {
+    "..internal.request",
+    "..internal.volume",
+    "..internal.snapshot",
+    "..internal.attachment",
+    "..internal.status",
+    "..internal.node"
+  };
 
   private static void neverKnows(String from, String... to) {
     noClasses()
@@ -59,6 +77,120 @@ final class ArchitectureTest {
     neverKnows("io.ashlar.controller.reconcile..", "io.ashlar.controller.csi..", "io.grpc..");
     neverKnows("io.ashlar.controller.failover..", "io.ashlar.controller.csi..", "io.grpc..");
     neverKnows("io.ashlar.controller.nodes..", "io.ashlar.controller.csi..", "io.ashlar.csi..");
+  }
+
+  @Test
+  void servicesKnowNoAdapter() {
+    neverKnows(
+        "io.ashlar.controller.internal..",
+        "io.ashlar.controller.csi..",
+        "io.ashlar.controller.api..",
+        "io.ashlar.csi..",
+        "io.grpc..",
+        "io.javalin..",
+        "io.ashlar.http..",
+        "org.eclipse.jetty..");
+  }
+
+  @Test
+  void servicesTakeTimeAndThreadsFromThePlatform() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(SERVICES)
+        .should()
+        .accessTargetWhere(
+            describe(
+                "the system's time, randomness or threads",
+                access ->
+                    access
+                        .getTarget()
+                        .getFullName()
+                        .matches(
+                            "java\\.(lang\\.System\\.(nanoTime|currentTimeMillis)|time\\.\\w+\\.now|lang\\.Thread\\.(sleep|of|start|<init>)"
+                                + "|util\\.concurrent\\.(Executors|CompletableFuture|locks\\.LockSupport)|.*Random|util\\.UUID).*"
+                                + "|.*\\.(Platform\\.SYSTEM|Fanout\\.toAll.*)")))
+        .check(CLASSES);
+  }
+
+  @Test
+  void aServiceGetsOnlyWhatItUses() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(SERVICES)
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("..internal.service")
+        .check(CLASSES);
+    slices()
+        .matching("..controller.internal.(request|volume|snapshot|attachment)")
+        .should()
+        .beFreeOfCycles()
+        .check(CLASSES);
+  }
+
+  /** {@code CsiBackups} is an adapter, which was released in that package. */
+  @Test
+  void theApiAndBackupsKnowNoCsi() {
+    assertThat(
+            currentUses(
+                from ->
+                    from.getName().matches("io\\.ashlar\\.controller\\.(api|backup)\\..*")
+                        && !from.getSimpleName().equals("CsiBackups"),
+                to -> to.getName().matches("io\\.ashlar\\.(controller\\.)?csi\\..*")))
+        .isEmpty();
+  }
+
+  @Test
+  void productionCodeUsesNoDeprecatedDelegate() {
+    assertThat(
+            currentUses(_ -> true, to -> to.getName().startsWith("io.ashlar.") && isDeprecated(to)))
+        .isEmpty();
+    assertThat(
+            currentCode(_ -> true)
+                .flatMap(code -> code.getCallsFromSelf().stream())
+                .filter(
+                    call ->
+                        call.getTargetOwner()
+                            .getName()
+                            .matches("io\\.ashlar\\.controller\\.(api|backup|csi)\\..*"))
+                .filter(call -> call.getTarget().isAnnotatedWith(Deprecated.class))
+                .map(JavaAccess::getDescription))
+        .isEmpty();
+  }
+
+  /** Where code that is not deprecated names such a type, in a signature or a body. */
+  private static List<String> currentUses(Predicate<JavaClass> from, Predicate<JavaClass> to) {
+    return currentCode(from)
+        .flatMap(
+            code ->
+                Stream.concat(
+                        code.getAllInvolvedRawTypes().stream(),
+                        code.getAccessesFromSelf().stream()
+                            .flatMap(
+                                access ->
+                                    Stream.concat(
+                                        Stream.of(access.getTargetOwner()),
+                                        access.getTarget()
+                                                instanceof AccessTarget.FieldAccessTarget field
+                                            ? Stream.of(field.getRawType())
+                                            : Stream.empty())))
+                    .filter(to)
+                    .map(type -> code.getFullName() + " uses " + type.getName()))
+        .distinct()
+        .toList();
+  }
+
+  private static Stream<JavaCodeUnit> currentCode(Predicate<JavaClass> in) {
+    return CLASSES.stream()
+        .filter(in)
+        .filter(type -> !isDeprecated(type))
+        .flatMap(type -> type.getCodeUnits().stream())
+        .filter(code -> !code.isAnnotatedWith(Deprecated.class));
+  }
+
+  private static boolean isDeprecated(JavaClass type) {
+    return type.isAnnotatedWith(Deprecated.class)
+        || type.getEnclosingClass().filter(ArchitectureTest::isDeprecated).isPresent();
   }
 
   @Test

@@ -119,7 +119,7 @@ final class ClonesTest {
     assertThat(cluster.replicaCount()).isEqualTo(6);
     assertThatThrownBy(() -> create(volumeNamed("pvc")))
         .hasMessageContaining("ABORTED")
-        .hasMessageContaining("have yet to take over");
+        .hasMessageContaining("still copying data");
     cluster.nodes().forEach(FakeNode::takenOver);
     await(() -> cluster.replicaCount() == 3);
     assertThat(create(clone("copy"))).isEqualTo(made);
@@ -188,10 +188,10 @@ final class ClonesTest {
         .hasMessageContaining("NOT_FOUND");
     assertThatThrownBy(() -> create(clone("copy").setCapacityRange(range(32 * MIB, 0))))
         .hasMessageContaining("OUT_OF_RANGE")
-        .hasMessageContaining("needs as many");
+        .hasMessageContaining("needs at least as many");
     var _ = create(clone("copy"));
     assertThatThrownBy(() -> create(volumeNamed("copy")))
         .hasMessageContaining("ALREADY_EXISTS")
-        .hasMessageContaining("what it was made from");
+        .hasMessageContaining("differs in its source");
   }
 }

@@ -97,7 +97,9 @@ final class FailoverTest {
   void csiHealthShowsAnUnreachableReplicaOfADetachedVolume() throws Exception {
     var all = ControllerListVolumeHealthRequest.getDefaultInstance();
     cluster.node(3).cut(true);
-    Eventually.await(() -> cluster.csi().controllerListVolumeHealth(all).getEntriesCount() == 1);
+    // A new volume is also listed while its replicas are unverified.
+    Eventually.await(
+        () -> cluster.csi().controllerListVolumeHealth(all).toString().contains("unreachable"));
 
     var health =
         cluster

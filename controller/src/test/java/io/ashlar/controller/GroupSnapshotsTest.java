@@ -270,7 +270,7 @@ final class GroupSnapshotsTest {
 
     assertThatThrownBy(() -> take("g", first, copy))
         .hasMessageContaining("ABORTED")
-        .hasMessageContaining("take over what it was made from");
+        .hasMessageContaining("still copying data from its source");
     assertThat(listed()).isZero();
   }
 

@@ -17,6 +17,10 @@ public final class KeySources implements AutoCloseable {
     this.vaultLoginDir = vaultLoginDir;
   }
 
+  public Optional<Path> keyFile() {
+    return keyFile;
+  }
+
   /**
    * Whether the user means to supply a key. Misspelt and incomplete entries count, so that they
    * fail instead of silently selecting the cluster key.

@@ -3,6 +3,7 @@ package io.ashlar.controller.api;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.csi.VolumeWork;
+import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.nodes.Trust;
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
  * @param backups null if backups are not served
  */
 public record ApiContext(
-    VolumeWork work,
+    Services services,
     Optional<Trust> trust,
     Supplier<ClusterStatus> status,
     NodeChannels channels,
@@ -35,12 +36,37 @@ public record ApiContext(
     Optional<Claims> claims,
     ClaimUsers pods,
     BackupContext backups) {
+  /**
+   * @deprecated pass {@link Services}
+   */
+  @Deprecated
+  public ApiContext(
+      VolumeWork work,
+      Optional<Trust> trust,
+      Supplier<ClusterStatus> status,
+      NodeChannels channels,
+      NodeStats stats,
+      ControllerReports reports,
+      Optional<Claims> claims,
+      ClaimUsers pods,
+      BackupContext backups) {
+    this(work.services(), trust, status, channels, stats, reports, claims, pods, backups);
+  }
+
+  /**
+   * @deprecated use {@link #services}
+   */
+  @Deprecated
+  public VolumeWork work() {
+    return VolumeWork.of(services);
+  }
+
   /** With only the metadata store as a source. */
   static ApiContext withoutTelemetry(
-      VolumeWork work, Optional<Trust> trust, Supplier<ClusterStatus> status) {
+      Services services, Optional<Trust> trust, Supplier<ClusterStatus> status) {
     NodeChannels none = _ -> Optional.empty();
     return new ApiContext(
-        work,
+        services,
         trust,
         status,
         none,
@@ -52,12 +78,12 @@ public record ApiContext(
   }
 
   Cluster cluster() {
-    return work.cluster();
+    return services.cluster();
   }
 
   /** For one request. */
   VolumeLookup volumes() {
-    return new VolumeLookup(work, claims);
+    return new VolumeLookup(cluster(), services.records(), claims);
   }
 
   Map<NodeId, NodeStatsReply> statsOfAllNodes() {

@@ -45,12 +45,14 @@ public final class ApiServer implements AutoCloseable {
    *
    * @param trust of the daemons; none where they talk in plain text
    * @throws IOException if a socket or port cannot be bound, or a file not be read
+   * @deprecated pass an {@link ApiContext}
    */
+  @Deprecated
   public ApiServer(VolumeWork work, Optional<Trust> trust, Path socket, Optional<Remote> remote)
       throws IOException {
     this(
         new Router(
-            coreResources(ApiContext.withoutTelemetry(work, trust, null)),
+            coreResources(ApiContext.withoutTelemetry(work.services(), trust, null)),
             new AuditLog(new EventLog(Optional.empty()))),
         trust,
         Optional.empty(),
@@ -58,7 +60,12 @@ public final class ApiServer implements AutoCloseable {
         remote);
   }
 
-  /** The same, with {@code /cluster}. */
+  /**
+   * The same, with {@code /cluster}.
+   *
+   * @deprecated pass an {@link ApiContext}
+   */
+  @Deprecated
   public ApiServer(
       VolumeWork work,
       Optional<Trust> trust,
@@ -66,10 +73,14 @@ public final class ApiServer implements AutoCloseable {
       Path socket,
       Optional<Remote> remote)
       throws IOException {
-    this(ApiContext.withoutTelemetry(work, trust, status), Optional.empty(), socket, remote);
+    this(
+        ApiContext.withoutTelemetry(work.services(), trust, status),
+        Optional.empty(),
+        socket,
+        remote);
   }
 
-  /** The same, with live data and the orchestrator's users. */
+  /** Binds and serves. {@code users} authenticates the orchestrator's users. */
   public ApiServer(
       ApiContext context, Optional<Authenticator> users, Path socket, Optional<Remote> remote)
       throws IOException {

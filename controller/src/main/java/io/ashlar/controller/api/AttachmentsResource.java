@@ -1,14 +1,13 @@
 package io.ashlar.controller.api;
 
 import io.ashlar.controller.api.Resource.Route;
-import io.ashlar.controller.csi.Publishing;
+import io.ashlar.controller.internal.attachment.AttachRequest;
+import io.ashlar.controller.internal.attachment.AttachmentService;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSummary;
 import io.ashlar.controller.state.backup.RestoreChanges;
-import io.ashlar.csi.v1.ControllerPublishVolumeRequest;
-import io.ashlar.csi.v1.ControllerUnpublishVolumeRequest;
 import io.ashlar.model.NodeId;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
@@ -17,14 +16,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** ControllerPublishVolume and its inverse, for clusters without an orchestrator. */
+/** Attaches and detaches volumes, for clusters without an orchestrator. */
 final class AttachmentsResource implements Resource {
   private final ApiContext context;
-  private final Publishing publishing;
+  private final AttachmentService attachments;
 
   AttachmentsResource(ApiContext context) {
     this.context = context;
-    this.publishing = new Publishing(context.work());
+    this.attachments = context.services().attachments();
   }
 
   private record Wanted(boolean readOnly) {}
@@ -46,7 +45,7 @@ final class AttachmentsResource implements Resource {
     Wanted wanted = Json.read(exchange, Wanted.class);
     VolumeRecord volume = unclaimed(exchange);
     NodeId node = new NodeId(exchange.pathParam("node"));
-    // CSI would fence an unreachable holder unasked. Here that takes an explicit detach.
+    // The service would fence an unreachable holder unasked. Here that takes an explicit detach.
     Optional<NodeId> holder = VolumeSummary.of(volume).node().filter(it -> !it.equals(node));
     if (holder.isPresent() && !volume.shared()) {
       throw new RefusedException(
@@ -56,13 +55,13 @@ final class AttachmentsResource implements Resource {
           holder.get());
     }
     VolumeRecord attached =
-        publishing.publish(
-            ControllerPublishVolumeRequest.newBuilder()
-                .setVolumeId(volume.id().value())
-                .setNodeId(node.value())
-                .setReadonly(wanted.readOnly())
-                .setVolumeCapability(VolumeRequests.capability(VolumeJson.fileSystem(volume)))
-                .build());
+        attachments.attach(
+            new AttachRequest(
+                volume.id().value(),
+                node.value(),
+                VolumeRequests.use(VolumeJson.fileSystem(volume), false),
+                wanted.readOnly()),
+            context.services().deadline());
     Json.answer(exchange, 200, Json.TYPE, Map.of("generation", attached.membership().generation()));
   }
 
@@ -88,13 +87,9 @@ final class AttachmentsResource implements Resource {
           node);
     }
     try {
-      publishing.unpublish(
-          ControllerUnpublishVolumeRequest.newBuilder()
-              .setVolumeId(volume.id().value())
-              .setNodeId(node.value())
-              .build());
+      attachments.detach(volume.id().value(), node.value(), context.services().deadline());
     } catch (RefusedException refused) {
-      // A fence waits for a lease to expire, which takes longer than a request may.
+      // A record that is being verified is usable soon, so the client should retry.
       throw refused.kind() == RefusedException.Kind.UNREACHABLE
           ? new RefusedException(RefusedException.Kind.IN_PROGRESS, "%s", refused.getMessage())
           : refused;

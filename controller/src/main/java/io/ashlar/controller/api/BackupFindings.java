@@ -28,7 +28,7 @@ final class BackupFindings {
       return List.of();
     }
     List<BackupRecord> backups = new Backups(context).list();
-    List<VolumeRecord> volumes = context.work().cluster().volumes().cached().values();
+    List<VolumeRecord> volumes = context.services().cluster().volumes().cached().values();
     long now = System.currentTimeMillis();
     return Stream.of(
             count(

@@ -6,7 +6,7 @@ import io.ashlar.backup.Manifest;
 import io.ashlar.controller.api.Resource.Route;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Targets;
-import io.ashlar.controller.csi.Pages;
+import io.ashlar.controller.internal.request.Page;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.store.Records.Versioned;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** {@code /backups}. Changes return at once; clients poll the backup. */
 record BackupsResource(ApiContext api, Backups backups) implements Resource {
-  private record Page(List<BackupJson> items, String next) {}
+  private record Listing(List<BackupJson> items, String next) {}
 
   private record NewBackup(String name, String target, List<String> volumes, boolean full) {}
 
@@ -51,8 +51,8 @@ record BackupsResource(ApiContext api, Backups backups) implements Resource {
         backups.list().stream()
             .filter(it -> target.map(it.target()::equals).orElse(true))
             .filter(it -> volume.map(names(it.manifest().volume())::contains).orElse(true));
-    Pages<BackupRecord> page =
-        Pages.page(
+    Page<BackupRecord> page =
+        Page.of(
             wanted,
             BackupRecord::id,
             Manifest::isId,
@@ -109,6 +109,6 @@ record BackupsResource(ApiContext api, Backups backups) implements Resource {
 
   private static void respond(Context exchange, List<BackupRecord> items, String next) {
     Json.answer(
-        exchange, 200, Json.TYPE, new Page(items.stream().map(BackupJson::of).toList(), next));
+        exchange, 200, Json.TYPE, new Listing(items.stream().map(BackupJson::of).toList(), next));
   }
 }

@@ -6,11 +6,11 @@ import static java.util.Objects.requireNonNullElse;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.controller.api.Resource.Route;
 import io.ashlar.controller.backup.Images;
-import io.ashlar.controller.csi.Snapshots;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import java.io.IOException;
@@ -57,7 +57,7 @@ record ImagesResource(ApiContext api, Images images) implements Resource {
 
   private void begin(Context exchange) {
     NewImport wanted = Json.read(exchange, NewImport.class);
-    CreateVolumeRequest request =
+    VolumeRequest request =
         VolumeRequests.blank(
             wanted.name(),
             wanted.sizeBytes(),
@@ -95,7 +95,7 @@ record ImagesResource(ApiContext api, Images images) implements Resource {
 
   private void read(Context exchange) {
     Export wanted = Json.read(exchange, Export.class);
-    Snapshots.Taken snapshot = new Snapshots(api.work()).require(exchange.pathParam("snapshot"));
+    TakenSnapshot snapshot = api.services().snapshots().require(exchange.pathParam("snapshot"));
     Json.answer(
         exchange,
         200,

@@ -58,7 +58,7 @@ record RecoveryResource(ApiContext context) implements Resource {
   }
 
   private ClusterRecovery recovery() {
-    return new ClusterRecovery(context.cluster(), context.work().keys().cluster());
+    return new ClusterRecovery(context.cluster(), context.services().ports().keys().cluster());
   }
 
   private static ClusterRecovery.Scope scope(Context exchange) {

@@ -6,9 +6,9 @@ import static java.util.Objects.requireNonNullElse;
 import io.ashlar.controller.api.Resource.Route;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Restores;
+import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
-import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import java.util.List;
@@ -64,7 +64,7 @@ record RestoresResource(ApiContext api, Restores restores) implements Resource {
     require(wanted.backup() != null, "backup is required: give its id or name");
     BackupRecord backup = new Backups(restores.context()).get(wanted.backup());
     String fileSystem = backup.manifest().volume().fileSystem();
-    CreateVolumeRequest request =
+    VolumeRequest request =
         VolumeRequests.blank(
             wanted.name(),
             requireNonNullElse(wanted.sizeBytes(), backup.manifest().snapshot().sizeBytes()),

@@ -1,7 +1,7 @@
 package io.ashlar.controller.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.ashlar.controller.csi.Snapshots;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.state.internal.RecoveredSnapshots;
 import java.time.Instant;
 
@@ -24,7 +24,7 @@ record SnapshotJson(
     ClaimJson claim,
     Boolean recovered) {
 
-  static SnapshotJson of(Snapshots.Taken taken, VolumeLookup volumes) {
+  static SnapshotJson of(TakenSnapshot taken, VolumeLookup volumes) {
     return new SnapshotJson(
         taken.id(),
         taken.snapshot().name(),

@@ -1,8 +1,10 @@
 package io.ashlar.controller.api;
 
-import io.ashlar.controller.csi.GroupSnapshots;
-import io.ashlar.controller.csi.Pages;
-import io.ashlar.controller.csi.Snapshots;
+import io.ashlar.controller.api.Resource.Route;
+import io.ashlar.controller.internal.request.Page;
+import io.ashlar.controller.internal.snapshot.GroupSnapshotService;
+import io.ashlar.controller.internal.snapshot.SnapshotService;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.javalin.http.Context;
@@ -19,16 +21,16 @@ final class SnapshotsResource implements Resource {
   private static final String SNAPSHOT = "snapshot";
 
   private final ApiContext context;
-  private final Snapshots snapshots;
-  private final GroupSnapshots groups;
+  private final SnapshotService snapshots;
+  private final GroupSnapshotService groups;
 
   SnapshotsResource(ApiContext context) {
     this.context = context;
-    this.snapshots = new Snapshots(context.work());
-    this.groups = new GroupSnapshots(context.work());
+    this.snapshots = context.services().snapshots();
+    this.groups = context.services().groupSnapshots();
   }
 
-  private record Page(List<SnapshotJson> items, String next) {}
+  private record Listing(List<SnapshotJson> items, String next) {}
 
   /**
    * @param volume its id or name
@@ -63,20 +65,21 @@ final class SnapshotsResource implements Resource {
   private void list(Context exchange) {
     Requests.requireOnly(exchange, Set.of("limit", "after", "volume"));
     Optional<String> volumeId = Requests.query(exchange, "volume").map(this::volumeId);
-    Pages<Snapshots.Taken> page =
-        snapshots.list(
-            Requests.pageSize(exchange),
-            Requests.query(exchange, "after").orElse(""),
-            taken -> volumeId.isEmpty() || volumeId.get().equals(taken.volume().id().value()));
+    int limit = Requests.pageSize(exchange);
+    String after = Requests.query(exchange, "after").orElse("");
+    Page<TakenSnapshot> page =
+        volumeId
+            .map(id -> snapshots.listOf(id, limit, after, _ -> true))
+            .orElseGet(() -> snapshots.list(limit, after, _ -> true));
     List<SnapshotJson> items = json(page.entries());
-    Json.answer(exchange, 200, Json.TYPE, new Page(items, page.nextToken()));
+    Json.answer(exchange, 200, Json.TYPE, new Listing(items, page.nextToken()));
   }
 
   private String volumeId(String reference) {
     return context.volumes().require(reference).value().id().value();
   }
 
-  private List<SnapshotJson> json(List<Snapshots.Taken> taken) {
+  private List<SnapshotJson> json(List<TakenSnapshot> taken) {
     VolumeLookup volumes = context.volumes();
     return taken.stream().map(it -> SnapshotJson.of(it, volumes)).toList();
   }
@@ -87,7 +90,9 @@ final class SnapshotsResource implements Resource {
     if (wanted.volume == null) {
       throw new RefusedException(Kind.INVALID, "volume is missing: want its id or name");
     }
-    answer(exchange, snapshots.create(volumeId(wanted.volume), wanted.name));
+    answer(
+        exchange,
+        snapshots.create(volumeId(wanted.volume), wanted.name, context.services().deadline()));
   }
 
   private void createGroup(Context exchange) {
@@ -97,8 +102,12 @@ final class SnapshotsResource implements Resource {
       throw new RefusedException(Kind.INVALID, "volumes are missing: want their ids or names");
     }
     List<SnapshotJson> items =
-        json(groups.create(wanted.name, wanted.volumes.stream().map(this::volumeId).toList()));
-    Json.answer(exchange, 200, Json.TYPE, new Page(items, ""));
+        json(
+            groups.create(
+                wanted.name,
+                wanted.volumes.stream().map(this::volumeId).toList(),
+                context.services().deadline()));
+    Json.answer(exchange, 200, Json.TYPE, new Listing(items, ""));
   }
 
   private void get(Context exchange) {
@@ -110,7 +119,7 @@ final class SnapshotsResource implements Resource {
     exchange.status(204);
   }
 
-  private void answer(Context exchange, Snapshots.Taken taken) {
+  private void answer(Context exchange, TakenSnapshot taken) {
     AuditLog.noteVolume(exchange, taken.volume().id().value());
     Json.answer(exchange, 200, Json.TYPE, SnapshotJson.of(taken, context.volumes()));
   }

@@ -70,7 +70,8 @@ final class VolumeDetails {
   /** What the leader's reconcilers wait for. */
   Optional<String> problem(String key) {
     return context
-        .work()
+        .services()
+        .ports()
         .attention()
         .problem(key)
         .or(() -> Optional.ofNullable(peerProblems.get().get(key)));

@@ -1,8 +1,9 @@
 package io.ashlar.controller.api;
 
 import com.google.common.base.Suppliers;
-import io.ashlar.controller.csi.VolumeWork;
+import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.orchestrator.Claims;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
@@ -18,12 +19,14 @@ import java.util.function.Supplier;
  * over the records: a retained volume still records a claim name that may have been reused.
  */
 final class VolumeLookup {
-  private final VolumeWork work;
+  private final Cluster cluster;
+  private final VolumeRecords records;
   private final Optional<Claims> claims;
   private final Supplier<Map<VolumeId, ClaimState>> bound;
 
-  VolumeLookup(VolumeWork work, Optional<Claims> claims) {
-    this.work = work;
+  VolumeLookup(Cluster cluster, VolumeRecords records, Optional<Claims> claims) {
+    this.cluster = cluster;
+    this.records = records;
     this.claims = claims;
     this.bound = Suppliers.memoize(() -> claims.orElseThrow().bound());
   }
@@ -45,9 +48,10 @@ final class VolumeLookup {
    */
   Versioned<VolumeRecord> require(String reference) {
     String claim = reference.replace(':', '/');
-    return work.findByIdOrName(reference)
+    return records
+        .findByIdOrName(reference)
         .or(() -> byClaim(claim))
-        .orElseThrow(() -> VolumeWork.gone(claim));
+        .orElseThrow(() -> VolumeRecords.notFound(claim));
   }
 
   private Optional<Versioned<VolumeRecord>> byClaim(String name) {
@@ -55,7 +59,7 @@ final class VolumeLookup {
       return Optional.empty();
     }
     List<VolumeId> matches =
-        work.cluster().volumes().cached().values().stream()
+        cluster.volumes().cached().values().stream()
             .filter(volume -> claim(volume).filter(it -> it.toString().equals(name)).isPresent())
             .map(VolumeRecord::id)
             .filter(this::isStillBound)
@@ -67,7 +71,7 @@ final class VolumeLookup {
           name,
           matches);
     }
-    return matches.stream().findFirst().flatMap(work.cluster()::volume);
+    return matches.stream().findFirst().flatMap(cluster::volume);
   }
 
   /** A stale cache must not direct a rollback or a deletion at the claim's previous volume. */

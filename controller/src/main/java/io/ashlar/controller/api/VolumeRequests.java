@@ -1,36 +1,34 @@
 package io.ashlar.controller.api;
 
-import io.ashlar.controller.csi.Snapshots;
-import io.ashlar.controller.csi.VolumeChanges.Change;
+import io.ashlar.controller.internal.request.VolumeUses;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.volume.ParameterUpdate;
+import io.ashlar.controller.internal.volume.SizeRange;
+import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.internal.volume.VolumeUpdate;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.csi.v1.CapacityRange;
-import io.ashlar.csi.v1.CreateVolumeRequest;
-import io.ashlar.csi.v1.VolumeCapability;
-import io.ashlar.csi.v1.VolumeCapability.AccessMode.Mode;
-import io.ashlar.model.Blocks;
+import io.ashlar.controller.state.VolumeUse;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** What clients send about volumes, and what that is in the words of CSI, which does the work. */
+/** Request bodies about volumes, and their translation to the volume service's types. */
 final class VolumeRequests {
-  private static final long SIZE_UNIT = 1L << 20;
-
-  /** Names are parts of paths here; those that come by CSI may be anything. */
+  /** Stricter than CSI, because names appear in paths. */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][-A-Za-z0-9_.]{0,127}");
 
   private VolumeRequests() {}
 
   /**
-   * @param sizeBytes null for as much as it is made from
-   * @param fileSystem null for that of what it is made from, or else the default
+   * @param sizeBytes null for the size of the source
+   * @param fileSystem null for that of the source, or else the default
    * @param parameters null for none
-   * @param fromSnapshot id or name of what it begins with; null for nothing
+   * @param fromSnapshot id or name of the source; null for none
    * @param fromVolume the same
    * @param shared whether several nodes can mount it; null for false
    */
@@ -46,45 +44,42 @@ final class VolumeRequests {
      * @param snapshots by id or name
      * @param volumes the same
      */
-    CreateVolumeRequest toCsi(
-        Function<String, Snapshots.Taken> snapshots, Function<String, VolumeRecord> volumes) {
+    VolumeRequest toRequest(
+        Function<String, TakenSnapshot> snapshots, Function<String, VolumeRecord> volumes) {
       requireName(name);
       if (fromSnapshot != null && fromVolume != null) {
-        throw invalid("a volume is made from a snapshot or from a volume, not from both");
+        throw invalid("give fromSnapshot or fromVolume, not both");
       }
-      CreateVolumeRequest.Builder request =
-          CreateVolumeRequest.newBuilder().setName(name).putAllParameters(texts(parameters));
-      String otherwise = "ext4";
-      if (sizeBytes != null || (fromSnapshot == null && fromVolume == null)) {
-        requireSize(sizeBytes);
-        request.setCapacityRange(exactly(sizeBytes));
-      }
+      Map<String, String> given = texts(parameters);
+      SizeRange size =
+          sizeBytes == null && (fromSnapshot != null || fromVolume != null)
+              ? SizeRange.ANY
+              : size(sizeBytes);
+      VolumeRequest.Source source = new VolumeRequest.Empty();
+      String defaultFileSystem = "ext4";
       if (fromSnapshot != null) {
-        Snapshots.Taken source = snapshots.apply(fromSnapshot);
-        request.getVolumeContentSourceBuilder().getSnapshotBuilder().setSnapshotId(source.id());
-        otherwise = VolumeJson.fileSystem(source.volume());
+        TakenSnapshot snapshot = snapshots.apply(fromSnapshot);
+        source = new VolumeRequest.FromSnapshot(snapshot.id());
+        defaultFileSystem = VolumeJson.fileSystem(snapshot.volume());
       } else if (fromVolume != null) {
-        VolumeRecord source = volumes.apply(fromVolume);
-        request.getVolumeContentSourceBuilder().getVolumeBuilder().setVolumeId(source.id().value());
-        otherwise = VolumeJson.fileSystem(source);
+        VolumeRecord volume = volumes.apply(fromVolume);
+        source = new VolumeRequest.FromVolume(volume.id().value());
+        defaultFileSystem = VolumeJson.fileSystem(volume);
       }
-      request.addVolumeCapabilities(capability(Objects.requireNonNullElse(fileSystem, otherwise)));
-      if (Boolean.TRUE.equals(shared)) {
-        request
-            .getVolumeCapabilitiesBuilder(0)
-            .getAccessModeBuilder()
-            .setMode(Mode.MULTI_NODE_MULTI_WRITER);
-      }
-      return request.build();
+      VolumeUse use =
+          use(
+              Objects.requireNonNullElse(fileSystem, defaultFileSystem),
+              Boolean.TRUE.equals(shared));
+      return VolumeRequest.of(name, size, use, given).withSource(source);
     }
   }
 
   /**
-   * What is null stays as it is.
+   * Null fields are left unchanged.
    *
    * @param rollbackTo id or name of a snapshot; nothing else may be changed with it
-   * @param promote node with a copy that is to be the volume; nothing else either
-   * @param userIsGone with that: whoever used the volume last does so no more
+   * @param promote the node whose replica becomes authoritative; likewise exclusive
+   * @param userIsGone with promote: the last node to use the volume no longer writes
    */
   record VolumeChange(
       Long sizeBytes,
@@ -97,16 +92,14 @@ final class VolumeRequests {
       return sizeBytes != null || parameters != null;
     }
 
-    Change toChange() {
+    VolumeUpdate toUpdate() {
       if (sizeBytes == null && (parameters == null || parameters.isEmpty())) {
         throw invalid(
             "nothing is to be changed: want sizeBytes, parameters, rollbackTo or promote");
       }
-      if (sizeBytes != null) {
-        requireSize(sizeBytes);
-      }
-      return Change.of(
-          Optional.ofNullable(sizeBytes).map(VolumeRequests::exactly), texts(parameters));
+      return new VolumeUpdate(
+          Optional.ofNullable(sizeBytes).map(VolumeRequests::size),
+          ParameterUpdate.parse(texts(parameters)));
     }
   }
 
@@ -124,22 +117,17 @@ final class VolumeRequests {
   }
 
   /** For a volume that a backup or an image will fill. */
-  static CreateVolumeRequest blank(
+  static VolumeRequest blank(
       String name, Long sizeBytes, String fileSystem, Map<String, String> parameters) {
     requireName(name);
-    requireSize(sizeBytes);
-    return CreateVolumeRequest.newBuilder()
-        .setName(name)
-        .setCapacityRange(exactly(sizeBytes))
-        .putAllParameters(texts(parameters))
-        .addVolumeCapabilities(capability(fileSystem))
-        .build();
+    return VolumeRequest.of(name, size(sizeBytes), use(fileSystem, false), texts(parameters));
   }
 
-  private static void requireSize(Long sizeBytes) {
+  private static SizeRange size(Long sizeBytes) {
     if (sizeBytes == null || sizeBytes <= 0) {
       throw invalid("sizeBytes is %s: want a number above 0", sizeBytes);
     }
+    return SizeRange.exactly(sizeBytes);
   }
 
   private static Map<String, String> texts(Map<String, String> parameters) {
@@ -155,23 +143,11 @@ final class VolumeRequests {
     return parameters;
   }
 
-  /** But for what sizes are rounded up to. One beyond all bounds is refused by whoever reads it. */
-  private static CapacityRange exactly(long sizeBytes) {
-    CapacityRange.Builder range = CapacityRange.newBuilder().setRequiredBytes(sizeBytes);
-    return sizeBytes > Blocks.VOLUME_BYTES_MAX
-        ? range.build()
-        : range.setLimitBytes((sizeBytes + SIZE_UNIT - 1) / SIZE_UNIT * SIZE_UNIT).build();
-  }
-
-  static VolumeCapability capability(String fileSystem) {
-    VolumeCapability.Builder capability = VolumeCapability.newBuilder();
-    capability.getAccessModeBuilder().setMode(Mode.SINGLE_NODE_WRITER);
-    if (fileSystem.equals(VolumeJson.RAW)) {
-      capability.getBlockBuilder();
-    } else {
-      capability.getMountBuilder().setFsType(fileSystem);
-    }
-    return capability.build();
+  static VolumeUse use(String fileSystem, boolean shared) {
+    String mode = shared ? VolumeUses.MULTI_NODE_MULTI_WRITER : VolumeUses.SINGLE_NODE_WRITER;
+    return fileSystem.equals(VolumeJson.RAW)
+        ? VolumeUses.block(mode)
+        : VolumeUses.mount(fileSystem, mode);
   }
 
   private static RefusedException invalid(String format, Object... arguments) {

@@ -4,12 +4,12 @@ import io.ashlar.controller.api.Problems.StaleException;
 import io.ashlar.controller.api.Resource.Route;
 import io.ashlar.controller.api.VolumeRequests.NewVolume;
 import io.ashlar.controller.api.VolumeRequests.VolumeChange;
-import io.ashlar.controller.csi.Pages;
-import io.ashlar.controller.csi.Snapshots;
-import io.ashlar.controller.csi.VolumeChanges;
-import io.ashlar.controller.csi.VolumeCreation;
-import io.ashlar.controller.csi.VolumeDeletion;
-import io.ashlar.controller.csi.VolumeWork;
+import io.ashlar.controller.internal.request.Page;
+import io.ashlar.controller.internal.snapshot.SnapshotService;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.internal.volume.VolumeService;
+import io.ashlar.controller.internal.volume.VolumeUpdate;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents.Resync;
 import io.ashlar.controller.state.RefusedException;
@@ -18,7 +18,6 @@ import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSummary;
 import io.ashlar.controller.store.Records.Versioned;
-import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -50,24 +49,18 @@ final class VolumesResource implements Resource {
           .toList();
 
   private final ApiContext context;
-  private final VolumeWork work;
-  private final VolumeCreation creation;
-  private final VolumeChanges changes;
-  private final VolumeDeletion deletion;
-  private final Snapshots snapshots;
+  private final VolumeService volumes;
+  private final SnapshotService snapshots;
 
   VolumesResource(ApiContext context) {
     this.context = context;
-    this.work = context.work();
-    this.creation = new VolumeCreation(work);
-    this.changes = new VolumeChanges(work);
-    this.deletion = new VolumeDeletion(work);
-    this.snapshots = new Snapshots(work);
+    this.volumes = context.services().volumes();
+    this.snapshots = context.services().snapshots();
   }
 
   private record Cancellation(Boolean force) {}
 
-  private record Page(List<VolumeJson> items, String next) {}
+  private record Listing(List<VolumeJson> items, String next) {}
 
   @Override
   public String name() {
@@ -98,9 +91,9 @@ final class VolumesResource implements Resource {
 
   private void list(Context exchange) {
     Requests.requireOnly(exchange, Set.of("limit", "after", "state", "node", "namespace"));
-    Pages<Versioned<VolumeRecord>> page =
-        Pages.ofVolumes(
-            work.cluster().volumes().cached().all(),
+    Page<Versioned<VolumeRecord>> page =
+        Page.ofVolumes(
+            context.cluster().volumes().cached().all(),
             Requests.pageSize(exchange),
             Requests.query(exchange, "after").orElse(""),
             inState(exchange).and(onNode(exchange)).and(inNamespace(exchange)));
@@ -109,7 +102,7 @@ final class VolumesResource implements Resource {
         page.entries().stream()
             .map(volume -> VolumeJson.of(volume, details, details.resyncs(volume.value())))
             .toList();
-    Json.answer(exchange, 200, Json.TYPE, new Page(items, page.nextToken()));
+    Json.answer(exchange, 200, Json.TYPE, new Listing(items, page.nextToken()));
   }
 
   private Predicate<VolumeRecord> inState(Context exchange) {
@@ -121,7 +114,7 @@ final class VolumesResource implements Resource {
       throw new RefusedException(
           Kind.INVALID, "state is '%s': expected one of %s", text.get(), STATES);
     }
-    return record -> work.cluster().health().of(record).stateText().equalsIgnoreCase(text.get());
+    return record -> context.cluster().health().of(record).stateText().equalsIgnoreCase(text.get());
   }
 
   private Predicate<VolumeRecord> inNamespace(Context exchange) {
@@ -141,13 +134,13 @@ final class VolumesResource implements Resource {
 
   private void create(Context exchange) {
     NewVolume wanted = Json.read(exchange, NewVolume.class);
-    CreateVolumeRequest request =
-        wanted.toCsi(snapshots::requireByIdOrName, volume -> require(volume).value());
+    VolumeRequest request =
+        wanted.toRequest(snapshots::requireByIdOrName, volume -> require(volume).value());
     Optional<VolumeRecord> source =
         Optional.ofNullable(wanted.fromSnapshot())
             .map(snapshot -> snapshots.requireByIdOrName(snapshot).volume())
             .or(() -> Optional.ofNullable(wanted.fromVolume()).map(it -> require(it).value()));
-    VolumeRecord created = creation.create(request, source);
+    VolumeRecord created = volumes.create(request, source, context.services().deadline());
     AuditLog.noteVolume(exchange, created.id().value());
     answer(exchange, created.id().value());
   }
@@ -163,13 +156,17 @@ final class VolumesResource implements Resource {
       boolean userIsGone = Boolean.TRUE.equals(wanted.userIsGone());
       NodeId node = new NodeId(wanted.promote());
       unlessStale(
-          volumeId, () -> changes.promote(volumeId, node, userIsGone, Requests.revision(exchange)));
+          volumeId, () -> volumes.promote(volumeId, node, userIsGone, Requests.revision(exchange)));
     } else if (wanted.rollbackTo() == null && wanted.promote() == null) {
-      VolumeChanges.Change change = wanted.toChange();
-      unlessStale(volumeId, () -> changes.change(volumeId, change, Requests.revision(exchange)));
+      VolumeUpdate update = wanted.toUpdate();
+      unlessStale(
+          volumeId,
+          () ->
+              volumes.update(
+                  volumeId, update, Requests.revision(exchange), context.services().deadline()));
     } else if (wanted.promote() == null && !wanted.isOfSpec()) {
-      Snapshots.Taken to = snapshots.requireRollbackTarget(volumeId, wanted.rollbackTo());
-      unlessStale(volumeId, () -> changes.rollBack(volumeId, to, Requests.revision(exchange)));
+      TakenSnapshot to = snapshots.requireRollbackTarget(volumeId, wanted.rollbackTo());
+      unlessStale(volumeId, () -> volumes.rollBack(volumeId, to, Requests.revision(exchange)));
     } else {
       throw new RefusedException(
           Kind.INVALID, "with rollbackTo or promote nothing else can be changed");
@@ -181,24 +178,26 @@ final class VolumesResource implements Resource {
     String volumeId = id(exchange);
     boolean force = Boolean.TRUE.equals(Json.read(exchange, Cancellation.class).force());
     unlessStale(
-        volumeId, () -> changes.cancelRollback(volumeId, force, Requests.revision(exchange)));
+        volumeId, () -> volumes.cancelRollback(volumeId, force, Requests.revision(exchange)));
     answer(exchange, volumeId);
   }
 
   private void acknowledgeLoss(Context exchange) {
     String volumeId = id(exchange);
-    unlessStale(volumeId, () -> changes.acknowledgeLoss(volumeId, Requests.revision(exchange)));
+    unlessStale(volumeId, () -> volumes.acknowledgeLoss(volumeId, Requests.revision(exchange)));
     answer(exchange, volumeId);
   }
 
   private void delete(Context exchange) {
     String volumeId = id(exchange);
     OptionalLong revision = Requests.revision(exchange);
-    unlessStale(volumeId, () -> deletion.deleteThoughOld(volumeId, revision));
+    unlessStale(
+        volumeId,
+        () -> volumes.deleteEvenIfStale(volumeId, revision, context.services().deadline()));
     exchange.status(204);
   }
 
-  /** Whoever decided on an older state of the volume is shown the present one. */
+  /** A client with a stale revision gets the current volume along with the refusal. */
   private void unlessStale(String volumeId, Runnable change) {
     try {
       change.run();
@@ -237,12 +236,12 @@ final class VolumesResource implements Resource {
             .membership()
             .coordinator()
             .map(CoordinatorRef::node)
-            .filter(work.cluster().nodes()::isReachable);
+            .filter(context.cluster().nodes()::isReachable);
     if (node.isEmpty() || record.membership().members().stream().allMatch(Member::inSync)) {
       return List.of();
     }
     try {
-      return work.cluster().agents().resyncs(node.get(), record.id());
+      return context.cluster().agents().resyncs(node.get(), record.id());
     } catch (AgentException notNow) {
       log.info("resyncs are not known volume={} reason={}", record.id(), notNow.getMessage());
       return List.of();

@@ -4,6 +4,8 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.control.v1.TargetAccess;
 import io.ashlar.controller.csi.VolumeWork;
+import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
@@ -18,18 +20,44 @@ import java.util.Optional;
 
 /** What the parts of this package work with. */
 public record BackupContext(
-    VolumeWork work,
+    Services services,
     Catalog catalog,
     NodeChannels channels,
     BackupEnvironment environment,
     Events events) {
+  /**
+   * @deprecated pass {@link Services}
+   */
+  @Deprecated
+  public BackupContext(
+      VolumeWork work,
+      Catalog catalog,
+      NodeChannels channels,
+      BackupEnvironment environment,
+      Events events) {
+    this(work.services(), catalog, channels, environment, events);
+  }
+
+  /**
+   * @deprecated use {@link #services}
+   */
+  @Deprecated
+  public VolumeWork work() {
+    return VolumeWork.of(services);
+  }
+
   /** For callers that wait less. */
   public BackupContext waiting(Duration longest) {
-    return new BackupContext(work.waiting(longest), catalog, channels, environment, events);
+    return new BackupContext(services.waiting(longest), catalog, channels, environment, events);
   }
 
   Cluster cluster() {
-    return work.cluster();
+    return services.cluster();
+  }
+
+  /** For a request that starts now. */
+  Deadline deadline() {
+    return services.deadline();
   }
 
   long epochMillis() {

@@ -148,7 +148,8 @@ final class BackupReconciler {
     }
     Optional<VolumeRecord> volume =
         context
-            .work()
+            .services()
+            .records()
             .find(backup.volumeId())
             .map(Versioned::value)
             .filter(it -> it.membership().snapshot(backup.snapshot()).isPresent());

@@ -1,8 +1,6 @@
 package io.ashlar.controller.backup;
 
 import io.ashlar.backup.Manifest;
-import io.ashlar.controller.csi.GroupSnapshots;
-import io.ashlar.controller.csi.Snapshots;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;
@@ -31,7 +29,7 @@ final class BackupSnapshots {
   private final BackupContext context;
   private final Catalog catalog;
 
-  /** Taking a snapshot lists all volumes, which costs heap. */
+  /** Bounds the syncs and store writes when many schedules fall due together. */
   private final Semaphore taking = new Semaphore(4, true);
 
   BackupSnapshots(BackupContext context) {
@@ -64,9 +62,9 @@ final class BackupSnapshots {
     taking.acquireUninterruptibly();
     try {
       if (volumeIds.size() == 1) {
-        new Snapshots(context.work()).create(volumeIds.getFirst(), name);
+        context.services().snapshots().create(volumeIds.getFirst(), name, context.deadline());
       } else {
-        new GroupSnapshots(context.work()).create(name, volumeIds);
+        context.services().groupSnapshots().create(name, volumeIds, context.deadline());
       }
     } finally {
       taking.release();
@@ -75,7 +73,8 @@ final class BackupSnapshots {
 
   private Optional<Manifest.Point> find(BackupRecord backup) {
     return context
-        .work()
+        .services()
+        .records()
         .find(backup.volumeId())
         .map(Versioned::value)
         .flatMap(
@@ -131,6 +130,6 @@ final class BackupSnapshots {
   void release(VolumeRecord volume) {
     unneeded(volume)
         .forEach(
-            it -> new Snapshots(context.work()).delete(SnapshotIds.of(volume.id(), it.number())));
+            it -> context.services().snapshots().delete(SnapshotIds.of(volume.id(), it.number())));
   }
 }

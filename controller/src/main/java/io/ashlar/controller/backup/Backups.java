@@ -3,7 +3,7 @@ package io.ashlar.controller.backup;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.backup.Manifest;
-import io.ashlar.controller.csi.VolumeWork;
+import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeKeys;
@@ -47,7 +47,7 @@ public record Backups(BackupContext context) {
     new Targets(context).requireWritable(request.target());
     for (VolumeRecord volume : volumes) {
       if (!volume.visible()) {
-        throw VolumeWork.gone(volume.spec().name());
+        throw VolumeRecords.notFound(volume.spec().name());
       }
       RestoreChanges.requireConsistent(volume);
     }

@@ -14,9 +14,10 @@ import io.ashlar.control.v1.ImageChunk;
 import io.ashlar.control.v1.ReadImageReply;
 import io.ashlar.control.v1.ReadImageRequest;
 import io.ashlar.controller.csi.Snapshots;
-import io.ashlar.controller.csi.VolumeCreation;
-import io.ashlar.controller.csi.VolumeDeletion;
-import io.ashlar.controller.csi.VolumeSeed;
+import io.ashlar.controller.csi.internal.CsiCalls;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.volume.RestoreSeed;
+import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.keys.WrappingKeys;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
@@ -44,8 +45,6 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Import and export of raw images. The client holds the file, so the data passes through here, a
@@ -70,19 +69,30 @@ public record Images(BackupContext context) {
   /**
    * @param token chosen by the client, so that two imports never mix their data
    */
-  public VolumeRecord begin(CreateVolumeRequest request, String token, String keySecret) {
+  public VolumeRecord begin(VolumeRequest request, String token, String keySecret) {
     require(
         token != null && token.matches("[-\\w]{1,64}"),
         "token must be 1 to 64 letters, digits and '-'");
-    return new VolumeCreation(context.work())
-        .create(
-            request.toBuilder().putAllSecrets(context.secret(keySecret)).build(),
-            new VolumeSeed(
+    return context
+        .services()
+        .volumes()
+        .createForRestore(
+            request.withSecrets(context.secret(keySecret)),
+            new RestoreSeed(
                 Restore.begin(
                     new Restore.Source("import-" + token, "", "", keySecret, false),
                     Phase.IMPORTING),
                 Optional.empty(),
-                Map.of()));
+                Map.of()),
+            context.deadline());
+  }
+
+  /**
+   * @deprecated pass a {@link VolumeRequest}
+   */
+  @Deprecated
+  public VolumeRecord begin(CreateVolumeRequest request, String token, String keySecret) {
+    return begin(CsiCalls.volumeRequest(request), token, keySecret);
   }
 
   /**
@@ -165,7 +175,10 @@ public record Images(BackupContext context) {
   /** Frees the space of an import that does not fit. The client still has the image. */
   private void abandon(VolumeRecord volume, String why) {
     try {
-      new VolumeDeletion(context.work()).delete(volume.id().value(), OptionalLong.empty());
+      context
+          .services()
+          .volumes()
+          .delete(volume.id().value(), OptionalLong.empty(), context.deadline());
     } catch (RefusedException refused) {
       if (refused.kind() != Kind.IN_PROGRESS) {
         throw refused;
@@ -179,7 +192,7 @@ public record Images(BackupContext context) {
         .ifPresent(
             _ -> {
               if (!context.movers().cancel(requireImporting(volume).attempt())) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
+                var _ = context.deadline().pause(Duration.ofMillis(200));
               } // a clean close spares the fence
             });
     return new Restores(context)
@@ -197,8 +210,16 @@ public record Images(BackupContext context) {
                     Kind.WRONG_STATE, "volume %s is not being imported", volume.spec().name()));
   }
 
-  /** Decrypts here, so that a node with only a replica never gets the key. */
+  /**
+   * @deprecated pass a {@link TakenSnapshot}
+   */
+  @Deprecated
   public Page read(Snapshots.Taken taken, long offset, String keySecret) {
+    return read(new TakenSnapshot(taken.volume(), taken.snapshot()), offset, keySecret);
+  }
+
+  /** Decrypts here, so that a node with only a replica never gets the key. */
+  public Page read(TakenSnapshot taken, long offset, String keySecret) {
     require(
         offset >= 0 && offset % Blocks.EXTENT_BYTES == 0,
         "offset must be 0, or 'next' of the previous page");
@@ -233,7 +254,7 @@ public record Images(BackupContext context) {
   }
 
   private DataKey unwrap(WrappedKey key, String keySecret) {
-    WrappingKeys keys = context.work().keys();
+    WrappingKeys keys = context.services().ports().keys();
     try {
       return keys.cluster()
           .filter(_ -> key.needsClusterKey())

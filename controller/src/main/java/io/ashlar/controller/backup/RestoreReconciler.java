@@ -2,7 +2,8 @@ package io.ashlar.controller.backup;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.JobStatus;
-import io.ashlar.controller.csi.VolumeChanges;
+import io.ashlar.controller.internal.volume.SizeRange;
+import io.ashlar.controller.internal.volume.VolumeUpdate;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.RefusedException;
@@ -15,11 +16,9 @@ import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
-import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.NodeId;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -217,13 +216,14 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
         RestoreChanges.fallbackName(volume)
             .filter(name -> SnapshotChanges.taken(volume, name, false).isEmpty());
     if (sizeBytes > volume.spec().sizeBytes()) {
-      new VolumeChanges(context.work())
-          .change(
+      context
+          .services()
+          .volumes()
+          .update(
               volume.id().value(),
-              VolumeChanges.Change.of(
-                  Optional.of(CapacityRange.newBuilder().setRequiredBytes(sizeBytes).build()),
-                  Map.of()),
-              OptionalLong.empty());
+              VolumeUpdate.ofSize(SizeRange.atLeast(sizeBytes)),
+              OptionalLong.empty(),
+              context.deadline());
     } else if (fallback.isPresent() && volume.membership().rollback() == 0) {
       snapshots.take(fallback.get(), List.of(volume.id().value()));
     } else if (SnapshotChanges.next(volume)

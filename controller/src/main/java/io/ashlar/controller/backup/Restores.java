@@ -7,9 +7,12 @@ import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.control.v1.RestoreJob;
 import io.ashlar.control.v1.VolumeAccess;
-import io.ashlar.controller.csi.VolumeCreation;
-import io.ashlar.controller.csi.VolumeSeed;
-import io.ashlar.controller.csi.VolumeWork;
+import io.ashlar.controller.csi.internal.CsiCalls;
+import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.internal.volume.RestoreSeed;
+import io.ashlar.controller.internal.volume.SizeRange;
+import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.keys.internal.KeyEntries;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
@@ -20,7 +23,6 @@ import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
-import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import java.time.Duration;
 import java.util.Map;
@@ -40,19 +42,33 @@ public record Restores(BackupContext context) {
     FORCE
   }
 
-  /** With the backup's parameters as defaults. Repeating it retries a failed restore at once. */
+  /**
+   * @deprecated pass a {@link VolumeRequest}
+   */
+  @Deprecated
   public VolumeRecord create(
       CreateVolumeRequest request, BackupRecord backup, boolean standby, String keySecret) {
+    return create(
+        CsiCalls.volumeRequest(request.toBuilder().clearVolumeContentSource().build()),
+        backup,
+        standby,
+        keySecret);
+  }
+
+  /** With the backup's parameters as defaults. Repeating it retries a failed restore at once. */
+  public VolumeRecord create(
+      VolumeRequest request, BackupRecord backup, boolean standby, String keySecret) {
     Restore restore =
         Restore.begin(
             new Restore.Source(backup.id(), backup.target(), backup.volumeId(), keySecret, false),
             standby ? Phase.STANDBY : Phase.RESTORING);
     VolumeRecord volume =
         create(
-            request.toBuilder().putAllSecrets(context.secret(keySecret)).build(),
+            request.withSecrets(context.secret(keySecret)),
             backup,
             restore,
-            backup.manifest().volume().parameters());
+            backup.manifest().volume().parameters(),
+            context.deadline());
     if (RestoreChanges.of(volume).phase() == (standby ? Phase.RESTORING : Phase.STANDBY)) {
       throw new RefusedException(
           Kind.CONFLICT,
@@ -68,26 +84,30 @@ public record Restores(BackupContext context) {
   }
 
   VolumeRecord create(
-      CreateVolumeRequest request,
+      VolumeRequest request,
       BackupRecord backup,
       Restore restore,
-      Map<String, String> defaults) {
+      Map<String, String> defaults,
+      Deadline deadline) {
     Backups.requireReady(backup);
     Manifest.Point point = backup.manifest().snapshot();
-    CapacityRange range = request.getCapacityRange();
-    if ((range.getRequiredBytes() != 0 && range.getRequiredBytes() < point.requestedBytes())
-        || (range.getLimitBytes() != 0 && range.getLimitBytes() < point.sizeBytes())) {
+    SizeRange range = request.size();
+    if ((range.requiredBytes() != 0 && range.requiredBytes() < point.requestedBytes())
+        || (range.limitBytes() != 0 && range.limitBytes() < point.sizeBytes())) {
       throw new RefusedException(
           Kind.SIZE,
           "the backup has %d bytes: the volume needs at least as many",
           point.sizeBytes());
     }
-    CreateVolumeRequest.Builder blank = request.toBuilder().clearVolumeContentSource();
-    blank
-        .getCapacityRangeBuilder()
-        .setRequiredBytes(Math.max(range.getRequiredBytes(), point.sizeBytes()));
-    return new VolumeCreation(context.work())
-        .create(blank.build(), new VolumeSeed(restore, backup.manifest().volume().key(), defaults));
+    return context
+        .services()
+        .volumes()
+        .createForRestore(
+            request
+                .withSource(new VolumeRequest.Empty())
+                .withSize(range.raisedTo(point.sizeBytes())),
+            new RestoreSeed(restore, backup.manifest().volume().key(), defaults),
+            deadline);
   }
 
   public VolumeRecord promote(VolumeRecord volume, Promotion how) {
@@ -126,7 +146,8 @@ public record Restores(BackupContext context) {
 
   VolumeRecord update(VolumeRecord volume, UnaryOperator<VolumeRecord> change) {
     return context
-        .work()
+        .services()
+        .records()
         .find(volume.id().value())
         .flatMap(
             found ->
@@ -141,7 +162,7 @@ public record Restores(BackupContext context) {
                                 : now))
         .map(Versioned::value)
         .filter(it -> it.id().equals(volume.id()) && it.visible())
-        .orElseThrow(() -> VolumeWork.gone(volume.spec().name()));
+        .orElseThrow(() -> VolumeRecords.notFound(volume.spec().name()));
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.ashlar.controller.backup;
 
-import io.ashlar.controller.csi.Snapshots;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
@@ -182,7 +181,7 @@ final class ScheduleRunner {
             .skip(spec.keep())
             .forEach(
                 number ->
-                    new Snapshots(context.work()).delete(SnapshotIds.of(volume.id(), number)));
+                    context.services().snapshots().delete(SnapshotIds.of(volume.id(), number)));
       } else {
         Retention.expired(backups(name, spec, volume), spec.keep(), catalog::isUsable)
             .forEach(new Backups(context)::delete);

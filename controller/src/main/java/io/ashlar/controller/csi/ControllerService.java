@@ -2,7 +2,14 @@ package io.ashlar.controller.csi;
 
 import com.google.protobuf.Int64Value;
 import io.ashlar.backup.Manifest;
-import io.ashlar.controller.placement.SpacePolicy;
+import io.ashlar.controller.csi.internal.CsiCalls;
+import io.ashlar.controller.internal.request.Checks;
+import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.request.Page;
+import io.ashlar.controller.internal.service.Services;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.volume.Capacity;
+import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.Share;
@@ -50,14 +57,16 @@ import io.ashlar.csi.v1.ValidateVolumeCapabilitiesResponse;
 import io.ashlar.csi.v1.Volume;
 import io.ashlar.csi.v1.VolumeCapability;
 import io.ashlar.csi.v1.VolumeContentSource;
+import io.ashlar.model.NodeId;
 import io.grpc.stub.StreamObserver;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
-/** CSI Controller. Refusals are thrown; the server's interceptor answers them. */
+/** CSI Controller. The server's interceptor turns thrown refusals into status codes. */
 public final class ControllerService extends ControllerGrpc.ControllerImplBase {
   /** In publish_context: the attachment that staging belongs to. */
   public static final String GENERATION = "ashlar.io/generation";
@@ -86,42 +95,45 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
               RPC.Type.GET_VOLUME_HEALTH,
               RPC.Type.LIST_VOLUME_HEALTH));
 
-  private final VolumeWork work;
-  private final SpacePolicy space;
-  private final VolumeCreation creation;
-  private final VolumeDeletion deletion;
-  private final VolumeChanges changes;
-  private final Publishing publishing;
-  private final Snapshots snapshots;
+  private final Services services;
   private final Optional<BackupHandler> backups;
 
-  /** Without backups. */
+  public ControllerService(Services services, Optional<BackupHandler> backups) {
+    this.services = services;
+    this.backups = backups;
+  }
+
+  /**
+   * @deprecated pass {@link Services}
+   */
+  @Deprecated
   public ControllerService(VolumeWork work) {
     this(work, Optional.empty());
   }
 
+  /**
+   * @deprecated pass {@link Services}
+   */
+  @Deprecated
   public ControllerService(VolumeWork work, Optional<BackupHandler> backups) {
-    this.backups = backups;
-    this.work = work;
-    this.space = work.cluster().placement().space();
-    this.creation = new VolumeCreation(work);
-    this.deletion = new VolumeDeletion(work);
-    this.changes = new VolumeChanges(work);
-    this.publishing = new Publishing(work);
-    this.snapshots = new Snapshots(work);
+    this(work.services(), backups);
+  }
+
+  private Deadline deadline() {
+    return CsiCalls.deadline(services);
   }
 
   private static ControllerGetCapabilitiesResponse capabilities(List<RPC.Type> types) {
-    ControllerGetCapabilitiesResponse.Builder answer =
+    ControllerGetCapabilitiesResponse.Builder response =
         ControllerGetCapabilitiesResponse.newBuilder();
     for (RPC.Type type : types) {
-      answer.addCapabilities(
+      response.addCapabilities(
           ControllerServiceCapability.newBuilder().setRpc(RPC.newBuilder().setType(type)));
     }
-    return answer.build();
+    return response.build();
   }
 
-  private static <R> void answer(StreamObserver<R> observer, R response) {
+  private static <R> void respond(StreamObserver<R> observer, R response) {
     observer.onNext(response);
     observer.onCompleted();
   }
@@ -130,7 +142,7 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
   public void controllerGetCapabilities(
       ControllerGetCapabilitiesRequest request,
       StreamObserver<ControllerGetCapabilitiesResponse> observer) {
-    answer(observer, CAPABILITIES);
+    respond(observer, CAPABILITIES);
   }
 
   @Override
@@ -139,23 +151,24 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
     VolumeRecord created =
         backupsFor(request.getVolumeContentSource().getSnapshot().getSnapshotId())
             .map(it -> it.restore(request))
-            .orElseGet(() -> creation.create(request));
-    answer(observer, CreateVolumeResponse.newBuilder().setVolume(volume(created)).build());
+            .orElseGet(
+                () -> services.volumes().create(CsiCalls.volumeRequest(request), deadline()));
+    respond(observer, CreateVolumeResponse.newBuilder().setVolume(volume(created)).build());
   }
 
   @Override
   public void deleteVolume(
       DeleteVolumeRequest request, StreamObserver<DeleteVolumeResponse> observer) {
-    deletion.delete(request.getVolumeId(), OptionalLong.empty());
-    answer(observer, DeleteVolumeResponse.getDefaultInstance());
+    services.volumes().delete(request.getVolumeId(), OptionalLong.empty(), deadline());
+    respond(observer, DeleteVolumeResponse.getDefaultInstance());
   }
 
   @Override
   public void controllerPublishVolume(
       ControllerPublishVolumeRequest request,
       StreamObserver<ControllerPublishVolumeResponse> observer) {
-    VolumeRecord attached = publishing.publish(request);
-    answer(
+    VolumeRecord attached = CsiCalls.publish(services, request);
+    respond(
         observer,
         ControllerPublishVolumeResponse.newBuilder()
             .putAllPublishContext(
@@ -169,19 +182,19 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
   public void controllerUnpublishVolume(
       ControllerUnpublishVolumeRequest request,
       StreamObserver<ControllerUnpublishVolumeResponse> observer) {
-    publishing.unpublish(request);
-    answer(observer, ControllerUnpublishVolumeResponse.getDefaultInstance());
+    CsiCalls.unpublish(services, request);
+    respond(observer, ControllerUnpublishVolumeResponse.getDefaultInstance());
   }
 
   @Override
   public void validateVolumeCapabilities(
       ValidateVolumeCapabilitiesRequest request,
       StreamObserver<ValidateVolumeCapabilitiesResponse> observer) {
-    Requests.requireVolumeId(request.getVolumeId());
+    Checks.requireVolumeId(request.getVolumeId());
     if (request.getVolumeCapabilitiesCount() == 0) {
-      throw Requests.invalid("volume_capabilities are required");
+      throw Checks.invalid("volume_capabilities are required");
     }
-    VolumeRecord record = work.require(request.getVolumeId()).value();
+    VolumeRecord record = services.records().require(request.getVolumeId()).value();
     Optional<String> reason =
         request.getVolumeCapabilitiesList().stream()
             .flatMap(capability -> unsupported(record, capability).stream())
@@ -196,25 +209,25 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
                 .putAllVolumeContext(request.getVolumeContextMap())
                 .addAllVolumeCapabilities(request.getVolumeCapabilitiesList())
                 .putAllParameters(request.getParametersMap()));
-    answer(observer, response.build());
+    respond(observer, response.build());
   }
 
   private static Optional<String> unsupported(VolumeRecord record, VolumeCapability capability) {
-    Optional<String> never = Uses.unsupported(capability);
+    Optional<String> reason = CsiCalls.unsupportedReason(capability);
     boolean otherKind =
         record.spec().uses().stream().noneMatch(use -> use.block() == capability.hasBlock());
-    return never.isPresent()
-            || (!otherKind && (record.shared() || !Uses.require(capability).multiNode()))
-        ? never
-        : Optional.of("the volume was made for " + record.spec().uses());
+    return reason.isPresent()
+            || (!otherKind && (record.shared() || !CsiCalls.requireUse(capability).multiNode()))
+        ? reason
+        : Optional.of("the volume was created for " + record.spec().uses());
   }
 
   @Override
   public void listVolumes(
       ListVolumesRequest request, StreamObserver<ListVolumesResponse> observer) {
-    Pages<Versioned<VolumeRecord>> page =
-        Pages.ofVolumes(
-            work.cluster().volumes().cached().all(),
+    Page<Versioned<VolumeRecord>> page =
+        Page.ofVolumes(
+            services.cluster().volumes().cached().all(),
             request.getMaxEntries(),
             request.getStartingToken(),
             VolumeRecord::visible);
@@ -229,30 +242,30 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
           .addAllPublishedNodeIds(publishedNodes(record))
           .setVolumeCondition(HealthMessages.condition(health(record)));
     }
-    answer(observer, response.build());
+    respond(observer, response.build());
   }
 
   @Override
   public void controllerGetVolume(
       ControllerGetVolumeRequest request, StreamObserver<ControllerGetVolumeResponse> observer) {
-    Requests.requireVolumeId(request.getVolumeId());
-    VolumeRecord record = work.require(request.getVolumeId()).value();
+    Checks.requireVolumeId(request.getVolumeId());
+    VolumeRecord record = services.records().require(request.getVolumeId()).value();
     ControllerGetVolumeResponse.Builder response =
         ControllerGetVolumeResponse.newBuilder().setVolume(volume(record));
     response
         .getStatusBuilder()
         .addAllPublishedNodeIds(publishedNodes(record))
         .setVolumeCondition(HealthMessages.condition(health(record)));
-    answer(observer, response.build());
+    respond(observer, response.build());
   }
 
   @Override
   public void controllerGetVolumeHealth(
       ControllerGetVolumeHealthRequest request,
       StreamObserver<ControllerGetVolumeHealthResponse> observer) {
-    Requests.requireVolumeId(request.getVolumeId());
-    VolumeRecord record = work.require(request.getVolumeId()).value();
-    answer(
+    Checks.requireVolumeId(request.getVolumeId());
+    VolumeRecord record = services.records().require(request.getVolumeId()).value();
+    respond(
         observer,
         ControllerGetVolumeHealthResponse.newBuilder()
             .setVolumeHealth(HealthMessages.health(record.id(), health(record)))
@@ -263,9 +276,9 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
   public void controllerListVolumeHealth(
       ControllerListVolumeHealthRequest request,
       StreamObserver<ControllerListVolumeHealthResponse> observer) {
-    Pages<Versioned<VolumeRecord>> page =
-        Pages.ofVolumes(
-            work.cluster().volumes().cached().all(),
+    Page<Versioned<VolumeRecord>> page =
+        Page.ofVolumes(
+            services.cluster().volumes().cached().all(),
             request.getMaxEntries(),
             request.getStartingToken(),
             record -> record.visible() && health(record).abnormal());
@@ -274,11 +287,11 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
     for (Versioned<VolumeRecord> volume : page.entries()) {
       response.addEntries(HealthMessages.health(volume.value().id(), health(volume.value())));
     }
-    answer(observer, response.build());
+    respond(observer, response.build());
   }
 
   private HealthReport health(VolumeRecord record) {
-    return work.cluster().health().of(record);
+    return services.cluster().health().of(record);
   }
 
   private static List<String> publishedNodes(VolumeRecord record) {
@@ -317,8 +330,15 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
   @Override
   public void getCapacity(
       GetCapacityRequest request, StreamObserver<GetCapacityResponse> observer) {
-    Capacity capacity = Capacity.of(work.cluster(), space, request);
-    answer(
+    request.getVolumeCapabilitiesList().forEach(CsiCalls::requireUse);
+    String node = request.getAccessibleTopology().getSegmentsOrDefault(PlacementRequest.NODE, "");
+    Capacity capacity =
+        services
+            .volumes()
+            .capacity(
+                request.getParametersMap(),
+                Optional.of(node).filter(it -> !it.isEmpty()).map(NodeId::new));
+    respond(
         observer,
         GetCapacityResponse.newBuilder()
             .setAvailableCapacity(capacity.availableBytes())
@@ -330,8 +350,18 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
   public void controllerExpandVolume(
       ControllerExpandVolumeRequest request,
       StreamObserver<ControllerExpandVolumeResponse> observer) {
-    VolumeRecord expanded = changes.expand(request);
-    answer(
+    Checks.requireVolumeId(request.getVolumeId());
+    if (!request.hasCapacityRange()) {
+      throw Checks.invalid("capacity_range is required");
+    }
+    if (request.hasVolumeCapability()) {
+      var _ = CsiCalls.requireUse(request.getVolumeCapability());
+    }
+    VolumeRecord expanded =
+        services
+            .volumes()
+            .expand(request.getVolumeId(), CsiCalls.size(request.getCapacityRange()), deadline());
+    respond(
         observer,
         ControllerExpandVolumeResponse.newBuilder()
             .setCapacityBytes(expanded.spec().sizeBytes())
@@ -343,8 +373,8 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
   public void controllerModifyVolume(
       ControllerModifyVolumeRequest request,
       StreamObserver<ControllerModifyVolumeResponse> observer) {
-    changes.modify(request);
-    answer(observer, ControllerModifyVolumeResponse.getDefaultInstance());
+    services.volumes().modify(request.getVolumeId(), request.getMutableParamsMap(), deadline());
+    respond(observer, ControllerModifyVolumeResponse.getDefaultInstance());
   }
 
   @Override
@@ -353,8 +383,8 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
     Map<String, String> parameters = new HashMap<>(request.getParametersMap());
     Optional<String> target = backups.map(_ -> parameters.remove(BackupHandler.TARGET));
     SnapshotMessages.requireNoParameters(parameters);
-    Requests.requireName(request.getName());
-    Requests.requireVolumeId(request.getSourceVolumeId());
+    Checks.requireName(request.getName());
+    Checks.requireVolumeId(request.getSourceVolumeId());
     Snapshot snapshot =
         target
             .map(
@@ -365,48 +395,52 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
             .orElseGet(
                 () ->
                     SnapshotMessages.of(
-                        snapshots.create(request.getSourceVolumeId(), request.getName())));
-    answer(observer, CreateSnapshotResponse.newBuilder().setSnapshot(snapshot).build());
+                        services
+                            .snapshots()
+                            .create(request.getSourceVolumeId(), request.getName(), deadline())));
+    respond(observer, CreateSnapshotResponse.newBuilder().setSnapshot(snapshot).build());
   }
 
   @Override
   public void deleteSnapshot(
       DeleteSnapshotRequest request, StreamObserver<DeleteSnapshotResponse> observer) {
     String id = request.getSnapshotId();
-    backupsFor(id).ifPresentOrElse(it -> it.delete(id), () -> snapshots.delete(id));
-    answer(observer, DeleteSnapshotResponse.getDefaultInstance());
+    backupsFor(id).ifPresentOrElse(it -> it.delete(id), () -> services.snapshots().delete(id));
+    respond(observer, DeleteSnapshotResponse.getDefaultInstance());
   }
 
   @Override
   public void listSnapshots(
       ListSnapshotsRequest request, StreamObserver<ListSnapshotsResponse> observer) {
-    // An unreadable record must fail the call: an empty list would mean that the snapshot is gone.
-    var _ =
-        work.findUnsure(
-            SnapshotIds.parse(request.getSnapshotId())
-                .map(id -> id.volumeId())
-                .orElse(request.getSourceVolumeId()));
-    Pages<Snapshots.Taken> page =
-        snapshots.list(
-            request.getMaxEntries(),
-            request.getStartingToken(),
-            SnapshotMessages.wanted(request.getSourceVolumeId(), request.getSnapshotId()));
+    String volumeId =
+        SnapshotIds.parse(request.getSnapshotId())
+            .map(SnapshotIds::volumeId)
+            .orElse(request.getSourceVolumeId());
+    Predicate<TakenSnapshot> filter =
+        SnapshotMessages.filter(request.getSourceVolumeId(), request.getSnapshotId());
+    Page<TakenSnapshot> page =
+        volumeId.isEmpty() && request.getSnapshotId().isEmpty()
+            ? services.snapshots().list(request.getMaxEntries(), request.getStartingToken(), filter)
+            : services
+                .snapshots()
+                .listOf(volumeId, request.getMaxEntries(), request.getStartingToken(), filter);
     ListSnapshotsResponse.Builder response =
         ListSnapshotsResponse.newBuilder().setNextToken(page.nextToken());
     page.entries()
         .forEach(taken -> response.addEntriesBuilder().setSnapshot(SnapshotMessages.of(taken)));
     backup(request.getSnapshotId()).ifPresent(it -> response.addEntriesBuilder().setSnapshot(it));
-    answer(observer, response.build());
+    respond(observer, response.build());
   }
 
   @Override
   public void getSnapshot(
       GetSnapshotRequest request, StreamObserver<GetSnapshotResponse> observer) {
-    Requests.requireSnapshotId(request.getSnapshotId());
+    Checks.requireSnapshotId(request.getSnapshotId());
     Snapshot snapshot =
         backup(request.getSnapshotId())
-            .orElseGet(() -> SnapshotMessages.of(snapshots.require(request.getSnapshotId())));
-    answer(observer, GetSnapshotResponse.newBuilder().setSnapshot(snapshot).build());
+            .orElseGet(
+                () -> SnapshotMessages.of(services.snapshots().require(request.getSnapshotId())));
+    respond(observer, GetSnapshotResponse.newBuilder().setSnapshot(snapshot).build());
   }
 
   private Optional<BackupHandler> backupsFor(String snapshotId) {

@@ -1,6 +1,9 @@
 package io.ashlar.controller.csi;
 
-import io.ashlar.controller.csi.Snapshots.Taken;
+import io.ashlar.controller.csi.internal.CsiCalls;
+import io.ashlar.controller.internal.request.Checks;
+import io.ashlar.controller.internal.service.Services;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.csi.v1.CreateVolumeGroupSnapshotRequest;
 import io.ashlar.csi.v1.CreateVolumeGroupSnapshotResponse;
 import io.ashlar.csi.v1.DeleteVolumeGroupSnapshotRequest;
@@ -16,15 +19,23 @@ import io.ashlar.csi.v1.VolumeGroupSnapshot;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 
-/** CSI GroupController: {@link GroupSnapshots} do the work. */
+/** CSI GroupController. */
 public final class GroupControllerService extends GroupControllerImplBase {
-  private final GroupSnapshots groups;
+  private final Services services;
 
-  public GroupControllerService(VolumeWork work) {
-    this.groups = new GroupSnapshots(work);
+  public GroupControllerService(Services services) {
+    this.services = services;
   }
 
-  private static <R> void answer(StreamObserver<R> observer, R response) {
+  /**
+   * @deprecated pass {@link Services}
+   */
+  @Deprecated
+  public GroupControllerService(VolumeWork work) {
+    this(work.services());
+  }
+
+  private static <R> void respond(StreamObserver<R> observer, R response) {
     observer.onNext(response);
     observer.onCompleted();
   }
@@ -39,7 +50,7 @@ public final class GroupControllerService extends GroupControllerImplBase {
         .addCapabilitiesBuilder()
         .getRpcBuilder()
         .setType(RPC.Type.CREATE_DELETE_GET_VOLUME_GROUP_SNAPSHOT);
-    answer(observer, response.build());
+    respond(observer, response.build());
   }
 
   @Override
@@ -47,8 +58,12 @@ public final class GroupControllerService extends GroupControllerImplBase {
       CreateVolumeGroupSnapshotRequest request,
       StreamObserver<CreateVolumeGroupSnapshotResponse> observer) {
     SnapshotMessages.requireNoParameters(request.getParametersMap());
-    List<Taken> taken = groups.create(request.getName(), request.getSourceVolumeIdsList());
-    answer(
+    List<TakenSnapshot> taken =
+        services
+            .groupSnapshots()
+            .create(
+                request.getName(), request.getSourceVolumeIdsList(), CsiCalls.deadline(services));
+    respond(
         observer,
         CreateVolumeGroupSnapshotResponse.newBuilder().setGroupSnapshot(group(taken)).build());
   }
@@ -57,9 +72,12 @@ public final class GroupControllerService extends GroupControllerImplBase {
   public void getVolumeGroupSnapshot(
       GetVolumeGroupSnapshotRequest request,
       StreamObserver<GetVolumeGroupSnapshotResponse> observer) {
-    Requests.requireGroupSnapshotId(request.getGroupSnapshotId());
-    List<Taken> taken = groups.require(request.getGroupSnapshotId(), request.getSnapshotIdsList());
-    answer(
+    Checks.requireGroupSnapshotId(request.getGroupSnapshotId());
+    List<TakenSnapshot> taken =
+        services
+            .groupSnapshots()
+            .require(request.getGroupSnapshotId(), request.getSnapshotIdsList());
+    respond(
         observer,
         GetVolumeGroupSnapshotResponse.newBuilder().setGroupSnapshot(group(taken)).build());
   }
@@ -68,13 +86,13 @@ public final class GroupControllerService extends GroupControllerImplBase {
   public void deleteVolumeGroupSnapshot(
       DeleteVolumeGroupSnapshotRequest request,
       StreamObserver<DeleteVolumeGroupSnapshotResponse> observer) {
-    Requests.requireGroupSnapshotId(request.getGroupSnapshotId());
-    groups.delete(request.getGroupSnapshotId(), request.getSnapshotIdsList());
-    answer(observer, DeleteVolumeGroupSnapshotResponse.getDefaultInstance());
+    Checks.requireGroupSnapshotId(request.getGroupSnapshotId());
+    services.groupSnapshots().delete(request.getGroupSnapshotId(), request.getSnapshotIdsList());
+    respond(observer, DeleteVolumeGroupSnapshotResponse.getDefaultInstance());
   }
 
-  /** They are of one moment; whose clock says when does not matter. */
-  private static VolumeGroupSnapshot group(List<Taken> taken) {
+  /** The members were taken at one instant, so any of their times will do. */
+  private static VolumeGroupSnapshot group(List<TakenSnapshot> taken) {
     List<Snapshot> snapshots = taken.stream().map(SnapshotMessages::of).toList();
     return VolumeGroupSnapshot.newBuilder()
         .setGroupSnapshotId(taken.getFirst().snapshot().group())

@@ -1,13 +1,15 @@
 package io.ashlar.controller.csi;
 
 import com.google.protobuf.Timestamp;
+import io.ashlar.controller.internal.request.Checks;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.csi.v1.Snapshot;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Snapshots in CSI's words. */
+/** Snapshots as CSI messages. */
 final class SnapshotMessages {
   /** What {@code --extra-create-metadata} of external-snapshotter adds. */
   private static final String METADATA_PREFIX = "csi.storage.k8s.io/";
@@ -17,7 +19,7 @@ final class SnapshotMessages {
 
   private SnapshotMessages() {}
 
-  static Snapshot of(Snapshots.Taken taken) {
+  static Snapshot of(TakenSnapshot taken) {
     Instant created = Instant.ofEpochMilli(taken.snapshot().createdMillis());
     return Snapshot.newBuilder()
         .setSnapshotId(taken.id())
@@ -30,8 +32,8 @@ final class SnapshotMessages {
         .build();
   }
 
-  /** Those of a list that are asked for; an empty text asks for all. */
-  static Predicate<Snapshots.Taken> wanted(String volumeId, String snapshotId) {
+  /** The filter of ListSnapshots. An empty id matches all. */
+  static Predicate<TakenSnapshot> filter(String volumeId, String snapshotId) {
     return taken ->
         (volumeId.isEmpty() || taken.volume().id().value().equals(volumeId))
             && (snapshotId.isEmpty() || taken.id().equals(snapshotId));
@@ -44,7 +46,7 @@ final class SnapshotMessages {
             .sorted()
             .toList();
     if (!unknown.isEmpty()) {
-      throw Requests.invalid(
+      throw Checks.invalid(
           "unknown snapshot parameters %s: the only one is %s, and groups have none",
           unknown, BackupHandler.TARGET);
     }

@@ -4,7 +4,9 @@ import static io.ashlar.model.Blocks.BLOCK_BYTES;
 
 import io.ashlar.control.v1.BlockRange;
 import io.ashlar.control.v1.ListBlocksReply;
-import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.internal.request.Checks;
+import io.ashlar.controller.internal.snapshot.SnapshotContent;
+import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.csi.v1.BlockMetadata;
@@ -14,7 +16,6 @@ import io.ashlar.csi.v1.GetMetadataAllocatedResponse;
 import io.ashlar.csi.v1.GetMetadataDeltaRequest;
 import io.ashlar.csi.v1.GetMetadataDeltaResponse;
 import io.ashlar.csi.v1.SnapshotMetadataGrpc.SnapshotMetadataImplBase;
-import io.ashlar.model.NodeId;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,22 +23,31 @@ import java.util.function.Consumer;
 
 /**
  * Tells backup tools which blocks of a snapshot hold data, or differ from an older one (CSI,
- * SnapshotMetadata). The maps of one copy tell; no data is read. One page at a time is in memory.
+ * SnapshotMetadata). It reads one replica's block maps, and no data. One page at a time is in
+ * memory.
  */
 public final class SnapshotMetadataService extends SnapshotMetadataImplBase {
   /** About 20 bytes each. */
   private static final int RESULTS_MAX = 10_000;
 
-  private final VolumeWork work;
+  private final SnapshotService snapshots;
 
+  public SnapshotMetadataService(SnapshotService snapshots) {
+    this.snapshots = snapshots;
+  }
+
+  /**
+   * @deprecated pass the {@link SnapshotService}
+   */
+  @Deprecated
   public SnapshotMetadataService(VolumeWork work) {
-    this.work = work;
+    this(work.services().snapshots());
   }
 
   @Override
   public void getMetadataAllocated(
       GetMetadataAllocatedRequest request, StreamObserver<GetMetadataAllocatedResponse> observer) {
-    VolumeSource snapshot = VolumeSource.find(work, request.getSnapshotId());
+    SnapshotContent snapshot = snapshots.requireContent(request.getSnapshotId());
     long capacity = snapshot.info().sizeBytes();
     stream(
         snapshot,
@@ -57,14 +67,14 @@ public final class SnapshotMetadataService extends SnapshotMetadataImplBase {
   @Override
   public void getMetadataDelta(
       GetMetadataDeltaRequest request, StreamObserver<GetMetadataDeltaResponse> observer) {
-    VolumeSource base = VolumeSource.find(work, request.getBaseSnapshotId());
-    VolumeSource target = VolumeSource.find(work, request.getTargetSnapshotId());
+    SnapshotContent base = snapshots.requireContent(request.getBaseSnapshotId());
+    SnapshotContent target = snapshots.requireContent(request.getTargetSnapshotId());
     boolean inOrder =
         base.volume().id().equals(target.volume().id())
             && base.info().number() < target.info().number();
     if (!inOrder) {
-      throw Requests.invalid(
-          "base_snapshot_id %s has to be an older snapshot of the volume of %s",
+      throw Checks.invalid(
+          "base_snapshot_id %s must be an older snapshot of the volume of %s",
           request.getBaseSnapshotId(), request.getTargetSnapshotId());
     }
     stream(
@@ -83,7 +93,7 @@ public final class SnapshotMetadataService extends SnapshotMetadataImplBase {
   }
 
   private void stream(
-      VolumeSource snapshot,
+      SnapshotContent snapshot,
       int base,
       long startingOffset,
       int maxResults,
@@ -94,14 +104,14 @@ public final class SnapshotMetadataService extends SnapshotMetadataImplBase {
           Kind.SIZE, "starting_offset %d is not in the %d bytes", startingOffset, capacity);
     }
     if (maxResults < 0) {
-      throw Requests.invalid("max_results %d is negative", maxResults);
+      throw Checks.invalid("max_results %d is negative", maxResults);
     }
     int most = maxResults == 0 ? RESULTS_MAX : Math.min(maxResults, RESULTS_MAX);
     List<BlockMetadata> ranges = new ArrayList<>();
     long nextBlock = startingOffset / BLOCK_BYTES;
     boolean more = true;
     while (more) {
-      ListBlocksReply page = page(snapshot, base, nextBlock);
+      ListBlocksReply page = snapshots.listBlocks(snapshot, base, nextBlock);
       for (BlockRange range : page.getRangesList()) {
         add(ranges, range, startingOffset, capacity);
         if (ranges.size() == most) {
@@ -124,22 +134,5 @@ public final class SnapshotMetadataService extends SnapshotMetadataImplBase {
     if (end > startingOffset && end > first) {
       ranges.add(BlockMetadata.newBuilder().setByteOffset(first).setSizeBytes(end - first).build());
     }
-  }
-
-  /** From the first node that can tell. */
-  private ListBlocksReply page(VolumeSource snapshot, int base, long fromBlock) {
-    String why = "no node with a copy can be reached";
-    for (NodeId node : snapshot.nodes()) {
-      if (work.cluster().nodes().isReachable(node)) {
-        try {
-          return work.cluster()
-              .agents()
-              .listBlocks(node, snapshot.volume().id(), snapshot.info().number(), base, fromBlock);
-        } catch (AgentException failed) {
-          why = failed.getMessage();
-        }
-      }
-    }
-    throw new RefusedException(Kind.UNREACHABLE, "%s", why);
   }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.controller.kubernetes;
 
-import io.ashlar.controller.csi.ClaimLabels;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -9,8 +8,9 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.Map;
 import java.util.Optional;
 
-/** Labels of the claim that a volume is made for. */
-public final class PersistentVolumeClaims implements ClaimLabels {
+/** Labels of the claim that a volume is created for. */
+@SuppressWarnings("deprecation") // released with this supertype
+public final class PersistentVolumeClaims implements io.ashlar.controller.csi.ClaimLabels {
   private final KubernetesClient client;
 
   public PersistentVolumeClaims(KubernetesClient client) {

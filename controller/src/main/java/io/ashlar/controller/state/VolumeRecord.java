@@ -8,6 +8,7 @@ import io.ashlar.controller.state.Operations.Deleting;
 import io.ashlar.controller.state.Operations.Expanding;
 import io.ashlar.controller.state.Operations.Fencing;
 import io.ashlar.controller.state.internal.DataLoss;
+import io.ashlar.controller.state.internal.SnapshotTerms;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.IoLimits;
@@ -196,6 +197,11 @@ public record VolumeRecord(
     replicas().forEach(member -> nodes.add(member.node().value()));
     membership.attachment().ifPresent(attachment -> nodes.add(attachment.node().value()));
     return nodes;
+  }
+
+  @Override
+  public Set<String> secondaryTerms() {
+    return SnapshotTerms.of(id, snapshots);
   }
 
   public boolean holds(long replica, long incarnation) {

@@ -6,6 +6,7 @@ import io.ashlar.controller.store.ClusterStore.Subscription;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +36,7 @@ public final class CachedRecords<T> implements AutoCloseable {
   public synchronized CachedRecords<T> load(Clock clock) {
     RecordCache<T> cache = new RecordCache<>(CachedRecords::terms, clock);
     Subscription watch = records.mirror(new Feed(cache));
+    cache.filled();
     loaded.ifPresent(old -> old.watch().close());
     loaded = Optional.of(new Loaded<>(cache, watch, clock, clock.nanos()));
     return this;
@@ -80,8 +82,25 @@ public final class CachedRecords<T> implements AutoCloseable {
         .orElseGet(() -> all().stream().filter(it -> terms(it.value()).contains(term)).toList());
   }
 
+  /**
+   * Like {@link #withTerm}, but reflects every write by any controller that precedes {@code
+   * record}. Empty until the watch has delivered that record.
+   */
+  public Optional<List<Versioned<T>>> withTermAsOf(Versioned<T> record, String term) {
+    return cache().flatMap(cache -> cache.withTermAsOf(record, term));
+  }
+
   private static Set<String> terms(Object record) {
-    return record instanceof Indexed indexed ? indexed.indexTerms() : Set.of();
+    if (!(record instanceof Indexed indexed)) {
+      return Set.of();
+    }
+    Set<String> secondary = indexed.secondaryTerms();
+    if (secondary.isEmpty()) {
+      return indexed.indexTerms();
+    }
+    Set<String> all = new HashSet<>(secondary);
+    all.addAll(indexed.indexTerms());
+    return all;
   }
 
   /** Calls the listener, which must not block, with the key of each changed or deleted record. */

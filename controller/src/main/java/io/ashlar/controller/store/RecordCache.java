@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -30,6 +31,10 @@ final class RecordCache<T> {
 
   private Optional<List<Versioned<T>>> snapshot = Optional.empty();
   private boolean invalid;
+  private long highestWatched;
+
+  /** When the watch last went back in revisions, as an informer does while it lists again. */
+  private OptionalLong relistedNanos = OptionalLong.empty();
 
   private record Tombstone(long revision, long atNanos) {}
 
@@ -40,6 +45,10 @@ final class RecordCache<T> {
 
   synchronized void watched(Versioned<T> record) {
     String key = record.key();
+    if (record.revision() <= highestWatched) {
+      relistedNanos = OptionalLong.of(clock.nanos());
+    }
+    highestWatched = Math.max(highestWatched, record.revision());
     if (record.revision() < revision(key) + (records.containsKey(key) ? 0 : 1)) {
       // The watch is behind. If revisions went back instead, the confirmation never comes.
       unconfirmedSinceNanos.put(key, clock.nanos());
@@ -117,6 +126,23 @@ final class RecordCache<T> {
 
   synchronized List<Versioned<T>> withTerm(String term) {
     return List.copyOf(index.getOrDefault(term, Map.of()).values());
+  }
+
+  /** The initial listing is complete; changes follow in the order of their revisions. */
+  synchronized void filled() {
+    relistedNanos = OptionalLong.empty();
+  }
+
+  /** An ordered watch that has delivered a record has also delivered every earlier write. */
+  synchronized Optional<List<Versioned<T>>> withTermAsOf(Versioned<T> record, String term) {
+    boolean ordered =
+        !invalid
+            && (relistedNanos.isEmpty()
+                || clock.nanos() - relistedNanos.getAsLong() > CONFIRMATION_TIMEOUT.toNanos());
+    boolean delivered =
+        revision(record.key()) >= record.revision()
+            && !unconfirmedSinceNanos.containsKey(record.key());
+    return ordered && delivered ? Optional.of(withTerm(term)) : Optional.empty();
   }
 
   synchronized void invalidate() {

@@ -17,7 +17,7 @@ import io.ashlar.controller.FakeNode;
 import io.ashlar.controller.TestCluster;
 import io.ashlar.controller.api.ApiClient.Answer;
 import io.ashlar.controller.api.Resource.Route;
-import io.ashlar.controller.csi.VolumeWork;
+import io.ashlar.controller.internal.service.Services;
 import io.ashlar.csi.v1.ControllerModifyVolumeRequest;
 import io.ashlar.csi.v1.ControllerPublishVolumeRequest;
 import io.ashlar.csi.v1.CreateVolumeRequest;
@@ -108,7 +108,7 @@ final class ApiContractTest {
     Set<String> served =
         ApiServer.resources(
                 ApiContext.withoutTelemetry(
-                    new VolumeWork(null, null, null, null, null, Optional.empty()),
+                    Services.create(new Services.Ports(null, null, null, null, null), null),
                     Optional.empty(),
                     null))
             .stream()

@@ -2,7 +2,7 @@ package io.ashlar.controller.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.controller.csi.LabelSync;
+import io.ashlar.controller.internal.volume.ClaimLabelSync;
 import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeSpec;
@@ -24,7 +24,7 @@ final class LabelSyncTest {
 
   @TempDir Path folder;
   private CopyBench bench;
-  private LabelSync sync;
+  private ClaimLabelSync sync;
   private ClaimState cached;
   private ClaimState actual;
 
@@ -45,7 +45,7 @@ final class LabelSyncTest {
             return Optional.of(actual);
           }
         };
-    sync = new LabelSync(bench.cluster, claims, bench.kube.events(), () -> bench.now);
+    sync = new ClaimLabelSync(bench.cluster, claims, bench.kube.events(), () -> bench.now);
   }
 
   @AfterEach

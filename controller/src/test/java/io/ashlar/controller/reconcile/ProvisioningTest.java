@@ -4,11 +4,11 @@ import static io.ashlar.controller.reconcile.CopyBench.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.controller.csi.ClaimLabels;
 import io.ashlar.controller.csi.CsiRequests;
-import io.ashlar.controller.csi.VolumeCreation;
-import io.ashlar.controller.csi.VolumeWaits;
-import io.ashlar.controller.csi.VolumeWork;
+import io.ashlar.controller.csi.internal.CsiCalls;
+import io.ashlar.controller.internal.request.VolumeWatch;
+import io.ashlar.controller.internal.service.Services;
+import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.reconcile.volume.ParameterWarnings;
 import io.ashlar.controller.state.ClaimState;
@@ -37,8 +37,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ProvisioningTest {
   @TempDir Path folder;
   private CopyBench bench;
-  private VolumeWaits waits;
-  private VolumeCreation creation;
+  private VolumeWatch watch;
+  private Services services;
   private Map<String, String> claimLabels = Map.of();
   private boolean classRestrictsTopology;
   private int count;
@@ -50,7 +50,7 @@ final class ProvisioningTest {
     bench.kube.labels.put(node(1), Map.of(PlacementRequest.ZONE, "a", "rack", "1"));
     bench.kube.labels.put(node(2), Map.of(PlacementRequest.ZONE, "a", "rack", "2"));
     bench.kube.labels.put(node(3), Map.of(PlacementRequest.ZONE, "b", "rack", "2"));
-    waits = new VolumeWaits(bench.store, bench.cluster.volumes());
+    watch = new VolumeWatch(bench.cluster.volumes());
     Attention attention =
         new Attention() {
           @Override
@@ -63,8 +63,8 @@ final class ProvisioningTest {
             return Optional.empty();
           }
         };
-    ClaimLabels claims =
-        new ClaimLabels() {
+    ClaimSource claims =
+        new ClaimSource() {
           @Override
           public Map<String, String> of(String namespace, String name) {
             return claimLabels;
@@ -75,15 +75,25 @@ final class ProvisioningTest {
             return classRestrictsTopology;
           }
         };
-    creation =
-        new VolumeCreation(
-            new VolumeWork(
-                bench.cluster, attention, waits, claims, Duration.ofSeconds(10), Optional.empty()));
+    services =
+        Services.create(
+            new Services.Ports(bench.cluster, attention, watch, claims, null),
+            Duration.ofSeconds(10));
+  }
+
+  private VolumeRecord create(CreateVolumeRequest request) {
+    return create(request, Optional.empty());
+  }
+
+  private VolumeRecord create(CreateVolumeRequest request, Optional<VolumeRecord> template) {
+    return services
+        .volumes()
+        .create(CsiCalls.volumeRequest(request), template, services.deadline());
   }
 
   @AfterEach
   void close() {
-    waits.close();
+    watch.close();
     bench.close();
   }
 
@@ -100,7 +110,7 @@ final class ProvisioningTest {
   }
 
   private List<NodeId> placed(CreateVolumeRequest.Builder request) {
-    return creation.create(request.build()).replicas().stream().map(Member::node).toList();
+    return create(request.build()).replicas().stream().map(Member::node).toList();
   }
 
   @Test
@@ -111,10 +121,9 @@ final class ProvisioningTest {
         .getAccessModeBuilder()
         .setMode(VolumeCapability.AccessMode.Mode.MULTI_NODE_MULTI_WRITER);
     bench.featureLevel = 1;
-    assertThatThrownBy(() -> creation.create(request.build()))
-        .hasMessageContaining("feature level 2");
+    assertThatThrownBy(() -> create(request.build())).hasMessageContaining("feature level 2");
     bench.featureLevel = 2;
-    assertThat(creation.create(request.build()).shared()).isTrue();
+    assertThat(create(request.build()).shared()).isTrue();
   }
 
   @ParameterizedTest
@@ -159,20 +168,20 @@ final class ProvisioningTest {
             .putMutableParams("ashlar.io/compression", "zstd")
             .putMutableParams("ashlar.io/replicas", "0")
             .build();
-    VolumeSpec spec = creation.create(request).spec();
+    VolumeSpec spec = create(request).spec();
     assertThat(spec.compression()).isEqualTo(Compression.ZSTD);
     assertThat(spec.replicas()).isEqualTo(2);
     assertThat(spec.claim()).contains(new ClaimState("default", "data", claimLabels));
-    assertThat(creation.create(request).spec()).isEqualTo(spec);
+    assertThat(create(request).spec()).isEqualTo(spec);
   }
 
   @Test
   void settingsAreInheritedUnlessGiven() {
     VolumeRecord source =
-        creation.create(
+        create(
             request("compression=zstd", "replicas=2", "failure-mode=2", "topology-key=rack")
                 .build());
-    VolumeSpec spec = creation.create(request("replicas=1").build(), Optional.of(source)).spec();
+    VolumeSpec spec = create(request("replicas=1").build(), Optional.of(source)).spec();
     assertThat(spec.compression()).isEqualTo(Compression.ZSTD);
     assertThat(spec.settings()).containsEntry("ashlar.io/topology-key", "rack");
     assertThat(spec.failureMode().text()).isEqualTo("1");
@@ -201,7 +210,7 @@ final class ProvisioningTest {
         .getAccessibilityRequirementsBuilder()
         .addRequisiteBuilder()
         .putSegments(PlacementRequest.ZONE, "a");
-    assertThat(new RecordCodec<>(VolumeRecord.class).write(creation.create(request.build())))
+    assertThat(new RecordCodec<>(VolumeRecord.class).write(create(request.build())))
         .doesNotContain("settings", "allowedTopologies", "claim", "moving");
     assertThatThrownBy(() -> placed(request("topology-key=rack")))
         .hasMessageContaining("finish the upgrade");

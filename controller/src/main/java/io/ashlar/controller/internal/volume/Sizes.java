@@ -1,97 +1,95 @@
-package io.ashlar.controller.csi;
+package io.ashlar.controller.internal.volume;
 
+import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.VolumeUse;
-import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.model.Blocks;
 import java.util.List;
 
 /**
- * Sizes of volumes, from capacity ranges. A size is a multiple of 4 KiB; it is rounded up to the
- * next MiB where the range allows it, and is exactly what was asked where the range leaves no
- * choice.
+ * Chooses volume sizes. A size is rounded up to a MiB if the range allows, and otherwise to 4 KiB.
  */
 final class Sizes {
   static final long DEFAULT_BYTES = 1L << 30;
 
-  /** Below, mkfs.ext4 makes no journal or nothing at all, or leaves no room to speak of. */
+  /** Below this, mkfs.ext4 fails, omits the journal or leaves almost no free space. */
   static final long EXT4_BYTES_MIN = 16L << 20;
 
   /** mkfs.xfs refuses less. */
   static final long XFS_BYTES_MIN = 300L << 20;
 
-  private static final long UNIT = 1L << 20;
+  static final long UNIT = 1L << 20;
 
   private Sizes() {}
 
   /** Size of a new volume for these uses: at least the minimum of its file system. */
-  static long forNew(CapacityRange range, List<VolumeUse> uses) {
-    requireSane(range);
+  static long forNew(SizeRange range, List<VolumeUse> uses) {
+    requireValid(range);
     long minimum = minimum(uses);
-    long limit = range.getLimitBytes();
+    long limit = range.limitBytes();
     if (limit != 0 && limit < minimum) {
       throw new RefusedException(
-          Kind.SIZE, "%d bytes are too small for %s: at least %d are needed", limit, uses, minimum);
+          Kind.SIZE, "%d bytes is too small for %s: the minimum is %d", limit, uses, minimum);
     }
     return pick(Math.max(minimum, wanted(range, minimum)), limit);
   }
 
   /** At least the size of the source, which the request that created the source always gets. */
-  static long forClone(CapacityRange range, List<VolumeUse> uses, VolumeSnapshot source) {
-    requireSane(range);
+  static long forClone(SizeRange range, List<VolumeUse> uses, VolumeSnapshot source) {
+    requireValid(range);
     long least = source.sizeBytes();
-    long required = range.getRequiredBytes();
+    long required = range.requiredBytes();
     boolean tooSmall =
-        (range.getLimitBytes() != 0 && range.getLimitBytes() < least)
+        (range.limitBytes() != 0 && range.limitBytes() < least)
             || (required != 0 && required < source.restoreBytes() && forNew(range, uses) < least);
     if (tooSmall) {
       throw new RefusedException(
-          Kind.SIZE, "the source has %d bytes: a volume made from it needs as many", least);
+          Kind.SIZE, "the source has %d bytes: a clone needs at least as many", least);
     }
-    return forNew(range.toBuilder().setRequiredBytes(Math.max(least, required)).build(), uses);
+    return forNew(range.raisedTo(least), uses);
   }
 
   /** Without a required size: the default, or less if the limit says so. */
-  private static long wanted(CapacityRange range, long minimum) {
-    if (range.getRequiredBytes() > 0) {
-      return range.getRequiredBytes();
+  private static long wanted(SizeRange range, long minimum) {
+    if (range.requiredBytes() > 0) {
+      return range.requiredBytes();
     }
-    long limit = range.getLimitBytes();
+    long limit = range.limitBytes();
     return limit == 0 || limit >= DEFAULT_BYTES
         ? DEFAULT_BYTES
         : Math.max(minimum, limit / Blocks.BLOCK_BYTES * Blocks.BLOCK_BYTES);
   }
 
-  /** Size that a volume is to grow to; one that is large enough keeps its size. */
-  static long forExpansion(CapacityRange range, long currentBytes) {
-    requireSane(range);
-    if (range.getRequiredBytes() == 0 && range.getLimitBytes() == 0) {
-      throw Requests.invalid("capacity_range is required");
+  /** The size after an expansion. A volume that is large enough keeps its size. */
+  static long forExpansion(SizeRange range, long currentBytes) {
+    requireValid(range);
+    if (range.requiredBytes() == 0 && range.limitBytes() == 0) {
+      throw Checks.invalid("capacity_range is required");
     }
-    if (range.getLimitBytes() != 0 && currentBytes > range.getLimitBytes()) {
+    if (range.limitBytes() != 0 && currentBytes > range.limitBytes()) {
       throw new RefusedException(
           Kind.SIZE,
           "the volume has %d bytes, more than limit_bytes %d: it cannot shrink",
           currentBytes,
-          range.getLimitBytes());
+          range.limitBytes());
     }
-    return range.getRequiredBytes() <= currentBytes
+    return range.requiredBytes() <= currentBytes
         ? currentBytes
-        : pick(range.getRequiredBytes(), range.getLimitBytes());
+        : pick(range.requiredBytes(), range.limitBytes());
   }
 
-  private static void requireSane(CapacityRange range) {
-    if (range.getRequiredBytes() < 0 || range.getLimitBytes() < 0) {
-      throw Requests.invalid(
+  private static void requireValid(SizeRange range) {
+    if (range.requiredBytes() < 0 || range.limitBytes() < 0) {
+      throw Checks.invalid(
           "capacity_range is negative: required_bytes %d, limit_bytes %d",
-          range.getRequiredBytes(), range.getLimitBytes());
+          range.requiredBytes(), range.limitBytes());
     }
-    if (range.getLimitBytes() != 0 && range.getRequiredBytes() > range.getLimitBytes()) {
-      throw Requests.invalid(
+    if (range.limitBytes() != 0 && range.requiredBytes() > range.limitBytes()) {
+      throw Checks.invalid(
           "required_bytes %d is more than limit_bytes %d",
-          range.getRequiredBytes(), range.getLimitBytes());
+          range.requiredBytes(), range.limitBytes());
     }
   }
 
@@ -99,7 +97,7 @@ final class Sizes {
     if (required > Blocks.VOLUME_BYTES_MAX) {
       throw new RefusedException(
           Kind.SIZE,
-          "%d bytes are more than the largest volume, %d",
+          "%d bytes exceeds the largest volume size, %d",
           required,
           Blocks.VOLUME_BYTES_MAX);
     }
@@ -131,7 +129,7 @@ final class Sizes {
     };
   }
 
-  private static long roundUp(long bytes, long unit) {
+  static long roundUp(long bytes, long unit) {
     return (bytes + unit - 1) / unit * unit;
   }
 }

@@ -1,4 +1,4 @@
-package io.ashlar.controller.csi;
+package io.ashlar.controller.internal.volume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

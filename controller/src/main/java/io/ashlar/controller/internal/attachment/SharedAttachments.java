@@ -1,6 +1,10 @@
-package io.ashlar.controller.csi;
+package io.ashlar.controller.internal.attachment;
 
 import io.ashlar.control.v1.ShareReport;
+import io.ashlar.controller.internal.request.Checks;
+import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.share.ShareAccess;
 import io.ashlar.controller.state.Publication;
 import io.ashlar.controller.state.RecoveredRollback;
@@ -12,44 +16,42 @@ import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
-/** Publishes a shared volume by editing its list of clients. The leader runs the server. */
-final class SharedPublishing {
+/** Attaches a shared volume by editing its list of clients. The leader runs the server. */
+public final class SharedAttachments {
   private static final Duration POLL = Duration.ofMillis(500);
 
-  private final VolumeWork work;
+  private final Cluster cluster;
+  private final VolumeRecords records;
   private final ShareAccess access;
-  private final CallDeadline deadline;
 
-  /** For one call. */
-  SharedPublishing(VolumeWork work) {
-    this.work = work;
-    this.access = new ShareAccess(work.cluster());
-    this.deadline = work.deadline();
+  public SharedAttachments(Cluster cluster, VolumeRecords records) {
+    this.cluster = cluster;
+    this.records = records;
+    this.access = new ShareAccess(cluster);
   }
 
   /** Returns once the server admits the node. */
-  VolumeRecord publish(VolumeRecord record, Publication client) {
+  VolumeRecord attach(VolumeRecord record, Publication client, Deadline deadline) {
     String id = record.id().value();
     if (!record.shared()) {
-      throw Requests.invalid(
+      throw Checks.invalid(
           "volume %s was created for one node and cannot be published as %s: clone it into a volume"
               + " with that access mode",
           id, client.use().accessMode());
     }
     Versioned<VolumeRecord> volume =
-        work.update(id, OptionalLong.empty(), now -> withClient(now, client))
-            .orElseThrow(() -> VolumeWork.gone(id));
+        records
+            .update(id, now -> withClient(now, client))
+            .orElseThrow(() -> VolumeRecords.notFound(id));
     var _ = access.inform(client.node(), volume); // its gateway starts while the server does
-    return awaitServer(id, "has not started", ShareReport::getClientsEnforced);
+    return awaitServer(id, deadline, "has not started", ShareReport::getClientsEnforced);
   }
 
   private VolumeRecord withClient(VolumeRecord record, Publication client) {
     if (!record.visible()) {
-      throw VolumeWork.gone(record.id().value());
+      throw VolumeRecords.notFound(record.id().value());
     }
     RestoreChanges.requireFinished(record);
     RecoveredRollback.requireDecided(record);
@@ -65,7 +67,7 @@ final class SharedPublishing {
       return record;
     }
     // The attacher republishes what it finds missing, which would undo a fence.
-    if (!work.cluster().nodes().isReachable(client.node())) {
+    if (!cluster.nodes().isReachable(client.node())) {
       throw new RefusedException(
           Kind.UNREACHABLE,
           "node %s is unreachable: start it, or use the volume on another node",
@@ -79,16 +81,14 @@ final class SharedPublishing {
    *
    * @param node empty for all
    */
-  void unpublish(String id, String node) {
+  void detach(String id, String node, Deadline deadline) {
     Optional<Versioned<VolumeRecord>> volume =
-        work.update(
-            id,
-            OptionalLong.empty(),
-            now -> now.withShare(node.isEmpty() ? Share.UNUSED : Share.of(now).without(node)));
+        records.update(
+            id, now -> now.withShare(node.isEmpty() ? Share.UNUSED : Share.of(now).without(node)));
     while (volume.isPresent()
         && (isStopping(volume.get().value()) || !access.isEnforced(volume.get()))) {
-      pause(id, "has not disconnected the node", "");
-      volume = work.find(id);
+      pause(id, deadline, "has not disconnected the node", "");
+      volume = records.find(id);
     }
   }
 
@@ -99,19 +99,21 @@ final class SharedPublishing {
   }
 
   /** Without clients, the file system grows when the server next starts. */
-  void awaitExpansion(VolumeRecord record) {
+  public void awaitExpansion(VolumeRecord record, Deadline deadline) {
     if (record.share().isPresent()) {
       var _ =
           awaitServer(
               record.id().value(),
+              deadline,
               "has not expanded the file system",
               report -> report.getFileSystemBytes() >= record.spec().sizeBytes());
     }
   }
 
-  private VolumeRecord awaitServer(String id, String pending, Predicate<ShareReport> done) {
+  private VolumeRecord awaitServer(
+      String id, Deadline deadline, String pending, Predicate<ShareReport> done) {
     while (true) {
-      Versioned<VolumeRecord> volume = work.require(id);
+      Versioned<VolumeRecord> volume = records.require(id);
       VolumeRecord record = volume.value();
       ShareReport report =
           ShareAccess.server(record)
@@ -119,19 +121,19 @@ final class SharedPublishing {
               .orElseGet(
                   () ->
                       ShareReport.newBuilder()
-                          .setProblem(work.cluster().health().of(record).message())
+                          .setProblem(cluster.health().of(record).message())
                           .build());
       if (report.getState() == ShareReport.State.SERVING
           && !Share.of(record).address().isEmpty()
           && done.test(report)) {
         return record;
       }
-      pause(id, pending, report.getProblem());
+      pause(id, deadline, pending, report.getProblem());
     }
   }
 
-  private void pause(String id, String pending, String problem) {
-    if (deadline.leftNanos() < 2 * POLL.toNanos() || Thread.currentThread().isInterrupted()) {
+  private void pause(String id, Deadline deadline, String pending, String problem) {
+    if (!deadline.pause(POLL)) {
       throw new RefusedException(
           Kind.IN_PROGRESS,
           "the NFS server of volume %s %s yet%s",
@@ -139,6 +141,5 @@ final class SharedPublishing {
           pending,
           problem.isEmpty() ? "" : ": " + problem);
     }
-    LockSupport.parkNanos(POLL.toNanos());
   }
 }

@@ -1,4 +1,4 @@
-package io.ashlar.controller.csi;
+package io.ashlar.controller.internal.volume;
 
 import static io.ashlar.model.VolumeParameter.COMPRESSION;
 import static io.ashlar.model.VolumeParameter.ENCRYPTION;
@@ -7,6 +7,7 @@ import static io.ashlar.model.VolumeParameter.FAILURE_TOLERANCE;
 import static io.ashlar.model.VolumeParameter.HINT_PRIMARY;
 import static io.ashlar.model.VolumeParameter.REPLICAS;
 
+import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.model.Compression;
@@ -31,7 +32,7 @@ record Parameters(
     Map<String, String> settings) {
   /** Parameters of a class, normalised. */
   static SortedMap<String, String> ofClass(Map<String, String> parameters) {
-    Requests.requireSmall("parameters", parameters);
+    Checks.requireSmall("parameters", parameters);
     return ParameterParser.normalise("parameter", parameters);
   }
 
@@ -100,7 +101,7 @@ record Parameters(
               Math.max(0, replicas - Integer.parseInt(FAILURE_TOLERANCE.in(values))));
     }
     if (mode.tolerance() > replicas) {
-      throw Requests.invalid(
+      throw Checks.invalid(
           "%s %d needs %d copies, a volume with %d replicas has %d",
           FAILURE_MODE.key(),
           mode.tolerance(),
@@ -125,7 +126,7 @@ record Parameters(
   }
 
   /** Validates a change of an existing volume. */
-  static ParameterChanges changes(Map<String, String> parameters) {
+  static ParameterUpdate changes(Map<String, String> parameters) {
     SortedMap<String, String> rest = mutable(parameters);
     Optional<Integer> replicas =
         Optional.ofNullable(rest.remove(REPLICAS.key())).map(Integer::valueOf);
@@ -133,7 +134,7 @@ record Parameters(
         Optional.ofNullable(rest.remove(FAILURE_MODE.key())).map(Parameters::failureMode);
     Optional<Compression> compression =
         Optional.ofNullable(rest.remove(COMPRESSION.key())).flatMap(Compression::of);
-    return new ParameterChanges(replicas, mode, compression, rest);
+    return new ParameterUpdate(replicas, mode, compression, rest);
   }
 
   private static FailureMode failureMode(String canonical) {

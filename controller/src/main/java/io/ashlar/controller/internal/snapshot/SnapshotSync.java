@@ -1,8 +1,8 @@
-package io.ashlar.controller.csi;
+package io.ashlar.controller.internal.snapshot;
 
+import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.nodes.AgentException;
-import io.ashlar.controller.nodes.Fanout;
-import io.ashlar.controller.nodes.NodeAgents;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import java.time.Duration;
 import java.util.List;
@@ -20,13 +20,18 @@ final class SnapshotSync {
   private SnapshotSync() {}
 
   /** Syncs in parallel, and leaves at least half of the call's time for the snapshot. */
-  static void run(NodeAgents agents, List<VolumeRecord> volumes, CallDeadline deadline) {
-    Duration timeout = Duration.ofNanos(Math.clamp(deadline.leftNanos() / 2, 0, TIMEOUT.toNanos()));
+  static void run(Cluster cluster, List<VolumeRecord> volumes, Deadline deadline) {
+    Duration timeout =
+        Duration.ofNanos(Math.clamp(deadline.remainingNanos() / 2, 0, TIMEOUT.toNanos()));
     List<VolumeRecord> attached =
         volumes.stream().filter(it -> it.membership().attachment().isPresent()).toList();
-    Fanout.toAll(
+    cluster
+        .toAll(
             attached,
-            it -> agents.sync(it.membership().attachment().orElseThrow().node(), it.id(), timeout))
+            it ->
+                cluster
+                    .agents()
+                    .sync(it.membership().attachment().orElseThrow().node(), it.id(), timeout))
         .forEach((volume, failure) -> failure.ifPresent(it -> warn(volume, it)));
   }
 

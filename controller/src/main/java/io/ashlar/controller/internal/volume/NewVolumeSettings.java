@@ -1,12 +1,10 @@
-package io.ashlar.controller.csi;
+package io.ashlar.controller.internal.volume;
 
+import io.ashlar.controller.internal.snapshot.SnapshotContent;
 import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
-import io.ashlar.controller.state.VolumeUse;
-import io.ashlar.csi.v1.CreateVolumeRequest;
-import io.ashlar.csi.v1.Topology;
 import io.ashlar.model.VolumeParameter;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,13 +15,8 @@ import java.util.TreeMap;
 
 /** Resolves the settings of a new volume from its source, its classes and its claim, which wins. */
 final class NewVolumeSettings {
-  /** Added by {@code --extra-create-metadata} of external-provisioner. */
-  private static final String CLAIM_NAME = "csi.storage.k8s.io/pvc/name";
-
-  private static final String CLAIM_NAMESPACE = "csi.storage.k8s.io/pvc/namespace";
-
-  private final VolumeWork work;
-  private final CreateVolumeRequest request;
+  private final ClaimSource claims;
+  private final VolumeRequest request;
   private final SortedMap<String, String> parameters;
   private final Optional<VolumeRecord> template;
   private final Optional<ClaimState> claim;
@@ -38,21 +31,21 @@ final class NewVolumeSettings {
    * @param defaults inherited if there is no template
    */
   NewVolumeSettings(
-      VolumeWork work,
-      CreateVolumeRequest request,
+      ClaimSource claims,
+      VolumeRequest request,
       SortedMap<String, String> parameters,
       Optional<VolumeRecord> template,
       Map<String, String> defaults) {
-    this.work = work;
+    this.claims = claims;
     this.request = request;
     this.parameters = parameters;
     this.template = template;
-    String namespace = request.getParametersOrDefault(CLAIM_NAMESPACE, "");
-    String name = request.getParametersOrDefault(CLAIM_NAME, "");
+    String namespace = request.claimNamespace();
+    String name = request.claimName();
     claim =
         namespace.isEmpty() || name.isEmpty()
             ? Optional.empty()
-            : Optional.of(new ClaimState(namespace, name, work.claims().of(namespace, name)));
+            : Optional.of(new ClaimState(namespace, name, claims.of(namespace, name)));
     labels = Parameters.ofClaim(claim.map(ClaimState::labels).orElse(Map.of()));
     effective =
         Parameters.of(
@@ -69,25 +62,27 @@ final class NewVolumeSettings {
     return effective.encryption();
   }
 
-  VolumeSpec spec(long sizeBytes, List<VolumeUse> uses, Optional<VolumeSource> source) {
-    boolean upgraded = work.cluster().volumes().allowsLevel(VolumeSpec.SETTINGS_LEVEL);
+  /**
+   * @param upgraded whether the cluster is at {@link VolumeSpec#SETTINGS_LEVEL}
+   */
+  VolumeSpec spec(long sizeBytes, Optional<SnapshotContent> source, boolean upgraded) {
     return new VolumeSpec(
-            request.getName(),
+            request.name(),
             sizeBytes,
             effective.replicas(),
             effective.failureMode(),
             effective.compression(),
             parameters,
             labels,
-            uses,
+            request.uses(),
             settings(source),
             upgraded ? allowedTopologies() : List.of(),
             claim.filter(_ -> upgraded))
-        .withSize(sizeBytes, upgraded ? request.getCapacityRange().getRequiredBytes() : 0);
+        .withSize(sizeBytes, upgraded ? request.size().requiredBytes() : 0);
   }
 
   /** A partition table counts in sectors, so a clone keeps the sector size unless it sets one. */
-  private Map<String, String> settings(Optional<VolumeSource> source) {
+  private Map<String, String> settings(Optional<SnapshotContent> source) {
     String key = VolumeParameter.SECTOR_SIZE.key();
     Map<String, String> settings = new TreeMap<>(effective.settings());
     if (!parameters.containsKey(key) && !labels.containsKey(key)) {
@@ -105,13 +100,12 @@ final class NewVolumeSettings {
     if (template.isPresent()) {
       return template.get().spec().allowedTopologies();
     }
-    List<Map<String, String>> requisite =
-        segments(request.getAccessibilityRequirements().getRequisiteList());
+    List<Map<String, String>> requisite = request.topology().requisite();
     boolean recorded =
         requisite.stream().noneMatch(it -> it.containsKey(PlacementRequest.NODE))
             || (VolumeParameter.FIXED_TOPOLOGY.isTrueIn(effective.settings())
                 && claim
-                    .map(it -> work.claims().restrictsTopology(it.namespace(), it.name()))
+                    .map(it -> claims.restrictsTopology(it.namespace(), it.name()))
                     .orElse(true));
     return recorded ? requisite : List.of();
   }
@@ -123,12 +117,8 @@ final class NewVolumeSettings {
     if (!hint.isEmpty()) {
       preferred.add(Map.of(PlacementRequest.NODE, hint));
     }
-    preferred.addAll(segments(request.getAccessibilityRequirements().getPreferredList()));
-    preferred.addAll(segments(request.getAccessibilityRequirements().getRequisiteList()));
+    preferred.addAll(request.topology().preferred());
+    preferred.addAll(request.topology().requisite());
     return preferred;
-  }
-
-  private static List<Map<String, String>> segments(List<Topology> topologies) {
-    return topologies.stream().map(it -> Map.copyOf(it.getSegmentsMap())).toList();
   }
 }

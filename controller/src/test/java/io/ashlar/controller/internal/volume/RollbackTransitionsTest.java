@@ -1,6 +1,6 @@
-package io.ashlar.controller.csi;
+package io.ashlar.controller.internal.volume;
 
-import static io.ashlar.controller.csi.RollbackTransitions.cancel;
+import static io.ashlar.controller.internal.volume.RollbackTransitions.cancel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

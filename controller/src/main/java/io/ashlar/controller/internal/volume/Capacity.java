@@ -1,5 +1,6 @@
-package io.ashlar.controller.csi;
+package io.ashlar.controller.internal.volume;
 
+import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.placement.Candidate;
 import io.ashlar.controller.placement.Candidates;
@@ -11,7 +12,6 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
-import io.ashlar.csi.v1.GetCapacityRequest;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -20,28 +20,28 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * GetCapacity. Volumes can be reached from every node with a plugin, so topology does not narrow it
- * further; the number of copies does. Where nodes are missing, CreateVolume makes fewer copies if
- * the failure mode allows it, and so there is room: where there is none, the scheduler starts no
- * pod.
+ * The space that new volumes of one class can still get. Every node with a plugin can reach every
+ * volume, so only the replica count narrows it. With too few nodes, a volume is created with fewer
+ * replicas if its failure mode allows, and that counts: the scheduler starts no pod without
+ * capacity.
  *
- * @param availableBytes sum of the sizes that volumes of this kind may still have
- * @param volumeBytesMax largest single one
+ * @param availableBytes the total size of such volumes
+ * @param volumeBytesMax the size of the largest one
  */
-record Capacity(long availableBytes, long volumeBytesMax) {
+public record Capacity(long availableBytes, long volumeBytesMax) {
   /** The provisioner polls, so a zero reported during a restart would outlast the restart. */
   private static final Duration RESTART_GRACE = Duration.ofSeconds(30);
 
-  static Capacity of(Cluster cluster, SpacePolicy space, GetCapacityRequest request) {
-    request.getVolumeCapabilitiesList().forEach(Uses::require);
-    Parameters parameters = parameters(request);
+  static Capacity of(Cluster cluster, Map<String, String> classParameters, Optional<NodeId> node) {
+    SpacePolicy space = cluster.placement().space();
+    Parameters parameters = parameters(classParameters);
     cluster.nodes().readScheduling();
-    String node = request.getAccessibleTopology().getSegmentsOrDefault(PlacementRequest.NODE, "");
-    if (!node.isEmpty() && lacksPlugin(cluster.nodes(), new NodeId(node))) {
+    if (node.isPresent() && lacksPlugin(cluster.nodes(), node.get())) {
       return new Capacity(0, 0);
     }
     List<Long> headrooms =
@@ -64,9 +64,9 @@ record Capacity(long availableBytes, long volumeBytesMax) {
    * An invalid class has capacity. Otherwise the scheduler would report a lack of storage, and
    * CreateVolume, whose error becomes an event on the claim, would never be called.
    */
-  private static Parameters parameters(GetCapacityRequest request) {
+  private static Parameters parameters(Map<String, String> classParameters) {
     try {
-      return Parameters.of(Parameters.ofClass(request.getParametersMap()), Map.of());
+      return Parameters.of(Parameters.ofClass(classParameters), Map.of());
     } catch (RefusedException invalid) {
       return Parameters.of(Map.of(VolumeParameter.REPLICAS.key(), "0"), Map.of());
     }
@@ -115,7 +115,7 @@ record Capacity(long availableBytes, long volumeBytesMax) {
             .space()
             .planReplicas(record, PlacementRequest.more(missing, next, holders, Set.of()));
     if (plan.chosen().size() < missing) {
-      throw Requests.invalid(
+      throw Checks.invalid(
           "writes would stop: %d replicas with failure mode %s need %d nodes, and %d are available;"
               + " add nodes or disks, or ask for less (%.400s)",
           next.replicas(),
@@ -130,8 +130,8 @@ record Capacity(long availableBytes, long volumeBytesMax) {
     return bytes / Blocks.BLOCK_BYTES * Blocks.BLOCK_BYTES;
   }
 
-  /** Nodes with a copy of the volume that may not be promised as much more. */
-  static List<NodeId> nodesWithout(Cluster cluster, VolumeRecord record, long moreBytes) {
+  /** The nodes with a replica of the volume whose overprovisioning limit forbids this growth. */
+  static List<NodeId> nodesLackingHeadroom(Cluster cluster, VolumeRecord record, long moreBytes) {
     List<NodeId> holders = record.replicas().stream().map(Member::node).toList();
     return candidates(cluster).stream()
         .filter(candidate -> holders.contains(candidate.id()))

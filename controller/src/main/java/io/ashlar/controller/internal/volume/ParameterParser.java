@@ -1,10 +1,11 @@
-package io.ashlar.controller.csi;
+package io.ashlar.controller.internal.volume;
 
 import static io.ashlar.model.VolumeParameter.COMPRESSION;
 import static io.ashlar.model.VolumeParameter.NOCOMPRESS;
 import static io.ashlar.model.VolumeParameter.ONDAT_PREFIX;
 import static io.ashlar.model.VolumeParameter.PREFIX;
 
+import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.model.Compression;
 import io.ashlar.model.VolumeParameter;
 import io.ashlar.model.VolumeParameter.Support;
@@ -48,7 +49,7 @@ final class ParameterParser {
       String value = canonical(parameter, given.get(key));
       String other = values.put(parameter.key(), value);
       if (other != null && !other.equals(value)) {
-        throw Requests.invalid(
+        throw Checks.invalid(
             "%s '%s' is given in two spellings, as '%s' and '%s': remove one",
             what, parameter.key(), other, value);
       }
@@ -67,7 +68,7 @@ final class ParameterParser {
         VolumeParameter.find(key)
             .orElseThrow(
                 () ->
-                    Requests.invalid(
+                    Checks.invalid(
                         "%s '%s' is not known; the nearest valid key is '%s'; known are, after %s"
                             + " (or %s): %s",
                         what,
@@ -77,7 +78,7 @@ final class ParameterParser {
                         ONDAT_PREFIX,
                         names(Support.MUTABLE, Support.IMMUTABLE)));
     if (parameter.support() == Support.REFUSED) {
-      throw Requests.invalid(
+      throw Checks.invalid(
           "%s '%s' is not available yet: remove it. %s", what, key, parameter.description());
     }
     return parameter;
@@ -89,7 +90,7 @@ final class ParameterParser {
         .canonical(value)
         .orElseThrow(
             () ->
-                Requests.invalid(
+                Checks.invalid(
                     "'%s' is '%s': want %s", parameter.key(), value, parameter.type().expected()));
   }
 
@@ -103,8 +104,8 @@ final class ParameterParser {
     String codec =
         values.putIfAbsent(COMPRESSION.key(), (none ? Compression.NONE : Compression.LZ4).text());
     if (codec != null && none != codec.equals(Compression.NONE.text())) {
-      throw Requests.invalid(
-          "%s '%s' is '%s' and '%s' is '%s': one says the opposite of the other",
+      throw Checks.invalid(
+          "%s '%s' is '%s' and '%s' is '%s': they contradict each other",
           what, NOCOMPRESS.key(), off, COMPRESSION.key(), codec);
     }
   }
@@ -113,7 +114,7 @@ final class ParameterParser {
   static void requireMutable(Map<String, String> values) {
     for (VolumeParameter parameter : VolumeParameter.with(Support.IMMUTABLE)) {
       if (values.containsKey(parameter.key())) {
-        throw Requests.invalid(
+        throw Checks.invalid(
             "parameter '%s' cannot be changed yet on an existing volume; after %s these can: %s",
             parameter.key(), PREFIX, names(Support.MUTABLE));
       }

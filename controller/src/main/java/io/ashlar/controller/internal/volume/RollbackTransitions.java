@@ -1,4 +1,4 @@
-package io.ashlar.controller.csi;
+package io.ashlar.controller.internal.volume;
 
 import io.ashlar.controller.state.FormatState;
 import io.ashlar.controller.state.RecoveredRollback;
@@ -27,9 +27,9 @@ final class RollbackTransitions {
     if (busy || SnapshotChanges.next(record).isPresent()) {
       throw new RefusedException(
           Kind.WRONG_STATE,
-          "volume %s is %s: it can go back to a snapshot after that",
+          "volume %s %s: roll it back afterwards",
           record.id(),
-          busy ? "in use" : "having a snapshot taken");
+          busy ? "is in use" : "has a pending snapshot");
     }
     if (record.membership().snapshot(to.number()).isEmpty()) {
       throw new RefusedException(Kind.NOT_FOUND, "snapshot '%s' does not exist", to.name());

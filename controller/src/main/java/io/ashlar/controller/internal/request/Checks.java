@@ -1,43 +1,43 @@
-package io.ashlar.controller.csi;
+package io.ashlar.controller.internal.request;
 
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** The checks that come before any look-up. */
-final class Requests {
+/** Validation that needs no record. The limits are those of the CSI specification. */
+public final class Checks {
   private static final int TEXT_BYTES_MAX = 128;
   private static final int NODE_ID_BYTES_MAX = 256;
   private static final int MAP_BYTES_MAX = 4096;
 
-  private Requests() {}
+  private Checks() {}
 
-  static RefusedException invalid(String format, Object... arguments) {
+  public static RefusedException invalid(String format, Object... arguments) {
     return new RefusedException(Kind.INVALID, format, arguments);
   }
 
-  static void requireVolumeId(String id) {
+  public static void requireVolumeId(String id) {
     requireText("volume_id", id, TEXT_BYTES_MAX);
   }
 
-  static void requireSnapshotId(String id) {
+  public static void requireSnapshotId(String id) {
     requireText("snapshot_id", id, TEXT_BYTES_MAX);
   }
 
-  static void requireGroupSnapshotId(String id) {
+  public static void requireGroupSnapshotId(String id) {
     requireText("group_snapshot_id", id, TEXT_BYTES_MAX);
   }
 
-  static void requireNodeId(String id) {
+  public static void requireNodeId(String id) {
     requireText("node_id", id, NODE_ID_BYTES_MAX);
   }
 
   /** Any Unicode but control characters; tab, line feed and carriage return are allowed. */
-  static void requireName(String name) {
+  public static void requireName(String name) {
     requireText("name", name, TEXT_BYTES_MAX);
     name.codePoints()
-        .filter(Requests::isForbidden)
+        .filter(Checks::isForbidden)
         .findFirst()
         .ifPresent(
             point -> {
@@ -60,7 +60,7 @@ final class Requests {
     }
   }
 
-  static void requireSmall(String field, Map<String, String> map) {
+  public static void requireSmall(String field, Map<String, String> map) {
     long bytes = 0;
     for (Map.Entry<String, String> entry : map.entrySet()) {
       bytes += entry.getKey().getBytes(StandardCharsets.UTF_8).length;
@@ -71,7 +71,7 @@ final class Requests {
     }
   }
 
-  static void requireEntriesMax(int maxEntries) {
+  public static void requireEntriesMax(int maxEntries) {
     if (maxEntries < 0) {
       throw invalid("max_entries is negative: %d", maxEntries);
     }

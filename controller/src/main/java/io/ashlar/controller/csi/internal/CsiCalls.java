@@ -1,0 +1,155 @@
+package io.ashlar.controller.csi.internal;
+
+import io.ashlar.controller.internal.attachment.AttachRequest;
+import io.ashlar.controller.internal.attachment.AttachmentService;
+import io.ashlar.controller.internal.request.Checks;
+import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.request.VolumeUses;
+import io.ashlar.controller.internal.service.Services;
+import io.ashlar.controller.internal.volume.SizeRange;
+import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeUse;
+import io.ashlar.csi.v1.CapacityRange;
+import io.ashlar.csi.v1.ControllerPublishVolumeRequest;
+import io.ashlar.csi.v1.ControllerUnpublishVolumeRequest;
+import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.csi.v1.Topology;
+import io.ashlar.csi.v1.VolumeCapability;
+import io.ashlar.csi.v1.VolumeCapability.AccessMode.Mode;
+import io.ashlar.csi.v1.VolumeContentSource;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Reads CSI requests into the services' types, and checks what only CSI can get wrong. */
+public final class CsiCalls {
+  /** Time for the response, so that the caller gets a reason instead of its own timeout. */
+  private static final Duration RESPONSE_MARGIN = Duration.ofMillis(200);
+
+  private static final int FLAGS_BYTES_MAX = 4096;
+
+  private CsiCalls() {}
+
+  /** For the gRPC call on this thread. */
+  public static Deadline deadline(Services services) {
+    io.grpc.Deadline call = io.grpc.Context.current().getDeadline();
+    Deadline longest = services.deadline();
+    return call == null
+        ? longest
+        : longest.atMost(
+            Duration.ofNanos(call.timeRemaining(TimeUnit.NANOSECONDS)).minus(RESPONSE_MARGIN));
+  }
+
+  public static VolumeRequest volumeRequest(CreateVolumeRequest request) {
+    Checks.requireName(request.getName());
+    return new VolumeRequest(
+        request.getName(),
+        size(request.getCapacityRange()),
+        request.getVolumeCapabilitiesList().stream().map(CsiCalls::requireUse).toList(),
+        request.getParametersMap(),
+        request.getMutableParamsMap(),
+        request.getSecretsMap(),
+        source(request),
+        new VolumeRequest.Topology(
+            segments(request.getAccessibilityRequirements().getRequisiteList()),
+            segments(request.getAccessibilityRequirements().getPreferredList())));
+  }
+
+  private static VolumeRequest.Source source(CreateVolumeRequest request) {
+    if (!request.hasVolumeContentSource()) {
+      return new VolumeRequest.Empty();
+    }
+    VolumeContentSource source = request.getVolumeContentSource();
+    return switch (source.getTypeCase()) {
+      case SNAPSHOT -> new VolumeRequest.FromSnapshot(source.getSnapshot().getSnapshotId());
+      case VOLUME -> new VolumeRequest.FromVolume(source.getVolume().getVolumeId());
+      case TYPE_NOT_SET ->
+          throw Checks.invalid("volume_content_source must name a snapshot or a volume");
+    };
+  }
+
+  private static List<Map<String, String>> segments(List<Topology> topologies) {
+    return topologies.stream().map(it -> Map.copyOf(it.getSegmentsMap())).toList();
+  }
+
+  public static SizeRange size(CapacityRange range) {
+    return new SizeRange(range.getRequiredBytes(), range.getLimitBytes());
+  }
+
+  public static VolumeRecord publish(Services services, ControllerPublishVolumeRequest request) {
+    Checks.requireVolumeId(request.getVolumeId());
+    Checks.requireNodeId(request.getNodeId());
+    if (!request.hasVolumeCapability()) {
+      throw Checks.invalid("volume_capability is required");
+    }
+    AttachRequest attach =
+        new AttachRequest(
+            request.getVolumeId(),
+            request.getNodeId(),
+            requireUse(request.getVolumeCapability()),
+            request.getReadonly());
+    try {
+      return services.attachments().attach(attach, deadline(services));
+    } catch (RefusedException refused) {
+      throw forAttacher(refused);
+    }
+  }
+
+  public static void unpublish(Services services, ControllerUnpublishVolumeRequest request) {
+    try {
+      services.attachments().detach(request.getVolumeId(), request.getNodeId(), deadline(services));
+    } catch (RefusedException refused) {
+      throw forAttacher(refused);
+    }
+  }
+
+  /** A fence that outlasts a CSI call waits for an unreachable replica. */
+  private static RefusedException forAttacher(RefusedException refused) {
+    return refused.getCause() instanceof AttachmentService.FencePending
+        ? new RefusedException(Kind.UNREACHABLE, "%s", refused.getMessage())
+        : refused;
+  }
+
+  public static VolumeUse requireUse(VolumeCapability capability) {
+    Optional<String> reason = unsupportedReason(capability);
+    if (reason.isPresent()) {
+      throw Checks.invalid("%s", reason.get());
+    }
+    return use(capability);
+  }
+
+  /** Empty if the driver supports the capability. */
+  public static Optional<String> unsupportedReason(VolumeCapability capability) {
+    if (!capability.hasBlock() && !capability.hasMount()) {
+      return Optional.of("volume_capability needs an access_type, block or mount");
+    }
+    Mode mode = capability.getAccessMode().getMode();
+    if (mode == Mode.UNKNOWN || mode == Mode.UNRECOGNIZED) {
+      return Optional.of("volume_capability needs an access_mode");
+    }
+    return VolumeUses.unsupportedReason(use(capability))
+        .or(() -> unsupportedReason(capability.getMount()));
+  }
+
+  private static Optional<String> unsupportedReason(VolumeCapability.MountVolume mount) {
+    if (!mount.getVolumeMountGroup().isEmpty()) {
+      return Optional.of("volume_mount_group is not supported");
+    }
+    int flagBytes = mount.getMountFlagsList().stream().mapToInt(String::length).sum();
+    return flagBytes > FLAGS_BYTES_MAX
+        ? Optional.of("mount_flags have more than " + FLAGS_BYTES_MAX + " bytes")
+        : Optional.empty();
+  }
+
+  private static VolumeUse use(VolumeCapability capability) {
+    String mode = capability.getAccessMode().getMode().name();
+    return capability.hasBlock()
+        ? VolumeUses.block(mode)
+        : VolumeUses.mount(capability.getMount().getFsType(), mode);
+  }
+}

@@ -1,0 +1,2 @@
+/** Translates CSI requests for the services. */
+package io.ashlar.controller.csi.internal;

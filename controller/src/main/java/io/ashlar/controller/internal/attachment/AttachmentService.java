@@ -1,0 +1,291 @@
+package io.ashlar.controller.internal.attachment;
+
+import io.ashlar.controller.internal.request.Checks;
+import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.request.Reconciliation;
+import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.internal.request.VolumeUses;
+import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.replica.DetachedRepair;
+import io.ashlar.controller.state.Operations.Fencing;
+import io.ashlar.controller.state.Publication;
+import io.ashlar.controller.state.RecoveredRollback;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeUse;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.Attachment;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Attaches and detaches volumes. A node whose coordinator is still recorded may be writing, so it
+ * is fenced before the volume is detached or moves to another node.
+ */
+public final class AttachmentService {
+  private static final Logger log = LoggerFactory.getLogger(AttachmentService.class);
+
+  /** Lost races are retried this often even after the deadline. */
+  private static final int ATTEMPTS_MIN = 3;
+
+  private final Cluster cluster;
+  private final VolumeRecords records;
+  private final Reconciliation reconciliation;
+  private final SharedAttachments shared;
+
+  /** Makes checking a node's attach limit and attaching atomic within this controller. */
+  private final Map<NodeId, ReentrantLock> nodeLocks = new ConcurrentHashMap<>();
+
+  /** The cause of an IN_PROGRESS refusal that waits for a fence. */
+  public static final class FencePending extends Exception {
+    private FencePending() {
+      super(null, null, false, false);
+    }
+  }
+
+  public AttachmentService(
+      Cluster cluster,
+      VolumeRecords records,
+      Reconciliation reconciliation,
+      SharedAttachments shared) {
+    this.cluster = cluster;
+    this.records = records;
+    this.reconciliation = reconciliation;
+    this.shared = shared;
+  }
+
+  /** Returns the record with the attachment. Takes the volume from a node that is unreachable. */
+  public VolumeRecord attach(AttachRequest request, Deadline deadline) {
+    Checks.requireVolumeId(request.volumeId());
+    Checks.requireNodeId(request.nodeId());
+    VolumeUses.requireSupported(request.use());
+    Versioned<VolumeRecord> volume = records.require(request.volumeId());
+    NodeStatus node = requireNode(request.nodeId());
+    requireSameAccessType(volume.value(), request.use());
+    if (volume.value().shared() || request.use().multiNode()) {
+      return shared.attach(
+          volume.value(), new Publication(node.id(), request.use(), request.readOnly()), deadline);
+    }
+    for (int attempt = 1; ; attempt++) {
+      Optional<VolumeRecord> attached = tryAttach(request, node);
+      if (attached.isPresent()) {
+        return attached.get();
+      }
+      awaitFence(volume, attempt, deadline);
+    }
+  }
+
+  private NodeStatus requireNode(String nodeId) {
+    return Optional.of(nodeId)
+        .filter(id -> id.matches("[A-Za-z0-9][A-Za-z0-9._-]*") && id.length() <= 128)
+        .flatMap(id -> cluster.nodes().find(new NodeId(id)))
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    Kind.NOT_FOUND, "node '%s' does not exist: it has never registered", nodeId));
+  }
+
+  private static void requireSameAccessType(VolumeRecord record, VolumeUse use) {
+    if (record.spec().uses().stream().noneMatch(known -> known.block() == use.block())) {
+      throw Checks.invalid(
+          "volume %s was created for %s, not for %s", record.id(), record.spec().uses(), use);
+    }
+  }
+
+  /** Empty after a lost race, or if a fence has to complete first. */
+  private Optional<VolumeRecord> tryAttach(AttachRequest request, NodeStatus node) {
+    Versioned<VolumeRecord> volume = records.require(request.volumeId());
+    VolumeRecord record = volume.value();
+    RestoreChanges.requireFinished(record);
+    RecoveredRollback.requireDecided(record);
+    if (record.operations().fencing().isPresent()) {
+      return Optional.empty();
+    }
+    Optional<Attachment> attachment = record.membership().attachment();
+    if (attachment.isEmpty()) {
+      requireNotAbandoned(node.id());
+      DetachedRepair.yieldTo(cluster, record, node.id());
+      return attachDetached(volume, node, request);
+    }
+    if (attachment.get().node().equals(node.id())) {
+      return reattach(volume, node, request);
+    }
+    requireUnreachable(record, attachment.get().node());
+    requireNotAbandoned(node.id());
+    return revoke(volume) ? tryAttach(request, node) : Optional.empty();
+  }
+
+  /** A node that has rebooted gets a new attachment. */
+  private Optional<VolumeRecord> reattach(
+      Versioned<VolumeRecord> volume, NodeStatus node, AttachRequest request) {
+    VolumeRecord record = volume.value();
+    Publication current = record.publication().orElseThrow();
+    if (!current.use().equals(request.use()) || current.readOnly() != request.readOnly()) {
+      throw new RefusedException(
+          Kind.CONFLICT,
+          "volume %s is published on node %s for %s, not for %s",
+          record.id(),
+          node.id(),
+          describe(current.use(), current.readOnly()),
+          describe(request.use(), request.readOnly()));
+    }
+    boolean sameBoot =
+        record.membership().attachment().orElseThrow().bootId().equals(node.record().bootId());
+    return sameBoot ? Optional.of(record) : swap(volume, attached(record, node, request));
+  }
+
+  private static String describe(VolumeUse use, boolean readOnly) {
+    return readOnly ? use + ", read-only" : use.toString();
+  }
+
+  /** The attacher republishes revoked attachments, which would stop the volume's repair. */
+  private void requireNotAbandoned(NodeId node) {
+    if (cluster.nodes().isAbandoned(node)) {
+      throw new RefusedException(
+          Kind.UNREACHABLE,
+          "node %s has been unreachable for %d s: start it, or use the volume on another node",
+          node,
+          cluster.nodes().unreachableFor(node).toSeconds());
+    }
+  }
+
+  private void requireUnreachable(VolumeRecord record, NodeId holder) {
+    if (cluster.nodes().isReachable(holder)) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "volume %s is published on node %s: unpublish it there first",
+          record.id(),
+          holder);
+    }
+  }
+
+  private Optional<VolumeRecord> attachDetached(
+      Versioned<VolumeRecord> volume, NodeStatus node, AttachRequest request) {
+    ReentrantLock lock = nodeLocks.computeIfAbsent(node.id(), _ -> new ReentrantLock());
+    lock.lock();
+    try {
+      requireBelowLimit(node);
+      Optional<VolumeRecord> attached = swap(volume, attached(volume.value(), node, request));
+      attached.ifPresent(
+          record ->
+              log.info(
+                  "volume attached volume={} node={} generation={} epoch={}",
+                  record.id(),
+                  node.id(),
+                  record.membership().generation(),
+                  record.membership().epoch()));
+      return attached;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private static VolumeRecord attached(
+      VolumeRecord record, NodeStatus node, AttachRequest request) {
+    return record.attached(
+        new Attachment(node.id(), node.record().bootId()), request.use(), request.readOnly());
+  }
+
+  private void requireBelowLimit(NodeStatus node) {
+    int limit = node.record().maxVolumes();
+    if (limit == 0) {
+      return;
+    }
+    long attached =
+        cluster.volumesOn(node.id()).stream()
+            .filter(volume -> volume.value().attachedTo(node.id()))
+            .count();
+    if (attached >= limit) {
+      throw new RefusedException(
+          Kind.EXHAUSTED,
+          "node %s has %d volumes attached, its limit is %d",
+          node.id(),
+          attached,
+          limit);
+    }
+  }
+
+  /**
+   * Returns once the node can no longer write. Succeeds if the volume is not attached there.
+   *
+   * @param nodeId empty for any node
+   */
+  public void detach(String volumeId, String nodeId, Deadline deadline) {
+    Checks.requireVolumeId(volumeId);
+    Optional<Versioned<VolumeRecord>> volume = records.find(volumeId);
+    if (volume.isPresent() && volume.get().value().shared()) {
+      shared.detach(volumeId, nodeId, deadline);
+      return;
+    }
+    for (int attempt = 1;
+        volume.isPresent() && isAttachedOrFencing(volume.get().value(), nodeId);
+        attempt++) {
+      if (volume.get().value().operations().fencing().isEmpty()) {
+        var _ = revoke(volume.get());
+      }
+      awaitFence(volume.get(), attempt, deadline);
+      volume = records.find(volumeId);
+    }
+  }
+
+  private static boolean isAttachedOrFencing(VolumeRecord record, String nodeId) {
+    return record
+        .operations()
+        .fencing()
+        .map(Fencing::node)
+        .or(() -> record.membership().attachment().map(Attachment::node))
+        .filter(node -> nodeId.isEmpty() || node.value().equals(nodeId))
+        .isPresent();
+  }
+
+  /** Ends the attachment. False if that needs a fence, or after a lost race. */
+  private boolean revoke(Versioned<VolumeRecord> volume) {
+    VolumeRecord record = volume.value();
+    NodeId node = record.membership().attachment().orElseThrow().node();
+    VolumeRecord revoked = record.revoked();
+    boolean fence = revoked.operations().fencing().isPresent();
+    Optional<VolumeRecord> next = swap(volume, revoked);
+    next.ifPresent(
+        now ->
+            log.info(
+                "volume detached volume={} node={} fence={} generation={} epoch={}",
+                now.id(),
+                node,
+                fence,
+                now.membership().generation(),
+                now.membership().epoch()));
+    return next.isPresent() && !fence;
+  }
+
+  private Optional<VolumeRecord> swap(Versioned<VolumeRecord> volume, VolumeRecord next) {
+    return cluster.volumes().swap(volume, next).map(Versioned::value);
+  }
+
+  private void awaitFence(Versioned<VolumeRecord> volume, int attempt, Deadline deadline) {
+    VolumeId id = volume.value().id();
+    try {
+      var _ =
+          reconciliation.awaitWhile(
+              volume.key(),
+              "fencing of volume " + id,
+              deadline,
+              now -> now.operations().fencing().isPresent());
+    } catch (RefusedException pending) {
+      pending.initCause(new FencePending());
+      throw pending;
+    }
+    if (attempt >= ATTEMPTS_MIN && deadline.isExpired()) {
+      throw new RefusedException(
+          Kind.IN_PROGRESS, "volume %s is being changed concurrently. Retry.", id);
+    }
+  }
+}

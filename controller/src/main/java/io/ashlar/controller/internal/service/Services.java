@@ -1,0 +1,75 @@
+package io.ashlar.controller.internal.service;
+
+import io.ashlar.controller.internal.attachment.AttachmentService;
+import io.ashlar.controller.internal.attachment.SharedAttachments;
+import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.request.Reconciliation;
+import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.internal.request.VolumeWatch;
+import io.ashlar.controller.internal.snapshot.GroupSnapshotService;
+import io.ashlar.controller.internal.snapshot.SnapshotIndex;
+import io.ashlar.controller.internal.snapshot.SnapshotService;
+import io.ashlar.controller.internal.volume.ClaimSource;
+import io.ashlar.controller.internal.volume.VolumeService;
+import io.ashlar.controller.keys.WrappingKeys;
+import io.ashlar.controller.reconcile.Attention;
+import io.ashlar.controller.reconcile.Cluster;
+import java.time.Duration;
+
+/**
+ * The services of one controller, and how long one kind of caller waits for them. Adapters hold
+ * this; a service gets only what it uses.
+ */
+public record Services(
+    Ports ports,
+    VolumeRecords records,
+    VolumeService volumes,
+    SnapshotService snapshots,
+    GroupSnapshotService groupSnapshots,
+    AttachmentService attachments,
+    Duration timeout) {
+  /** What the services are built on. */
+  public record Ports(
+      Cluster cluster,
+      Attention attention,
+      VolumeWatch watch,
+      ClaimSource claims,
+      WrappingKeys keys) {}
+
+  /**
+   * @param callWait the longest that a request waits; below a millisecond, none ever does
+   */
+  public static Services create(Ports ports, Duration callWait) {
+    Cluster cluster = ports.cluster();
+    Reconciliation reconciliation = new Reconciliation(cluster, ports.attention(), ports.watch());
+    VolumeRecords records = new VolumeRecords(cluster, reconciliation, callWait);
+    SnapshotIndex index = new SnapshotIndex(cluster, ports.watch());
+    SnapshotService snapshots = new SnapshotService(cluster, records, reconciliation, index);
+    SharedAttachments shared = new SharedAttachments(cluster, records);
+    return new Services(
+        ports,
+        records,
+        new VolumeService(
+            cluster, records, reconciliation, snapshots, shared, ports.claims(), ports.keys()),
+        snapshots,
+        new GroupSnapshotService(cluster, records, reconciliation, index, snapshots),
+        new AttachmentService(cluster, records, reconciliation, shared),
+        callWait);
+  }
+
+  /** The same services, for callers that wait at most this long. */
+  public Services waiting(Duration longest) {
+    return longest.compareTo(timeout) < 0
+        ? new Services(ports, records, volumes, snapshots, groupSnapshots, attachments, longest)
+        : this;
+  }
+
+  /** For a request that starts now. */
+  public Deadline deadline() {
+    return Deadline.after(cluster().platform(), timeout);
+  }
+
+  public Cluster cluster() {
+    return ports.cluster();
+  }
+}

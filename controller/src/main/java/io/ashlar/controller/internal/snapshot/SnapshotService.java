@@ -1,0 +1,338 @@
+package io.ashlar.controller.internal.snapshot;
+
+import io.ashlar.control.v1.ListBlocksReply;
+import io.ashlar.controller.internal.request.Checks;
+import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.request.Page;
+import io.ashlar.controller.internal.request.Reconciliation;
+import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.SnapshotIds;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.SnapshotTerms;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Snapshots of single volumes. A pending snapshot is not listed: its number, and so its id, can
+ * change until it is taken.
+ */
+public final class SnapshotService {
+  /** A volume's record and its membership hold all its snapshots. */
+  private static final int PER_VOLUME_MAX = 1000;
+
+  private static final int AMBIGUOUS_IDS_SHOWN = 3;
+
+  private final Cluster cluster;
+  private final VolumeRecords records;
+  private final Reconciliation reconciliation;
+  private final SnapshotIndex index;
+
+  public SnapshotService(
+      Cluster cluster, VolumeRecords records, Reconciliation reconciliation, SnapshotIndex index) {
+    this.cluster = cluster;
+    this.records = records;
+    this.reconciliation = reconciliation;
+    this.index = index;
+  }
+
+  /**
+   * Returns once the snapshot exists, with every write acknowledged before the call. Idempotent by
+   * name, which is unique in the cluster.
+   */
+  public TakenSnapshot create(String volumeId, String name, Deadline deadline) {
+    Checks.requireName(name);
+    Checks.requireVolumeId(volumeId);
+    Optional<TakenSnapshot> existing =
+        records.find(volumeId).flatMap(volume -> taken(volume.value(), name, false));
+    if (existing.isPresent()) {
+      return existing.get();
+    }
+    Versioned<VolumeRecord> volume = records.require(volumeId);
+    String term = SnapshotTerms.name(name);
+    Optional<RefusedException> conflict = nameConflict(index.find(term), name, volumeId);
+    if (conflict.isPresent()) {
+      throw conflict.get();
+    }
+    // No transaction spans two volumes. Of two requests for one name, the later write sees the
+    // earlier.
+    Versioned<VolumeRecord> written = request(volume.value(), name, false, deadline);
+    conflict = nameConflict(index.findAsOf(written, term, deadline), name, volumeId);
+    if (conflict.isPresent()) {
+      var _ = records.update(volumeId, record -> withdrawn(record, name));
+      throw conflict.get();
+    }
+    return await(written, name, false, deadline);
+  }
+
+  /**
+   * The hidden snapshot that a clone of a volume starts from. It is the same on every call, and is
+   * deleted once the clone no longer needs it.
+   */
+  public SnapshotContent createForClone(String volumeId, String cloneName, Deadline deadline) {
+    Versioned<VolumeRecord> written =
+        request(records.require(volumeId).value(), cloneName, true, deadline);
+    TakenSnapshot taken = await(written, cloneName, true, deadline);
+    return findContent(new SnapshotIds(volumeId, taken.snapshot().number()))
+        .orElseThrow(() -> notFound(taken.id()));
+  }
+
+  private Versioned<VolumeRecord> request(
+      VolumeRecord volume, String name, boolean hidden, Deadline deadline) {
+    if (volume.snapshots().named(name, hidden).isEmpty()) {
+      SnapshotSync.run(cluster, List.of(volume), deadline);
+    }
+    String volumeId = volume.id().value();
+    return records
+        .update(volumeId, record -> requested(record, name, hidden))
+        .filter(now -> now.value().visible())
+        .orElseThrow(() -> VolumeRecords.notFound(volumeId));
+  }
+
+  private VolumeRecord requested(VolumeRecord record, String name, boolean hidden) {
+    if (!record.visible() || record.snapshots().named(name, hidden).isPresent()) {
+      return record;
+    }
+    requirePossible(record);
+    return SnapshotChanges.wanted(record, name, hidden, "", cluster.platform().epochMillis());
+  }
+
+  private static VolumeRecord withdrawn(VolumeRecord record, String name) {
+    return record
+        .snapshots()
+        .named(name, false)
+        .map(snapshot -> SnapshotChanges.deleted(record, snapshot.number()))
+        .orElse(record);
+  }
+
+  static void requirePossible(VolumeRecord record) {
+    RestoreChanges.requireConsistent(record);
+    if (record.membership().rollback() != 0) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "volume %s has a pending rollback, which runs at its next attachment: attach it first",
+          record.id());
+    }
+    if (record.snapshots().all().size() >= PER_VOLUME_MAX) {
+      throw new RefusedException(
+          Kind.EXHAUSTED,
+          "volume %s has %d snapshots, which is the limit: delete some first",
+          record.id(),
+          PER_VOLUME_MAX);
+    }
+  }
+
+  private static Optional<RefusedException> nameConflict(
+      List<Versioned<VolumeRecord>> holders, String name, String volumeId) {
+    return holders.stream()
+        .map(holder -> holder.value().id())
+        .filter(id -> !id.value().equals(volumeId))
+        .findFirst()
+        .map(
+            other ->
+                new RefusedException(
+                    Kind.CONFLICT,
+                    "snapshot '%s' already exists, or is being taken, on volume %s",
+                    name,
+                    other));
+  }
+
+  private TakenSnapshot await(
+      Versioned<VolumeRecord> volume, String name, boolean hidden, Deadline deadline) {
+    VolumeId id = volume.value().id();
+    return reconciliation
+        .awaitWhile(
+            volume.key(),
+            (hidden ? "cloning" : "snapshot '" + name + "'") + " of volume " + id,
+            deadline,
+            now ->
+                now.id().equals(id)
+                    && now.snapshots().named(name, hidden).isPresent()
+                    && taken(now, name, hidden).isEmpty())
+        .filter(record -> record.id().equals(id))
+        .flatMap(record -> taken(record, name, hidden))
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    Kind.NOT_FOUND,
+                    "snapshot '%s' was not taken: it or volume %s was deleted meanwhile",
+                    name,
+                    id));
+  }
+
+  private static Optional<TakenSnapshot> taken(VolumeRecord record, String name, boolean hidden) {
+    return SnapshotChanges.taken(record, name, hidden)
+        .map(snapshot -> new TakenSnapshot(record, snapshot));
+  }
+
+  /**
+   * Succeeds if the snapshot does not exist. The replicas free its blocks later, once no clone
+   * reads from it.
+   */
+  public void delete(String snapshotId) {
+    Checks.requireSnapshotId(snapshotId);
+    Optional<SnapshotIds> id = SnapshotIds.parse(snapshotId);
+    if (id.isPresent()) {
+      int number = id.get().number();
+      updateIfDeletable(id.get(), record -> SnapshotChanges.going(record, number));
+      updateIfDeletable(
+          id.get(),
+          record ->
+              cluster.isNeeded(record, number) ? record : SnapshotChanges.deleted(record, number));
+    }
+  }
+
+  private void updateIfDeletable(SnapshotIds id, UnaryOperator<VolumeRecord> change) {
+    records
+        .update(
+            id.volumeId(),
+            record ->
+                record
+                    .snapshots()
+                    .numbered(id.number())
+                    .filter(each -> !each.hidden() || each.isGoing())
+                    .map(_ -> change.apply(record))
+                    .orElse(record))
+        .ifPresent(volume -> reconciliation.request(volume.key()));
+  }
+
+  public TakenSnapshot require(String snapshotId) {
+    return SnapshotIds.parse(snapshotId).flatMap(id -> records.find(id.volumeId())).stream()
+        .flatMap(TakenSnapshot::allOf)
+        .filter(taken -> taken.id().equals(snapshotId))
+        .findFirst()
+        .orElseThrow(() -> notFound(snapshotId));
+  }
+
+  /** A name takes precedence over an id. */
+  public TakenSnapshot requireByIdOrName(String idOrName) {
+    String term = SnapshotTerms.name(idOrName);
+    List<TakenSnapshot> named = named(index.find(term), idOrName);
+    if (named.isEmpty() && SnapshotIds.parse(idOrName).isEmpty()) {
+      named = named(index.scan(term), idOrName); // another controller may just have created it
+    }
+    if (named.size() > 1) {
+      // Metadata recovery names snapshots by their numbers, which repeat across volumes.
+      throw new RefusedException(
+          Kind.CONFLICT,
+          "several snapshots are named '%s': use an id, such as %s",
+          idOrName,
+          named.stream().map(TakenSnapshot::id).collect(Collectors.joining(" or ")));
+    }
+    return named.isEmpty() ? require(idOrName) : named.getFirst();
+  }
+
+  private static List<TakenSnapshot> named(List<Versioned<VolumeRecord>> volumes, String name) {
+    return volumes.stream()
+        .flatMap(TakenSnapshot::allOf)
+        .filter(taken -> taken.snapshot().name().equals(name))
+        .limit(AMBIGUOUS_IDS_SHOWN)
+        .toList();
+  }
+
+  /** Also finds a deleted snapshot that is retained for the volume's pending rollback. */
+  public TakenSnapshot requireRollbackTarget(String volumeId, String idOrName) {
+    VolumeRecord volume = records.require(volumeId).value();
+    return volume
+        .snapshots()
+        .numbered(volume.membership().rollback())
+        .map(snapshot -> new TakenSnapshot(volume, snapshot))
+        .filter(pending -> pending.id().equals(idOrName))
+        .orElseGet(() -> requireByIdOrName(idOrName));
+  }
+
+  /** From the cache, by volume and then oldest first. */
+  public Page<TakenSnapshot> list(int entriesMax, String token, Predicate<TakenSnapshot> filter) {
+    return page(index.cached(SnapshotTerms.ANY).stream(), entriesMax, token, filter);
+  }
+
+  /**
+   * A consistent read of one volume's snapshots. It fails on an unreadable record, since an empty
+   * list would mean that they are gone.
+   */
+  public Page<TakenSnapshot> listOf(
+      String volumeId, int entriesMax, String token, Predicate<TakenSnapshot> filter) {
+    return page(records.findUnverified(volumeId).stream(), entriesMax, token, filter);
+  }
+
+  private static Page<TakenSnapshot> page(
+      Stream<Versioned<VolumeRecord>> volumes,
+      int entriesMax,
+      String token,
+      Predicate<TakenSnapshot> filter) {
+    return Page.of(
+        volumes.flatMap(TakenSnapshot::allOf).filter(filter),
+        SnapshotService::sortKey,
+        key -> SnapshotIds.parse(key.replaceFirst("@0*", "@")).isPresent(),
+        entriesMax,
+        token);
+  }
+
+  /** The id, with its number padded to the maximum of seven digits. */
+  private static String sortKey(TakenSnapshot taken) {
+    String number = Integer.toString(taken.snapshot().number());
+    return taken.volume().id() + "@" + "0".repeat(7 - number.length()) + number;
+  }
+
+  public SnapshotContent requireContent(String snapshotId) {
+    return SnapshotIds.parse(snapshotId)
+        .flatMap(this::findContent)
+        .filter(content -> !content.info().hidden())
+        .orElseThrow(() -> notFound(snapshotId));
+  }
+
+  private Optional<SnapshotContent> findContent(SnapshotIds id) {
+    return records
+        .find(id.volumeId())
+        .map(Versioned::value)
+        .filter(VolumeRecord::exists)
+        .flatMap(
+            volume ->
+                volume
+                    .snapshots()
+                    .numbered(id.number())
+                    .flatMap(
+                        info ->
+                            volume
+                                .membership()
+                                .snapshot(id.number())
+                                .map(snapshot -> new SnapshotContent(volume, info, snapshot))));
+  }
+
+  /**
+   * One page of a snapshot's allocated blocks, from the first replica that responds.
+   *
+   * @param base the number of an older snapshot, to list only the blocks changed since; or 0
+   */
+  public ListBlocksReply listBlocks(SnapshotContent snapshot, int base, long fromBlock) {
+    String failure = "no in-sync replica is reachable";
+    for (NodeId node : snapshot.nodes()) {
+      if (cluster.nodes().isReachable(node)) {
+        try {
+          return cluster
+              .agents()
+              .listBlocks(node, snapshot.volume().id(), snapshot.info().number(), base, fromBlock);
+        } catch (AgentException failed) {
+          failure = failed.getMessage();
+        }
+      }
+    }
+    throw new RefusedException(Kind.UNREACHABLE, "%s", failure);
+  }
+
+  private static RefusedException notFound(String snapshot) {
+    return new RefusedException(Kind.NOT_FOUND, "snapshot '%s' does not exist", snapshot);
+  }
+}

@@ -1,0 +1,121 @@
+package io.ashlar.controller.internal.volume;
+
+import io.ashlar.controller.orchestrator.Claims;
+import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.ClaimState;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.env.Clock;
+import io.ashlar.model.VolumeId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Applies edits of PVC labels to volumes. Runs on one thread of the leader.
+ *
+ * <p>It is edge-triggered: a volume's record holds the labels as last processed, and only a
+ * difference is applied. An unchanged label therefore never undoes a change made in another way.
+ */
+public final class ClaimLabelSync {
+  /** Bounds the load on the API server after an upgrade, when every volume needs a write. */
+  private static final int VOLUMES_PER_STEP = 100;
+
+  /** Refused labels can become valid, for example when a node joins. */
+  private static final Duration RETRY_DELAY = Duration.ofMinutes(5);
+
+  private final Cluster cluster;
+  private final Claims claims;
+  private final Events events;
+  private final Clock clock;
+  private final Map<ClaimState, Long> refusedAtNanos = new HashMap<>();
+
+  public ClaimLabelSync(Cluster cluster, Claims claims, Events events, Clock clock) {
+    this.cluster = cluster;
+    this.claims = claims;
+    this.events = events;
+    this.clock = clock;
+  }
+
+  public void step() {
+    if (!cluster.volumes().allowsLevel(VolumeSpec.SETTINGS_LEVEL)) {
+      return;
+    }
+    refusedAtNanos.values().removeIf(at -> clock.nanos() - at > RETRY_DELAY.toNanos());
+    Map<VolumeId, ClaimState> bound = claims.bound();
+    int budget = VOLUMES_PER_STEP;
+    for (Versioned<VolumeRecord> volume : cluster.volumes().cached().all()) {
+      ClaimState claim = bound.get(volume.value().id());
+      if (claim != null && budget > 0 && isPending(volume.value(), claim)) {
+        budget--;
+        // The cache may be older than the labels in the record, which would look like an edit.
+        claims
+            .reread(volume.value().id(), claim)
+            .filter(now -> isPending(volume.value(), now))
+            .ifPresent(now -> sync(volume, now));
+      }
+    }
+  }
+
+  private boolean isPending(VolumeRecord volume, ClaimState claim) {
+    return !volume.spec().claim().equals(Optional.of(claim))
+        && volume.visible()
+        && cluster.isSure(volume)
+        && !refusedAtNanos.containsKey(claim);
+  }
+
+  private void sync(Versioned<VolumeRecord> volume, ClaimState claim) {
+    refusedAtNanos.keySet().removeIf(claim::isSameClaim);
+    try {
+      volume
+          .value()
+          .spec()
+          .claim()
+          .filter(claim::isSameClaim)
+          .ifPresentOrElse(before -> apply(volume, before, claim), () -> adopt(volume, claim));
+    } catch (RefusedException invalid) {
+      refusedAtNanos.put(claim, clock.nanos());
+      events.volume(
+          volume.value().id(),
+          Events.warning("InvalidLabels", "The volume was not changed: %s", invalid.getMessage()));
+    }
+  }
+
+  private void apply(Versioned<VolumeRecord> volume, ClaimState before, ClaimState claim) {
+    VolumeRecord record = volume.value();
+    Map<String, String> changes = LabelEdits.changes(record, before.labels(), claim.labels());
+    VolumeSpec next = Parameters.changes(changes).applied(record.spec()).withClaim(claim, changes);
+    Capacity.requireWritable(cluster, record, next);
+    if (write(volume, next) && !changes.isEmpty()) {
+      events.volume(record.id(), Events.normal("LabelsApplied", "Applied %s", changes));
+    }
+  }
+
+  /** Labels of unknown age may be older than the volume's values, so they are only recorded. */
+  private void adopt(Versioned<VolumeRecord> volume, ClaimState claim) {
+    VolumeRecord record = volume.value();
+    if (!write(volume, record.spec().withClaim(claim, Map.of()))) {
+      return;
+    }
+    Map<String, String> differing = LabelEdits.changes(record, Map.of(), claim.labels());
+    if (!differing.isEmpty()) {
+      events.volume(
+          record.id(),
+          Events.warning(
+              "LabelsNotApplied",
+              "Labels %s predate the upgrade or the binding, so the volume keeps its values. To"
+                  + " apply one, remove it and add it again a few seconds later, or use 'ashlar"
+                  + " volume set'.",
+              differing));
+    }
+  }
+
+  /** A lost race is retried at the next step. */
+  private boolean write(Versioned<VolumeRecord> volume, VolumeSpec next) {
+    return cluster.volumes().swap(volume, volume.value().withSpec(next)).isPresent();
+  }
+}

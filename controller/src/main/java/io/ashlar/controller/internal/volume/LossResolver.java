@@ -1,0 +1,111 @@
+package io.ashlar.controller.internal.volume;
+
+import io.ashlar.controller.internal.health.Presence;
+import io.ashlar.controller.internal.observe.ReplicaSurvey;
+import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.RecordRecovery;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.DataLoss;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.ReplicaState;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The operator's decisions about a volume that has lost data. */
+final class LossResolver {
+  private final Cluster cluster;
+  private final VolumeRecords records;
+
+  LossResolver(Cluster cluster, VolumeRecords records) {
+    this.cluster = cluster;
+    this.records = records;
+  }
+
+  void promote(String volumeId, NodeId node, boolean writerIsGone, OptionalLong atRevision) {
+    Optional<Versioned<VolumeRecord>> stale = records.findStale(volumeId);
+    if (stale.isPresent()) {
+      VolumeRecords.requireRevision(stale.get(), atRevision);
+      new RecordRecovery(cluster).choose(stale.get(), node);
+      return;
+    }
+    ReplicaSurvey survey = new ReplicaSurvey(cluster);
+    // A disk may have returned since the last report, and with it the newer data.
+    records.require(volumeId).value().replicas().forEach(member -> survey.survey(member.node()));
+    var _ = records.update(volumeId, atRevision, record -> promoted(record, node, writerIsGone));
+  }
+
+  void acknowledgeLoss(String volumeId, OptionalLong atRevision) {
+    var _ = records.require(volumeId);
+    var _ = records.update(volumeId, atRevision, this::acknowledged);
+  }
+
+  private VolumeRecord acknowledged(VolumeRecord record) {
+    DataLoss loss = cluster.health().assess(record).loss();
+    if (!loss.replicas().isEmpty()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "volume %s has no in-sync replica: bring one back, promote an outdated one, or delete the"
+              + " volume",
+          record.id());
+    }
+    if (!loss.hasLostBlocks()) {
+      throw new RefusedException(Kind.WRONG_STATE, "volume %s has no known loss", record.id());
+    }
+    return record.withLoss(loss.withBlocksAcknowledged());
+  }
+
+  private VolumeRecord promoted(VolumeRecord record, NodeId node, boolean writerIsGone) {
+    Member chosen =
+        record
+            .membership()
+            .memberOn(node)
+            .orElseThrow(
+                () ->
+                    new RefusedException(
+                        Kind.NOT_FOUND, "volume %s has no replica on %s", record.id(), node));
+    if (chosen.inSync() && !cluster.health().isDefective(chosen)) {
+      return record;
+    }
+    String blockingReason = blockingReason(record, chosen, writerIsGone);
+    if (!blockingReason.isEmpty()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "the replica of volume %s on %s cannot be promoted: %s",
+          record.id(),
+          node,
+          blockingReason);
+    }
+    return record.promoted(
+        chosen.replica(), new RecordRecovery(cluster).completeSnapshots(record, chosen));
+  }
+
+  private String blockingReason(VolumeRecord record, Member chosen, boolean writerIsGone) {
+    Presence presence = cluster.nodes().observations().presence(chosen);
+    if (presence.isDefect()) {
+      return "it is " + presence.text();
+    }
+    if (chosen.state() != ReplicaState.OUTDATED) {
+      return "it is incomplete (" + chosen.state() + ")";
+    }
+    Optional<Member> better =
+        record.membership().members().stream()
+            .filter(member -> member.inSync() && cluster.nodes().isReachable(member.node()))
+            .filter(member -> !cluster.health().isDefective(member))
+            .findFirst();
+    if (better.isPresent()) {
+      return "the replica on " + better.get().node() + " is in sync and reachable";
+    }
+    if (record.membership().attachment().isPresent()) {
+      return "it is attached to " + record.membership().attachment().get().node() + ": detach it";
+    }
+    return record.operations().fencing().isPresent() && !writerIsGone
+        ? "%s may still be writing to unreachable replicas: confirm that it is permanently gone"
+            .formatted(record.operations().fencing().get().node())
+        : "";
+  }
+}

@@ -1,0 +1,318 @@
+package io.ashlar.controller.internal.volume;
+
+import io.ashlar.controller.internal.request.Checks;
+import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.request.Reconciliation;
+import io.ashlar.controller.internal.request.VolumeUses;
+import io.ashlar.controller.internal.snapshot.SnapshotContent;
+import io.ashlar.controller.internal.snapshot.SnapshotService;
+import io.ashlar.controller.internal.space.SpaceAdmission;
+import io.ashlar.controller.internal.volume.VolumeRequest.Empty;
+import io.ashlar.controller.internal.volume.VolumeRequest.FromSnapshot;
+import io.ashlar.controller.internal.volume.VolumeRequest.FromVolume;
+import io.ashlar.controller.placement.Placement;
+import io.ashlar.controller.placement.PlacementRequest;
+import io.ashlar.controller.placement.PlacementRules;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.Operations.Deleting;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.Share;
+import io.ashlar.controller.state.SnapshotIds;
+import io.ashlar.controller.state.VolumeKeys;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSnapshot;
+import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.VolumeUse;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.keys.WrappedKey;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates volumes. Idempotent by name; a final error leaves nothing behind. */
+final class VolumeCreator {
+  private static final Logger log = LoggerFactory.getLogger(VolumeCreator.class);
+
+  private final Cluster cluster;
+  private final Reconciliation reconciliation;
+  private final SnapshotService snapshots;
+  private final ClaimSource claims;
+  private final DataKeys keys;
+
+  VolumeCreator(
+      Cluster cluster,
+      Reconciliation reconciliation,
+      SnapshotService snapshots,
+      ClaimSource claims,
+      DataKeys keys) {
+    this.cluster = cluster;
+    this.reconciliation = reconciliation;
+    this.snapshots = snapshots;
+    this.claims = claims;
+    this.keys = keys;
+  }
+
+  /** A valid request, with its parameters normalised and merged. */
+  private record Validated(
+      VolumeRequest request,
+      SortedMap<String, String> parameters,
+      Optional<VolumeRecord> template,
+      Optional<RestoreSeed> seed) {}
+
+  VolumeRecord create(
+      VolumeRequest request,
+      Optional<VolumeRecord> template,
+      Optional<RestoreSeed> seed,
+      Deadline deadline) {
+    Validated wanted = new Validated(request, validate(request), template, seed);
+    String key = VolumeKeys.ofName(request.name());
+    while (true) {
+      Optional<VolumeRecord> existing =
+          cluster.volumes().get(key).map(Versioned::value).or(() -> begin(key, wanted, deadline));
+      if (existing.isPresent() && existing.get().operations().deleting().isEmpty()) {
+        requireMatch(existing.get(), wanted);
+        return awaitCreation(key, existing.get(), deadline);
+      }
+      awaitDeletion(key, request.name(), deadline);
+    }
+  }
+
+  private SortedMap<String, String> validate(VolumeRequest request) {
+    Checks.requireName(request.name());
+    VolumeUses.requireSupported(request.uses());
+    if (request.uses().stream().anyMatch(VolumeUse::multiNode)
+        && !cluster.volumes().allowsLevel(Share.LEVEL)) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "ReadWriteMany and ReadOnlyMany need cluster feature level %d: upgrade all nodes and"
+              + " controllers, and remove --max-feature-level",
+          Share.LEVEL);
+    }
+    Checks.requireSmall("secrets", request.secrets());
+    SortedMap<String, String> parameters = Parameters.ofClass(request.parameters());
+    parameters.putAll(Parameters.mutable(request.mutableParameters()));
+    return parameters;
+  }
+
+  /** Places the replicas and writes the record. Empty if a concurrent request wrote it first. */
+  private Optional<VolumeRecord> begin(String key, Validated wanted, Deadline deadline) {
+    VolumeRequest request = wanted.request;
+    NewVolumeSettings settings =
+        new NewVolumeSettings(
+            claims,
+            request,
+            wanted.parameters,
+            wanted.template,
+            wanted.seed.map(RestoreSeed::defaults).orElse(Map.of()));
+    Optional<SnapshotContent> source = source(request, deadline);
+    long sizeBytes =
+        source
+            .map(it -> Sizes.forClone(request.size(), request.uses(), it.info()))
+            .orElseGet(() -> Sizes.forNew(request.size(), request.uses()));
+    VolumeSpec spec =
+        settings.spec(sizeBytes, source, cluster.volumes().allowsLevel(VolumeSpec.SETTINGS_LEVEL));
+    List<Map<String, String>> preferred = settings.preferred();
+    Optional<WrappedKey> dataKey =
+        keys.forNew(
+            request.secrets(),
+            source,
+            wanted.seed.flatMap(RestoreSeed::key),
+            settings.encryption());
+    Supplier<Optional<VolumeRecord>> write =
+        () -> {
+          Placement.Plan plan = place(spec, source, wanted.seed.isPresent(), preferred);
+          return record(key, wanted, spec, source, dataKey, plan);
+        };
+    // A clone's record claims space at once.
+    return source.isPresent() ? cluster.space().exclusively(_ -> write.get()) : write.get();
+  }
+
+  private Optional<SnapshotContent> source(VolumeRequest request, Deadline deadline) {
+    return switch (request.source()) {
+      case Empty _ -> Optional.empty();
+      case FromSnapshot(String id) -> Optional.of(snapshots.requireContent(id));
+      case FromVolume(String id) -> {
+        Checks.requireVolumeId(id);
+        yield Optional.of(snapshots.createForClone(id, request.name(), deadline));
+      }
+    };
+  }
+
+  /** A clone must start on a node of its source. If its rules allow none, it is moved later. */
+  private Placement.Plan place(
+      VolumeSpec spec,
+      Optional<SnapshotContent> source,
+      boolean seeded,
+      List<Map<String, String>> preferred) {
+    SpaceAdmission space = cluster.space();
+    Set<NodeId> excluded = source.map(this::nodesWithout).orElse(Set.of());
+    PlacementRequest request =
+        new PlacementRequest(
+            spec.copies(),
+            spec.sizeBytes(),
+            Set.of(),
+            excluded,
+            preferred,
+            PlacementRules.of(spec));
+    if (source.isEmpty()) {
+      return seeded ? space.planFill(request) : cluster.plan(request);
+    }
+    VolumeRecord from = source.get().volume();
+    boolean direct = source.get().info().hidden();
+    Placement.Plan plan = space.planClone(request, from, direct);
+    return plan.chosen().isEmpty()
+        ? space.planClone(
+            new PlacementRequest(1, spec.sizeBytes(), Set.of(), excluded, preferred), from, direct)
+        : plan;
+  }
+
+  private Set<NodeId> nodesWithout(SnapshotContent source) {
+    Set<NodeId> nodes = new HashSet<>();
+    cluster.nodes().all().forEach(node -> nodes.add(node.record().id()));
+    source.nodes().forEach(nodes::remove);
+    return nodes;
+  }
+
+  private Optional<VolumeRecord> record(
+      String key,
+      Validated wanted,
+      VolumeSpec spec,
+      Optional<SnapshotContent> source,
+      Optional<WrappedKey> dataKey,
+      Placement.Plan plan) {
+    // One replica is enough for a clone: the others are rebuilt from it.
+    int needed = source.isPresent() ? 1 : spec.failureMode().copiesToWrite(spec.replicas());
+    if (plan.chosen().size() < needed) {
+      // The provisioner retries RESOURCE_EXHAUSTED only after a minute.
+      boolean temporary = plan.chosen().size() + plan.unreachable() >= needed;
+      throw new RefusedException(
+          temporary ? Kind.UNREACHABLE : Kind.EXHAUSTED,
+          "volume '%s' with %d replicas and failure mode %s needs %d nodes, %d can take a replica;"
+              + " %s",
+          spec.name(),
+          spec.replicas(),
+          spec.failureMode().text(),
+          needed,
+          plan.chosen().size(),
+          plan.reasons());
+    }
+    List<Member> members = plan.chosen().stream().map(cluster::newMember).toList();
+    VolumeRecord blank =
+        VolumeRecord.wanted(
+            VolumeKeys.newId(spec.name(), (int) cluster.rng().nextLong()),
+            wanted.seed.map(it -> spec.withRestore(it.restore())).orElse(spec),
+            cluster.rng().nextLong(),
+            members,
+            dataKey);
+    VolumeRecord record =
+        source
+            .map(it -> blank.from(it.asSource(), it.info()))
+            .orElse(blank)
+            .withEra(cluster.clock().age().era());
+    if (members.size() < spec.copies()) {
+      log.warn(
+          "volume is created degraded volume={} copies={} wanted={} reasons={}",
+          record.id(),
+          members.size(),
+          spec.copies(),
+          plan.reasons());
+    }
+    return cluster.volumes().create(key, record).map(Versioned::value);
+  }
+
+  private static void requireMatch(VolumeRecord existing, Validated wanted) {
+    VolumeSpec old = existing.spec();
+    VolumeRequest request = wanted.request;
+    String name = request.name();
+    if (existing.snapshots().sourceDeleted()
+        && existing.snapshots().all().stream().allMatch(VolumeSnapshot::hidden)) {
+      throw new RefusedException(
+          Kind.IN_PROGRESS,
+          "volume '%s' was deleted, but its clones are still copying data from it. Retry.",
+          name);
+    }
+    if (existing.snapshots().sourceDeleted()) {
+      throw new RefusedException(
+          Kind.CONFLICT,
+          "volume '%s' was deleted, but %d of its snapshots remain: delete them first, or use"
+              + " another name",
+          name,
+          existing.snapshots().all().size());
+    }
+    if (!old.name().equals(name)) {
+      throw differs(name, "its record's key, which belongs to '" + old.name() + "'");
+    }
+    if (!request.size().contains(old.sizeBytes())) {
+      throw differs(name, "its size, " + old.sizeBytes() + " bytes");
+    }
+    if (!sourceOf(existing).equals(request.source())
+        || !old.restore()
+            .map(it -> it.source().id())
+            .equals(wanted.seed.map(it -> it.restore().source().id()))) {
+      throw differs(name, "its source");
+    }
+    if (!old.parameters().equals(wanted.parameters)) {
+      throw differs(name, "its parameters, " + new TreeMap<>(old.parameters()));
+    }
+    if (!new HashSet<>(old.uses()).equals(new HashSet<>(request.uses()))) {
+      throw differs(name, "its capabilities, " + old.uses());
+    }
+  }
+
+  private static VolumeRequest.Source sourceOf(VolumeRecord volume) {
+    return volume
+        .source()
+        .<VolumeRequest.Source>map(
+            it ->
+                it.direct()
+                    ? new FromVolume(it.volume().value())
+                    : new FromSnapshot(SnapshotIds.of(it.volume(), it.snapshot())))
+        .orElseGet(Empty::new);
+  }
+
+  private static RefusedException differs(String name, String what) {
+    return new RefusedException(
+        Kind.CONFLICT, "volume '%s' already exists and differs in %s", name, what);
+  }
+
+  private VolumeRecord awaitCreation(String key, VolumeRecord volume, Deadline deadline) {
+    String name = volume.spec().name();
+    Optional<VolumeRecord> now =
+        reconciliation.awaitWhile(
+            key,
+            "creation of volume '" + name + "'",
+            deadline,
+            it ->
+                it.id().equals(volume.id())
+                    && it.operations().creating().isPresent()
+                    && it.operations().deleting().isEmpty());
+    if (now.isPresent() && now.get().id().equals(volume.id()) && now.get().visible()) {
+      return now.get();
+    }
+    String reason =
+        now.flatMap(record -> record.operations().deleting())
+            .map(Deleting::reason)
+            .orElse("it was deleted meanwhile");
+    awaitDeletion(key, name, deadline);
+    throw new RefusedException(Kind.EXHAUSTED, "volume '%s' was not created: %s", name, reason);
+  }
+
+  private void awaitDeletion(String key, String name, Deadline deadline) {
+    var _ =
+        reconciliation.awaitWhile(
+            key,
+            "deletion of the former volume '" + name + "'",
+            deadline,
+            old -> old.operations().deleting().isPresent());
+  }
+}

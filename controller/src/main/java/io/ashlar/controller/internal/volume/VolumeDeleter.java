@@ -1,0 +1,109 @@
+package io.ashlar.controller.internal.volume;
+
+import io.ashlar.controller.internal.request.Checks;
+import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.request.Reconciliation;
+import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.RecordRecovery;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.Share;
+import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.store.Records.Versioned;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Deletes volumes. It does not wait for a fence: no replica may be left to confirm one, and a node
+ * that still writes finds no replicas.
+ */
+final class VolumeDeleter {
+  private final Cluster cluster;
+  private final VolumeRecords records;
+  private final Reconciliation reconciliation;
+
+  VolumeDeleter(Cluster cluster, VolumeRecords records, Reconciliation reconciliation) {
+    this.cluster = cluster;
+    this.records = records;
+    this.reconciliation = reconciliation;
+  }
+
+  void delete(String volumeId, OptionalLong atRevision, Deadline deadline) {
+    Checks.requireVolumeId(volumeId);
+    Optional<Versioned<VolumeRecord>> found = records.find(volumeId);
+    if (found.isEmpty()) {
+      return;
+    }
+    String key = found.get().key();
+    // A retry carries the revision from before the first attempt.
+    OptionalLong expected = found.get().value().deleted() ? OptionalLong.empty() : atRevision;
+    var _ = records.update(volumeId, expected, record -> deleting(RestoreChanges.released(record)));
+    var _ =
+        reconciliation.awaitWhile(
+            key,
+            "deletion of volume " + volumeId,
+            deadline,
+            record -> isUndeleted(record, volumeId));
+  }
+
+  void deleteEvenIfStale(String volumeId, OptionalLong atRevision, Deadline deadline) {
+    Optional<Versioned<VolumeRecord>> stale = records.findStale(volumeId);
+    if (stale.isEmpty()) {
+      delete(volumeId, atRevision, deadline);
+      return;
+    }
+    VolumeRecords.requireRevision(stale.get(), atRevision);
+    requireNoSnapshots(stale.get().value());
+    int era = cluster.clock().age().era();
+    VolumeRecord deleting =
+        stale.get().value().detached().withShare(Share.UNUSED).withEra(era).deleting("");
+    var _ = cluster.volumes().swap(stale.get(), deleting);
+    delete(volumeId, OptionalLong.empty(), deadline);
+  }
+
+  /** Snapshots would be lost with the replicas, unless no replica is left anyway. */
+  private void requireNoSnapshots(VolumeRecord stale) {
+    boolean wanted =
+        stale.snapshots().all().stream()
+            .anyMatch(each -> !each.hidden() || cluster.isNeeded(stale, each.number()));
+    if (wanted && new RecordRecovery(cluster).hasChoice(stale.id())) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "deleting volume %s would also delete its snapshots, because replicas that may be newer"
+              + " than its record are unreachable: wait for them, or promote a replica first",
+          stale.id());
+    }
+  }
+
+  private static boolean isUndeleted(VolumeRecord record, String volumeId) {
+    return record.id().value().equals(volumeId) && !record.snapshots().sourceDeleted();
+  }
+
+  private static VolumeRecord deleting(VolumeRecord record) {
+    if (record.operations().deleting().isPresent() || record.snapshots().sourceDeleted()) {
+      return record;
+    }
+    if (record.share().isPresent()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "volume %s is published on nodes %s: unpublish it first",
+          record.id(),
+          Share.of(record).nodeNames());
+    }
+    record
+        .membership()
+        .attachment()
+        .ifPresent(
+            at -> {
+              throw new RefusedException(
+                  Kind.WRONG_STATE,
+                  "volume %s is published on node %s: unpublish it first",
+                  record.id(),
+                  at.node());
+            });
+    return SnapshotChanges.sourceDeleted(record);
+  }
+}

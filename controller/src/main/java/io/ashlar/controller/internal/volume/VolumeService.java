@@ -1,0 +1,157 @@
+package io.ashlar.controller.internal.volume;
+
+import io.ashlar.controller.internal.attachment.SharedAttachments;
+import io.ashlar.controller.internal.request.Checks;
+import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.request.Reconciliation;
+import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.internal.snapshot.SnapshotService;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.keys.WrappingKeys;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.Membership;
+import io.ashlar.model.NodeId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The operations on volumes. One that takes a {@link Deadline} throws IN_PROGRESS when it expires,
+ * and can be repeated. One that takes {@code atRevision} throws STALE if that is given and the
+ * record has changed since.
+ */
+public final class VolumeService {
+  private final Cluster cluster;
+  private final VolumeRecords records;
+  private final SharedAttachments shared;
+  private final VolumeCreator creator;
+  private final VolumeUpdater updater;
+  private final VolumeDeleter deleter;
+  private final LossResolver losses;
+
+  public VolumeService(
+      Cluster cluster,
+      VolumeRecords records,
+      Reconciliation reconciliation,
+      SnapshotService snapshots,
+      SharedAttachments shared,
+      ClaimSource claims,
+      WrappingKeys keys) {
+    this.cluster = cluster;
+    this.records = records;
+    this.shared = shared;
+    this.creator =
+        new VolumeCreator(cluster, reconciliation, snapshots, claims, new DataKeys(keys));
+    this.updater = new VolumeUpdater(cluster, records, reconciliation);
+    this.deleter = new VolumeDeleter(cluster, records, reconciliation);
+    this.losses = new LossResolver(cluster, records);
+  }
+
+  /** Returns once the volume can be attached. Idempotent by name. */
+  public VolumeRecord create(VolumeRequest request, Deadline deadline) {
+    return create(request, Optional.empty(), deadline);
+  }
+
+  /** With the settings of {@code template} in place of the defaults. */
+  public VolumeRecord create(
+      VolumeRequest request, Optional<VolumeRecord> template, Deadline deadline) {
+    return creator.create(request, template, Optional.empty(), deadline);
+  }
+
+  /** Returns an empty volume that cannot be attached until a restore or import has filled it. */
+  public VolumeRecord createForRestore(VolumeRequest request, RestoreSeed seed, Deadline deadline) {
+    return creator.create(request, Optional.empty(), Optional.of(seed), deadline);
+  }
+
+  /** Returns once the replicas have the new size, but before added replicas are in sync. */
+  public VolumeRecord update(
+      String volumeId, VolumeUpdate update, OptionalLong atRevision, Deadline deadline) {
+    return updater.update(volumeId, update, atRevision, deadline);
+  }
+
+  /** Also waits until the server of a shared volume has grown the file system. */
+  public VolumeRecord expand(String volumeId, SizeRange size, Deadline deadline) {
+    Checks.requireVolumeId(volumeId);
+    VolumeRecord expanded =
+        update(volumeId, VolumeUpdate.ofSize(size), OptionalLong.empty(), deadline);
+    shared.awaitExpansion(expanded, deadline);
+    return expanded;
+  }
+
+  /**
+   * Like {@link #update}, but refuses parameters under which writes would stall for lack of nodes.
+   */
+  public void modify(String volumeId, Map<String, String> parameters, Deadline deadline) {
+    Checks.requireVolumeId(volumeId);
+    VolumeUpdate update = new VolumeUpdate(Optional.empty(), ParameterUpdate.parse(parameters));
+    VolumeRecord record = records.require(volumeId).value();
+    Capacity.requireWritable(cluster, record, update.applied(record.spec()));
+    var _ = update(volumeId, update, OptionalLong.empty(), deadline);
+  }
+
+  /**
+   * Succeeds if the volume does not exist. Its replicas remain until its last snapshot is deleted.
+   */
+  public void delete(String volumeId, OptionalLong atRevision, Deadline deadline) {
+    deleter.delete(volumeId, atRevision, deadline);
+  }
+
+  /**
+   * For operators: also deletes a volume whose record is stale, so that its attachment is unknown.
+   */
+  public void deleteEvenIfStale(String volumeId, OptionalLong atRevision, Deadline deadline) {
+    deleter.deleteEvenIfStale(volumeId, atRevision, deadline);
+  }
+
+  /**
+   * Schedules a detached volume's rollback, which runs at its next attachment. Newer snapshots
+   * remain.
+   */
+  public void rollBack(String volumeId, TakenSnapshot to, OptionalLong atRevision) {
+    if (!to.volume().id().value().equals(volumeId)) {
+      throw Checks.invalid("snapshot %s belongs to volume %s", to.id(), to.volume().id());
+    }
+    var _ = records.require(volumeId);
+    boolean tracksStart = cluster.volumes().allowsLevel(Membership.CANCEL_ROLLBACK_LEVEL);
+    var _ =
+        records.update(
+            volumeId,
+            atRevision,
+            record -> RollbackTransitions.request(record, to.snapshot(), tracksStart));
+  }
+
+  /**
+   * Cancels the pending rollback of a detached volume.
+   *
+   * @param force accept a volume that may be partly rolled back
+   */
+  public void cancelRollback(String volumeId, boolean force, OptionalLong atRevision) {
+    var _ = records.require(volumeId);
+    var _ =
+        records.update(volumeId, atRevision, record -> RollbackTransitions.cancel(record, force));
+  }
+
+  /**
+   * Makes an outdated replica authoritative after all in-sync ones are lost, which discards the
+   * writes that it missed. If the record is stale, any replica can be chosen.
+   *
+   * @param writerIsGone the operator confirms that the last node to use the volume, which could not
+   *     be fenced, no longer writes
+   */
+  public void promote(String volumeId, NodeId node, boolean writerIsGone, OptionalLong atRevision) {
+    losses.promote(volumeId, node, writerIsGone, atRevision);
+  }
+
+  /** Accepts the loss of the blocks that are known to be lost. Idempotent. */
+  public void acknowledgeLoss(String volumeId, OptionalLong atRevision) {
+    losses.acknowledgeLoss(volumeId, atRevision);
+  }
+
+  /**
+   * @param node where the volume would be used; empty for anywhere
+   */
+  public Capacity capacity(Map<String, String> parameters, Optional<NodeId> node) {
+    return Capacity.of(cluster, parameters, node);
+  }
+}

@@ -1,0 +1,77 @@
+package io.ashlar.controller.internal.volume;
+
+import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.request.Reconciliation;
+import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.Operations.Expanding;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.NodeId;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+
+/** Changes the size and parameters of a volume, attached or not. */
+final class VolumeUpdater {
+  private final Cluster cluster;
+  private final VolumeRecords records;
+  private final Reconciliation reconciliation;
+
+  VolumeUpdater(Cluster cluster, VolumeRecords records, Reconciliation reconciliation) {
+    this.cluster = cluster;
+    this.records = records;
+    this.reconciliation = reconciliation;
+  }
+
+  VolumeRecord update(
+      String volumeId, VolumeUpdate update, OptionalLong atRevision, Deadline deadline) {
+    Versioned<VolumeRecord> found = records.require(volumeId);
+    VolumeRecord before = found.value();
+    // A retry carries the revision from before the first attempt.
+    OptionalLong expected = update.isAppliedTo(before.spec()) ? OptionalLong.empty() : atRevision;
+    VolumeRecords.requireRevision(found, expected);
+    requireHeadroom(before, update.applied(before.spec()).sizeBytes() - before.spec().sizeBytes());
+    boolean upgraded = cluster.volumes().allowsLevel(VolumeSpec.SETTINGS_LEVEL);
+    Versioned<VolumeRecord> changed =
+        records
+            .update(volumeId, expected, record -> update.applied(record, upgraded))
+            .orElseThrow(() -> VolumeRecords.notFound(volumeId));
+    return reconciliation
+        .awaitWhile(changed.key(), "change of volume " + volumeId, deadline, this::isExpanding)
+        .orElseThrow(() -> VolumeRecords.notFound(volumeId));
+  }
+
+  /** The overprovisioning limit applies to growth too. */
+  private void requireHeadroom(VolumeRecord record, long growthBytes) {
+    if (growthBytes <= 0) {
+      return;
+    }
+    List<NodeId> full = Capacity.nodesLackingHeadroom(cluster, record, growthBytes);
+    if (!full.isEmpty()) {
+      throw new RefusedException(
+          Kind.SIZE,
+          "volume %s cannot grow by %d bytes: that would exceed what can be provisioned on %s",
+          record.id(),
+          growthBytes,
+          full.stream().map(NodeId::value).collect(Collectors.joining(", ")));
+    }
+  }
+
+  /**
+   * Waits for every in-sync replica of an attached volume, and the reachable ones of a detached
+   * one.
+   */
+  private boolean isExpanding(VolumeRecord record) {
+    List<Long> remaining =
+        record.operations().expanding().map(Expanding::replicas).orElse(List.of());
+    boolean attached = record.membership().attachment().isPresent();
+    return record.membership().members().stream()
+        .filter(member -> remaining.contains(member.replica()))
+        .anyMatch(
+            member -> member.inSync() && (attached || cluster.nodes().isReachable(member.node())));
+  }
+}

@@ -1,0 +1,400 @@
+package io.ashlar.controller.internal.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.controller.internal.attachment.AttachRequest;
+import io.ashlar.controller.internal.ports.Platform;
+import io.ashlar.controller.internal.request.VolumeUses;
+import io.ashlar.controller.internal.request.VolumeWatch;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.space.SpaceAdmission;
+import io.ashlar.controller.internal.volume.ClaimSource;
+import io.ashlar.controller.internal.volume.SizeRange;
+import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.nodes.NodeDirectory;
+import io.ashlar.controller.placement.Placement;
+import io.ashlar.controller.placement.SpacePolicy;
+import io.ashlar.controller.reconcile.Attention;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.Grave;
+import io.ashlar.controller.state.NodeRecord;
+import io.ashlar.controller.state.PoolState;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.VolumeKeys;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSnapshot;
+import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.VolumeUse;
+import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.controller.store.ClusterStore.Collection;
+import io.ashlar.controller.store.Records;
+import io.ashlar.controller.store.StoreClock;
+import io.ashlar.controller.store.embedded.EmbeddedStore;
+import io.ashlar.env.Rng;
+import io.ashlar.model.Compression;
+import io.ashlar.model.CoordinatorRef;
+import io.ashlar.model.FailureMode;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.ReplicaState;
+import io.ashlar.model.Snapshot;
+import io.ashlar.model.Version;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Two controllers on one store. The test plays the reconcilers, and can delay a watch. */
+final class ServicesTest {
+  private static final NodeId NODE = new NodeId("n1");
+  private static final VolumeUse USE = VolumeUses.block(VolumeUses.SINGLE_NODE_WRITER);
+  private static final Duration WAIT = Duration.ofSeconds(30);
+
+  /** Has a stopped clock, and no threads to wait on. */
+  private static final Platform STOPPED =
+      new Platform() {
+        private final Rng rng = Rng.of(new SplittableRandom(1));
+
+        @Override
+        public long nanos() {
+          return 0;
+        }
+
+        @Override
+        public long epochMillis() {
+          return 1234;
+        }
+
+        @Override
+        public Rng rng() {
+          return rng;
+        }
+
+        @Override
+        public Task after(Duration delay, String name, Runnable task) {
+          throw new AssertionError("a request waits");
+        }
+
+        @Override
+        public <T> List<T> concurrently(List<Supplier<T>> calls, Predicate<T> enough) {
+          return calls.stream().map(Supplier::get).toList();
+        }
+      };
+
+  @TempDir Path folder;
+  private EmbeddedStore store;
+  private Records<VolumeRecord> volumes;
+
+  @BeforeEach
+  void open() {
+    store = new EmbeddedStore(folder.resolve("cluster.db"));
+    volumes = new Records<>(store, Collection.VOLUMES, VolumeRecord.class, _ -> true);
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  /** One controller, which counts the volume records that it reads from the store. */
+  private final class Instance implements Attention {
+    final Services services;
+    final AtomicInteger recordsRead = new AtomicInteger();
+    final AtomicInteger listings = new AtomicInteger();
+    boolean reconciles = true;
+
+    /** Runs once, after the next write. */
+    Runnable afterWrite = () -> {};
+
+    private final List<Runnable> heldChanges = new ArrayList<>();
+    private boolean holding;
+
+    Instance(Platform platform, Duration callWait) {
+      ClusterStore counted =
+          (ClusterStore)
+              Proxy.newProxyInstance(
+                  getClass().getClassLoader(), new Class<?>[] {ClusterStore.class}, this::invoke);
+      Records<VolumeRecord> records =
+          new Records<>(counted, Collection.VOLUMES, VolumeRecord.class, _ -> true);
+      records.cached().load(platform);
+      Records<NodeRecord> nodeRecords = new Records<>(store, Collection.NODES, NodeRecord.class);
+      nodeRecords
+          .list()
+          .forEach(nodeRecords::delete); // or requests would wait for their heartbeats
+      NodeDirectory nodes =
+          new NodeDirectory(
+              nodeRecords, platform, Duration.ofHours(1), Duration.ofHours(1), Optional.empty());
+      nodes.register(
+          new NodeRecord(
+              NODE,
+              1,
+              1,
+              "boot",
+              new TreeMap<>(),
+              List.of(new PoolState("default", 1L << 40, 1L << 40, false)),
+              "a:1",
+              "a:2",
+              0,
+              ""));
+      Placement placement = new Placement(SpacePolicy.DEFAULT);
+      Cluster cluster =
+          new Cluster(
+              records,
+              new Records<>(store, Collection.GRAVES, Grave.class),
+              new StoreClock(store),
+              nodes,
+              null,
+              placement,
+              platform.rng(),
+              new SpaceAdmission(records, nodes, placement, (_, _) -> Optional.empty(), platform),
+              platform);
+      services =
+          Services.create(
+              new Services.Ports(cluster, this, new VolumeWatch(records), ClaimSource.NONE, null),
+              callWait);
+      recordsRead.set(0);
+      listings.set(0);
+    }
+
+    private Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+      if (method.isDefault()) {
+        return InvocationHandler.invokeDefault(proxy, method, arguments);
+      }
+      if (method.getName().equals("watch")) {
+        return store.watch(
+            (Collection) arguments[0],
+            (Long) arguments[1],
+            new Delayed((ClusterStore.Watcher) arguments[2]));
+      }
+      Object result = method.invoke(store, arguments);
+      if (result instanceof ClusterStore.Listing listing) {
+        listings.incrementAndGet();
+        recordsRead.addAndGet(listing.entries().size());
+      } else if (method.getName().equals("get")) {
+        recordsRead.incrementAndGet();
+      } else if (method.getName().equals("compareAndSet")) {
+        Runnable once = afterWrite;
+        afterWrite = () -> {};
+        once.run();
+      }
+      return result;
+    }
+
+    private final class Delayed implements ClusterStore.Watcher {
+      private final ClusterStore.Watcher watcher;
+
+      Delayed(ClusterStore.Watcher watcher) {
+        this.watcher = watcher;
+      }
+
+      @Override
+      public void changed(ClusterStore.Change change) {
+        synchronized (Instance.this) {
+          heldChanges.add(() -> watcher.changed(change));
+          if (!holding) {
+            releaseWatch();
+          }
+        }
+      }
+
+      @Override
+      public void missed() {
+        watcher.missed();
+      }
+    }
+
+    synchronized void holdWatch() {
+      holding = true;
+    }
+
+    synchronized void releaseWatch() {
+      holding = false;
+      heldChanges.forEach(Runnable::run);
+      heldChanges.clear();
+    }
+
+    @Override
+    public void kick(String key) {
+      if (reconciles) {
+        reconcile(key);
+      }
+    }
+
+    @Override
+    public Optional<String> problem(String key) {
+      return Optional.empty();
+    }
+
+    TakenSnapshot snapshot(String volumeId, String name) {
+      return services.snapshots().create(volumeId, name, services.deadline());
+    }
+
+    List<TakenSnapshot> group(String name, String... volumeIds) {
+      return services.groupSnapshots().create(name, List.of(volumeIds), services.deadline());
+    }
+  }
+
+  /** Completes a creation, or takes the next snapshot. */
+  private void reconcile(String key) {
+    volumes.update(
+        key,
+        record ->
+            record.operations().creating().isPresent()
+                ? record.created()
+                : SnapshotChanges.next(record)
+                    .map(
+                        next ->
+                            SnapshotChanges.recorded(
+                                record,
+                                record
+                                    .membership()
+                                    .withSnapshots(
+                                        Stream.concat(
+                                                record.membership().snapshots().stream(),
+                                                Stream.of(
+                                                    new Snapshot(
+                                                        next.number(),
+                                                        Version.of(1, next.number()))))
+                                            .toList())))
+                    .orElse(record));
+  }
+
+  private String volume(String name) {
+    VolumeSpec spec =
+        new VolumeSpec(
+            name,
+            1L << 30,
+            0,
+            FailureMode.SOFT,
+            Compression.NONE,
+            new TreeMap<>(),
+            new TreeMap<>(),
+            List.of(USE));
+    Member member = new Member(1, NODE, "default", 101, ReplicaState.EMPTY, 0, 0);
+    VolumeRecord record =
+        VolumeRecord.wanted(VolumeKeys.newId(name, 1), spec, 7, List.of(member), Optional.empty())
+            .created();
+    return volumes.create(VolumeKeys.ofName(name), record).orElseThrow().value().id().value();
+  }
+
+  private List<VolumeSnapshot> snapshotsOf(String name) {
+    return volumes.get(VolumeKeys.ofName(name)).orElseThrow().value().snapshots().all();
+  }
+
+  private static void assertRefused(Kind kind, ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(
+            RefusedException.class, refused -> assertThat(refused.kind()).isEqualTo(kind));
+  }
+
+  @Test
+  void snapshotsAreCreatedAndListedWithoutReadingOtherVolumes() {
+    List<String> ids = IntStream.range(0, 100).mapToObj(i -> volume("v" + i)).toList();
+    Instance controller = new Instance(Platform.SYSTEM, WAIT);
+
+    TakenSnapshot single = controller.snapshot(ids.get(0), "single");
+    assertThat(controller.recordsRead.getAndSet(0)).isLessThan(10);
+    List<TakenSnapshot> group = controller.group("group", ids.get(1), ids.get(2));
+    assertThat(controller.group("group", ids.get(2), ids.get(1))).hasSize(2).isEqualTo(group);
+    assertThat(controller.services.snapshots().requireByIdOrName("single")).isEqualTo(single);
+    assertThat(controller.recordsRead.getAndSet(0)).isLessThan(70);
+
+    assertThat(controller.services.snapshots().list(0, "", _ -> true).entries())
+        .containsExactlyInAnyOrder(single, group.get(0), group.get(1));
+    assertThat(controller.recordsRead).hasValue(0);
+    assertThat(controller.listings).hasValue(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSnapshotNameStaysUniqueWhileTheWatchLags(boolean watchCatchesUp) {
+    String a = volume("a");
+    String b = volume("b");
+    Instance first = new Instance(Platform.SYSTEM, WAIT);
+    Instance second = new Instance(Platform.SYSTEM, WAIT);
+    second.holdWatch();
+    var _ = first.snapshot(a, "name");
+    if (watchCatchesUp) {
+      second.afterWrite = second::releaseWatch;
+    }
+
+    assertRefused(Kind.CONFLICT, () -> second.snapshot(b, "name"));
+
+    assertThat(snapshotsOf("a")).hasSize(1);
+    assertThat(snapshotsOf("b")).isEmpty();
+    assertThat(second.listings).hasValue(watchCatchesUp ? 0 : 1);
+  }
+
+  @Test
+  void aLaggingControllerSeesTheOthersGroupsAndDeletions() {
+    String a = volume("a");
+    String b = volume("b");
+    Instance first = new Instance(Platform.SYSTEM, WAIT);
+    TakenSnapshot old = first.snapshot(a, "reused");
+    Instance second = new Instance(STOPPED, Duration.ofNanos(1));
+    second.holdWatch();
+    var _ = first.group("group", a);
+    first.services.snapshots().delete(old.id());
+
+    assertRefused(Kind.CONFLICT, () -> second.group("group", b));
+    assertThat(snapshotsOf("b")).isEmpty();
+    assertThat(second.snapshot(b, "reused").volume().id().value()).isEqualTo(b);
+    TakenSnapshot fresh = first.snapshot(a, "fresh");
+    assertThat(second.services.snapshots().requireByIdOrName("fresh").id()).isEqualTo(fresh.id());
+  }
+
+  @Test
+  void withoutTimeToWaitACallIsInProgressAndCanBeRepeated() {
+    Instance controller = new Instance(STOPPED, Duration.ofNanos(1));
+    controller.reconciles = false;
+    Services services = controller.services;
+    VolumeRequest request =
+        VolumeRequest.of("v", SizeRange.exactly(1L << 30), USE, Map.of("ashlar.io/replicas", "0"));
+    String key = VolumeKeys.ofName("v");
+
+    assertRefused(Kind.IN_PROGRESS, () -> services.volumes().create(request, services.deadline()));
+    reconcile(key);
+    String id = services.volumes().create(request, services.deadline()).id().value();
+
+    assertRefused(Kind.IN_PROGRESS, () -> controller.snapshot(id, "s"));
+    reconcile(key);
+    assertThat(controller.snapshot(id, "s").snapshot().createdMillis()).isEqualTo(1234);
+
+    AttachRequest attach = new AttachRequest(id, NODE.value(), USE, false);
+    assertThat(services.attachments().attach(attach, services.deadline()).attachedTo(NODE))
+        .isTrue();
+    services.attachments().detach(id, NODE.value(), services.deadline());
+
+    var _ = services.attachments().attach(attach, services.deadline());
+    volumes.update(
+        key,
+        it ->
+            it.withMembership(
+                it.membership().withCoordinator(Optional.of(new CoordinatorRef(NODE, 1, 1)))));
+    assertRefused(
+        Kind.IN_PROGRESS, () -> services.attachments().detach(id, "", services.deadline()));
+    assertThat(volumes.get(key).orElseThrow().value().operations().fencing()).isPresent();
+  }
+}
