@@ -105,6 +105,22 @@ final class ScrubTest {
     assertThat(fixture.read(replica, 200, 1).kinds()).containsExactly(TOMBSTONE);
   }
 
+  @Test
+  void corruptBlocksAreListedWithoutACoordinatorUntilTheyAreReadIntact() {
+    for (int block : new int[] {5, 6, 200}) {
+      fixture.medium.flipBit(StoreProbe.offset(replica, block).orElseThrow(), 1);
+    }
+    fixture.read(replica, 200, 1);
+    assertThat(replica.corruptBlocks()).as("found by a read").containsExactly(200L);
+    rounds(1);
+    assertThat(replica.corruptBlocks()).as("found by the scrubber").containsExactly(5L, 6L, 200L);
+
+    assertThat(fixture.write(replica, 5, 1000)).isEqualTo(OK);
+    assertThat(fixture.trim(replica, 200, 1, 1001)).isEqualTo(OK);
+    told();
+    assertThat(replica.corruptBlocks()).containsExactly(6L);
+  }
+
   /** Dead data may rot: nobody will ever read it. */
   @Test
   void damageInWhatIsDeadIsNotTold() {

@@ -1,5 +1,9 @@
 package io.ashlar.controller.reconcile;
 
+import io.ashlar.controller.internal.health.Corruption;
+import io.ashlar.controller.internal.health.Inventory;
+import io.ashlar.controller.internal.health.ObservedReplica;
+
 import io.ashlar.control.v1.ApplyShareRequest;
 import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.control.v1.ShareReport;
@@ -93,6 +97,11 @@ final class CopyBench implements AutoCloseable {
   List<ReplicaInfo> details = List.of();
   volatile ReplicaSizes sizes = (_, _) -> Optional.empty();
 
+
+ /** Addresses by node. */
+ final Map<NodeId, List<Long>> corrupt = new HashMap<>();
+
+ long instance = 1;
   final FakeOrchestrator kube = new FakeOrchestrator();
   final NodeDirectory nodes;
   final Cluster cluster;
@@ -146,9 +155,7 @@ final class CopyBench implements AutoCloseable {
     nodes.register(
         new NodeRecord(
             node(number),
-            number,
-            1,
-            "boot",
+            number, instance, "boot",
             new TreeMap<>(
                 zone.isEmpty()
                     ? Map.of(PlacementRequest.NODE, node(number).value())
@@ -317,6 +324,19 @@ final class CopyBench implements AutoCloseable {
     public List<ReplicaInfo> replicaDetails(NodeId node) throws AgentException {
       answer(node);
       return details;
+    }
+
+    @Override
+    public Inventory inventory(NodeId node, long changedSince) throws AgentException {
+      List<Long> addresses = corrupt.getOrDefault(node, List.of());
+      Corruption corruption = new Corruption(addresses.size(), addresses);
+      return new Inventory(0, false, listReplicas(node).stream()
+              .map(it -> new ObservedReplica(it.volume(), it.incarnation(), it.promisedEpoch(), false, false, 0, 0, 0, corruption)).toList());
+    }
+
+    @Override
+    public List<Long> verifyBlocks(NodeId node, VolumeId volume, List<Long> blocks) {
+      return blocks.stream().filter(corrupt.getOrDefault(node, List.of())::contains).toList();
     }
 
     @Override

@@ -1,5 +1,9 @@
 package io.ashlar.node.backup;
 
+import io.ashlar.backup.SnapshotSource.Section;
+import io.ashlar.block.BlockKind;
+import java.time.Duration;
+
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 
 import com.google.protobuf.ByteString;
@@ -37,6 +41,11 @@ final class ReplicaSnapshot implements SnapshotSource {
   private static final int BATCH_READS = 4;
 
   private static final int IMAGE_EXTENTS = 4;
+
+  private static final Duration REPAIR_POLL_INTERVAL = Duration.ofMillis(250);
+
+  /** Half a minute. */
+  private static final int REPAIR_POLLS = 120;
 
   private final Executor loop;
   private final ReplicaHost replicas;
@@ -185,10 +194,30 @@ final class ReplicaSnapshot implements SnapshotSource {
         .toList();
   }
 
+  /**
+   * A read that finds corruption has this node report it, and a coordinator then repairs it from
+   * another replica. The job waits for that, because each replica may have other corrupt blocks.
+   */
   private void copy(List<Range> ranges, ByteBuffer pack) {
+    for (int poll = 0; !tryCopy(ranges, pack, poll == REPAIR_POLLS); poll++) {
+      try {
+        Thread.sleep(REPAIR_POLL_INTERVAL);
+      } catch (InterruptedException interrupted) {
+        throw BackupException.cancelled();
+      }
+    }
+  }
+
+  /** False, with nothing appended, if a block is corrupt; the last attempt fails instead. */
+  private boolean tryCopy(List<Range> ranges, ByteBuffer pack, boolean last) {
     List<CompletableFuture<BlockRun>> reads = ranges.stream().map(this::startRead).toList();
     try {
-      reads.forEach(read -> Pack.append(pack, BackupException.await(read)));
+      List<BlockRun> runs = reads.stream().map(BackupException::await).toList();
+      if (!last && runs.stream().anyMatch(run -> run.has(BlockKind.CORRUPT))) {
+        return false;
+      }
+      runs.forEach(run -> Pack.append(pack, run));
+      return true;
     } finally {
       for (CompletableFuture<BlockRun> read : reads) {
         var _ = read.thenAcceptAsync(BlockRun::release, loop);

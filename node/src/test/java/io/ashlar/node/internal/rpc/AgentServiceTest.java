@@ -67,10 +67,10 @@ final class AgentServiceTest {
     return done.get(10, TimeUnit.SECONDS);
   }
 
-  private ReplicaInfo told(VolumeId volume) {
+  private ListReplicasReply list(long changedSince) {
     CompletableFuture<ListReplicasReply> reply = new CompletableFuture<>();
     agent.listReplicas(
-        ListReplicasRequest.getDefaultInstance(),
+        ListReplicasRequest.newBuilder().setChangedSince(changedSince).build(),
         new StreamObserver<>() {
           @Override
           public void onNext(ListReplicasReply value) {
@@ -85,7 +85,11 @@ final class AgentServiceTest {
           @Override
           public void onCompleted() {}
         });
-    return reply.join().getReplicasList().stream()
+    return reply.join();
+}
+
+private ReplicaInfo told(VolumeId volume) {
+ return list(0).getReplicasList().stream()
         .filter(info -> info.getVolumeId().equals(volume.value()))
         .findFirst()
         .orElseThrow();
@@ -115,5 +119,24 @@ final class AgentServiceTest {
                   needs.add(told(CLONE).getNeedsSource());
                 }));
     assertThat(needs).containsExactly(true, false);
+  }
+
+  @Test
+  void anInventoryListsOnlyWhatChangedUnlessAReplicaWasRemoved() throws Exception {
+    this.<Optional<String>>awaited(done -> replicas.create(meta(SOURCE), done::complete));
+    ListReplicasReply first = awaited(done -> done.complete(list(0)));
+    assertThat(first.getChangesOnly()).isFalse();
+    assertThat(agent.inventoryVersion()).isEqualTo(first.getInventoryVersion());
+
+    this.<Optional<String>>awaited(done -> replicas.create(meta(CLONE), done::complete));
+    ListReplicasReply second = awaited(done -> done.complete(list(first.getInventoryVersion())));
+    assertThat(second.getChangesOnly()).isTrue();
+    assertThat(second.getReplicasList()).extracting(ReplicaInfo::getVolumeId).containsExactly("clone");
+    assertThat(agent.inventoryVersion()).isGreaterThan(first.getInventoryVersion());
+
+    this.<Optional<String>>awaited(done -> replicas.delete(CLONE, 2, done::complete));
+    ListReplicasReply third = awaited(done -> done.complete(list(second.getInventoryVersion())));
+    assertThat(third.getChangesOnly()).isFalse();
+    assertThat(third.getReplicasList()).extracting(ReplicaInfo::getVolumeId).containsExactly("source");
   }
 }
