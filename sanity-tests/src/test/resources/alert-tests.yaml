@@ -33,6 +33,8 @@ tests:
       - {series: 'ashlar_volume_problem{volume="w", problem="OutOfSpace"}', values: '1x6'}
       - {series: 'ashlar_volume_problem{volume="w", problem="DataLost"}', values: '1x6'}
       - {series: 'ashlar_volume_problem{volume="w", problem="DeadMount"}', values: '1x6'}
+      - {series: 'ashlar_volume_problem{volume="w", problem="CorruptBlocks"}', values: '1x6'}
+      - {series: 'ashlar_volume_problem{volume="w", problem="Unverified"}', values: '1x6'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 6m
@@ -43,6 +45,8 @@ tests:
           - {labels: '{alertname="AshlarVolumeOutOfSpace"}', value: 1}
           - {labels: '{alertname="AshlarVolumeDataLost"}', value: 1}
           - {labels: '{alertname="AshlarVolumeDeadMount"}', value: 1}
+          - {labels: '{alertname="AshlarVolumeCorrupt"}', value: 1}
+          - {labels: '{alertname="AshlarVolumeUnverified"}', value: 1}
 
   - name: a pool fills up
     interval: 1m

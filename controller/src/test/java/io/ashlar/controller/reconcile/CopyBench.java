@@ -1,12 +1,11 @@
 package io.ashlar.controller.reconcile;
 
-import io.ashlar.controller.internal.health.Corruption;
-import io.ashlar.controller.internal.health.Inventory;
-import io.ashlar.controller.internal.health.ObservedReplica;
-
 import io.ashlar.control.v1.ApplyShareRequest;
 import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.control.v1.ShareReport;
+import io.ashlar.controller.internal.health.Corruption;
+import io.ashlar.controller.internal.health.Inventory;
+import io.ashlar.controller.internal.health.ObservedReplica;
 import io.ashlar.controller.internal.observe.ReplicaSurvey;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.internal.space.ReplicaSizes;
@@ -97,11 +96,10 @@ final class CopyBench implements AutoCloseable {
   List<ReplicaInfo> details = List.of();
   volatile ReplicaSizes sizes = (_, _) -> Optional.empty();
 
+  /** Addresses by node. */
+  final Map<NodeId, List<Long>> corrupt = new HashMap<>();
 
- /** Addresses by node. */
- final Map<NodeId, List<Long>> corrupt = new HashMap<>();
-
- long instance = 1;
+  long instance = 1;
   final FakeOrchestrator kube = new FakeOrchestrator();
   final NodeDirectory nodes;
   final Cluster cluster;
@@ -155,7 +153,9 @@ final class CopyBench implements AutoCloseable {
     nodes.register(
         new NodeRecord(
             node(number),
-            number, instance, "boot",
+            number,
+            instance,
+            "boot",
             new TreeMap<>(
                 zone.isEmpty()
                     ? Map.of(PlacementRequest.NODE, node(number).value())
@@ -330,8 +330,23 @@ final class CopyBench implements AutoCloseable {
     public Inventory inventory(NodeId node, long changedSince) throws AgentException {
       List<Long> addresses = corrupt.getOrDefault(node, List.of());
       Corruption corruption = new Corruption(addresses.size(), addresses);
-      return new Inventory(0, false, listReplicas(node).stream()
-              .map(it -> new ObservedReplica(it.volume(), it.incarnation(), it.promisedEpoch(), false, false, 0, 0, 0, corruption)).toList());
+      return new Inventory(
+          0,
+          false,
+          listReplicas(node).stream()
+              .map(
+                  it ->
+                      new ObservedReplica(
+                          it.volume(),
+                          it.incarnation(),
+                          it.promisedEpoch(),
+                          false,
+                          false,
+                          0,
+                          0,
+                          0,
+                          corruption))
+              .toList());
     }
 
     @Override

@@ -1,11 +1,16 @@
 package io.ashlar.controller.reconcile;
 
+import static io.ashlar.controller.reconcile.CopyBench.KEY;
+import static io.ashlar.controller.reconcile.CopyBench.node;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.controller.health.HealthMonitor;
 import io.ashlar.controller.internal.health.HealthRules;
 import io.ashlar.controller.internal.health.Observations;
 import io.ashlar.controller.internal.observe.LossRecorder;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.VolumeFault.Kind;
 import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.Version;
@@ -19,11 +24,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import static io.ashlar.controller.reconcile.CopyBench.KEY;
-import static io.ashlar.controller.reconcile.CopyBench.node;
-import io.ashlar.controller.state.VolumeFault.Kind;
 
 /** Health as the nodes' reports decide it, for a detached volume with replicas on n1 and n2. */
 final class ObservedHealthTest {
@@ -36,7 +36,9 @@ final class ObservedHealthTest {
   void open(@TempDir Path folder) {
     bench = new CopyBench(folder);
     bench.create(FailureMode.SOFT);
-    monitor = new HealthMonitor(bench.cluster, bench.kube.events(), (key, _) -> visited.add(key), () -> bench.now);
+    monitor =
+        new HealthMonitor(
+            bench.cluster, bench.kube.events(), (key, _) -> visited.add(key), () -> bench.now);
     recorder = new LossRecorder(bench.cluster, () -> bench.now);
     run(1, 2, 3);
   }
@@ -60,7 +62,9 @@ final class ObservedHealthTest {
 
   /** As a controller sees it that has just started and has heard from no node. */
   private HealthReport healthAfterARestart() {
-    return HealthRules.assess(bench.volume().value(), bench.nodes, new Observations(() -> bench.now), List.of()).report();
+    return HealthRules.assess(
+            bench.volume().value(), bench.nodes, new Observations(() -> bench.now), List.of())
+        .report();
   }
 
   @Test
@@ -81,7 +85,13 @@ final class ObservedHealthTest {
     run(1, 2, 3);
     assertThat(health().stateText()).isEqualTo("Healthy");
     assertThat(bench.volume().value().loss()).isEmpty();
-    assertThat(bench.kube.reasons()).containsExactly("VolumeDegraded", "VolumeReplicaMissing", "VolumeBlocked", "VolumeDataLost", "VolumeRecovered");
+    assertThat(bench.kube.reasons())
+        .containsExactly(
+            "VolumeDegraded",
+            "VolumeReplicaMissing",
+            "VolumeBlocked",
+            "VolumeDataLost",
+            "VolumeRecovered");
   }
 
   @Test
@@ -96,9 +106,12 @@ final class ObservedHealthTest {
 
   @Test
   void aDiskThatWasResetToAnEarlierStateIsNotInSync() {
-    bench.change(record -> record.withMembership(record.membership().withEpoch(5).withSettled(Version.of(4, 9))));
+    bench.change(
+        record ->
+            record.withMembership(record.membership().withEpoch(5).withSettled(Version.of(4, 9))));
     run(1, 2, 3);
-    assertThat(health().faults().getFirst().detail()).contains("older than its last recorded writes");
+    assertThat(health().faults().getFirst().detail())
+        .contains("older than its last recorded writes");
   }
 
   @Test
@@ -153,7 +166,9 @@ final class ObservedHealthTest {
 
     bench.corrupt.clear();
     bench.hear(1, 2, 3);
-    assertThat(health().stateText()).as("a restarted node has forgotten them").isEqualTo("DataLost");
+    assertThat(health().stateText())
+        .as("a restarted node has forgotten them")
+        .isEqualTo("DataLost");
     run(1, 2, 3);
     assertThat(bench.volume().value().loss()).isEmpty();
   }

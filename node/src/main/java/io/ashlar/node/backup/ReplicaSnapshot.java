@@ -1,15 +1,13 @@
 package io.ashlar.node.backup;
 
-import io.ashlar.backup.SnapshotSource.Section;
-import io.ashlar.block.BlockKind;
-import java.time.Duration;
-
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 
 import com.google.protobuf.ByteString;
 import io.ashlar.backup.BackupException;
 import io.ashlar.backup.Pack;
 import io.ashlar.backup.SnapshotSource;
+import io.ashlar.backup.SnapshotSource.Section;
+import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.control.v1.ReadImageReply;
 import io.ashlar.model.Address;
@@ -22,6 +20,7 @@ import io.ashlar.runtime.SnapshotBlocks;
 import io.ashlar.runtime.SnapshotBlocks.Range;
 import io.ashlar.store.ReplicaStore;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

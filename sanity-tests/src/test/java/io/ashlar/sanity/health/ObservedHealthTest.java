@@ -1,10 +1,15 @@
 package io.ashlar.sanity.health;
 
+import static io.ashlar.testing.Eventually.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,12 +20,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.nio.file.Files;
-
-import static io.ashlar.testing.Eventually.await;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The status follows what the disks hold, also while no node uses a volume. */
 @Tag("server")
@@ -35,14 +34,15 @@ final class ObservedHealthTest {
 
   @BeforeEach
   void start() throws Exception {
-    cluster = DevCluster.up(TOP, folder.resolve("c"), 2, "--disk-size", "512M");
+    cluster = DevCluster.up(TOP, folder.resolve("c"), 2);
     awaitResponse("/cluster", "\"featureLevel\":" + FeatureLevel.SUPPORTED);
   }
 
   @AfterEach
   void stop(TestInfo test) throws Exception {
     try (DevCluster ending = cluster) {
-      ending.keepLogs(TOP.resolve("target/health-logs/" + test.getTestMethod().orElseThrow().getName()));
+      ending.keepLogs(
+          TOP.resolve("target/health-logs/" + test.getTestMethod().orElseThrow().getName()));
     }
   }
 
@@ -62,7 +62,8 @@ final class ObservedHealthTest {
     assertThatThrownBy(() -> ashlar("status", "--check")).isInstanceOf(IOException.class);
     awaitResponse("/events", "VolumeDataLost");
     await(() -> metrics().contains("problem=\"DataLost\",volume=\"" + gone.id()));
-    assertThatThrownBy(() -> ashlar("volume", "promote", "stale", "node1", "--yes")).hasMessageContaining("not on the node's disks");
+    assertThatThrownBy(() -> ashlar("volume", "promote", "stale", "node1", "--yes"))
+        .hasMessageContaining("not on the node's disks");
 
     ashlar("volume", "promote", "stale", "node2", "--yes");
     ashlar("volume", "get", "stale", "--wait");
@@ -78,7 +79,12 @@ final class ObservedHealthTest {
   @Test
   void corruptionOfADetachedVolumeIsRepairedOrReportedUntilItIsOverwritten() throws Exception {
     CsiVolume volume = written("data", 1, 7);
-    ashlar("backup", "target", "set", "local", "file://" + Files.createDirectory(folder.resolve("backups")));
+    ashlar(
+        "backup",
+        "target",
+        "set",
+        "local",
+        "file://" + Files.createDirectory(folder.resolve("backups")));
     corrupt(Map.of("node1", List.of(5, 700), "node2", List.of(6, 300)));
     ashlar("backup", "create", "repaired", "--volume", "data", "--target", "local");
     awaitResponse("/backups/repaired", "\"ready\"");
@@ -86,9 +92,11 @@ final class ObservedHealthTest {
     use(volume, "node2", "check", 7);
 
     corrupt(Map.of("node1", List.of(9), "node2", List.of(9)));
-    assertThatThrownBy(() -> use(volume, "node1", "check", 7)).hasMessageContaining("1 cannot be read");
+    assertThatThrownBy(() -> use(volume, "node1", "check", 7))
+        .hasMessageContaining("1 cannot be read");
     awaitResponse("/volumes/data", "byte offset " + 9 * 4096);
-    await(() -> Files.readString(cluster.folder("controller").resolve("log")).contains("blocks=[9]"));
+    await(
+        () -> Files.readString(cluster.folder("controller").resolve("log")).contains("blocks=[9]"));
     corrupt(Map.of());
     restartController();
     assertThat(ashlar("status")).contains("Data was lost");
@@ -111,11 +119,15 @@ final class ObservedHealthTest {
     cluster.act("start", "controller");
     start(NODES);
     awaitResponse("/status", "8 MiB in replicas of 1 volume");
-    assertThat(ashlar("status")).contains("ashlar cluster recover", "ashlar cluster discard").doesNotContain("no volumes yet");
+    assertThat(ashlar("status"))
+        .contains("ashlar cluster recover", "ashlar cluster discard")
+        .doesNotContain("no volumes yet");
 
     CsiVolume fresh = written("fresh", 1, 2);
     assertThatThrownBy(() -> ashlar("cluster", "discard")).hasMessageContaining("--yes");
-    assertThatThrownBy(() -> ashlar("cluster", "discard", "--volume", fresh.id() + "," + old.id(), "--yes")).hasMessageContaining("has a record");
+    assertThatThrownBy(
+            () -> ashlar("cluster", "discard", "--volume", fresh.id() + "," + old.id(), "--yes"))
+        .hasMessageContaining("has a record");
     assertThat(ashlar("cluster", "discard", "--yes")).contains(old.id() + " is discarded");
     for (String node : NODES) {
       await(() -> !cluster.exports(node).contains(old.id()));
@@ -151,7 +163,8 @@ final class ObservedHealthTest {
     for (String node : NODES) {
       cluster.act("shutdown", node);
       for (int block : blocks.getOrDefault(node, List.of())) {
-        Commands.run(60, List.of(DAMAGE, "flip", cluster.folder(node) + "/disk", "block", "" + block, "7"));
+        Commands.run(
+            60, List.of(DAMAGE, "flip", cluster.folder(node) + "/disk", "block", "" + block, "7"));
       }
     }
     start(NODES);
@@ -184,7 +197,15 @@ final class ObservedHealthTest {
 
   /** Polling uses the API, which starts no JVM. */
   private void awaitResponse(String path, String part) throws Exception {
-    List<String> request = List.of("curl", "-sS", "-m", "20", "--unix-socket", cluster.apiSocket().toString(), "http://localhost/api/v1" + path);
+    List<String> request =
+        List.of(
+            "curl",
+            "-sS",
+            "-m",
+            "20",
+            "--unix-socket",
+            cluster.apiSocket().toString(),
+            "http://localhost/api/v1" + path);
     long endNanos = System.nanoTime() + Duration.ofMinutes(2).toNanos();
     String response = "";
     while (!response.contains(part) && System.nanoTime() < endNanos) {

@@ -46,6 +46,7 @@ public final class DeletionReconciler {
                         member.node(), record.id(), member.replica(), member.incarnation()));
     for (Map.Entry<Member, Optional<AgentException>> outcome : outcomes.entrySet()) {
       if (outcome.getValue().isEmpty()) {
+        cluster.nodes().observations().replicaDeleted(outcome.getKey().node(), record.id());
         cluster.tombstones().remove(record.id(), outcome.getKey());
       } else if (outcome.getValue().get().kind() == AgentException.Kind.FAILED) {
         return Step.after(RETRY, "%s", outcome.getValue().get().getMessage());

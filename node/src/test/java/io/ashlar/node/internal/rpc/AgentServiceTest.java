@@ -86,10 +86,10 @@ final class AgentServiceTest {
           public void onCompleted() {}
         });
     return reply.join();
-}
+  }
 
-private ReplicaInfo told(VolumeId volume) {
- return list(0).getReplicasList().stream()
+  private ReplicaInfo told(VolumeId volume) {
+    return list(0).getReplicasList().stream()
         .filter(info -> info.getVolumeId().equals(volume.value()))
         .findFirst()
         .orElseThrow();
@@ -131,12 +131,16 @@ private ReplicaInfo told(VolumeId volume) {
     this.<Optional<String>>awaited(done -> replicas.create(meta(CLONE), done::complete));
     ListReplicasReply second = awaited(done -> done.complete(list(first.getInventoryVersion())));
     assertThat(second.getChangesOnly()).isTrue();
-    assertThat(second.getReplicasList()).extracting(ReplicaInfo::getVolumeId).containsExactly("clone");
+    assertThat(second.getReplicasList())
+        .extracting(ReplicaInfo::getVolumeId)
+        .containsExactly("clone");
     assertThat(agent.inventoryVersion()).isGreaterThan(first.getInventoryVersion());
 
     this.<Optional<String>>awaited(done -> replicas.delete(CLONE, 2, done::complete));
     ListReplicasReply third = awaited(done -> done.complete(list(second.getInventoryVersion())));
     assertThat(third.getChangesOnly()).isFalse();
-    assertThat(third.getReplicasList()).extracting(ReplicaInfo::getVolumeId).containsExactly("source");
+    assertThat(third.getReplicasList())
+        .extracting(ReplicaInfo::getVolumeId)
+        .containsExactly("source");
   }
 }
