@@ -56,17 +56,17 @@ final class RebuildSpaceTest {
           .containsPattern("[0-9]+ MiB of free space is missing")
           .doesNotContain("No action is needed");
 
-      anImportIsAbandonedAtTheMargin(folder.resolve("image"));
+      anImportFailsAndTakesNoSpace(folder.resolve("image"));
       for (Map.Entry<Path, String> device : devices.entrySet()) {
         write(device.getValue(), data, device.getKey(), "seek=" + dataMib, "count=2");
         cluster.exec(
             device.getValue(), "cmp", "-n", "" + dataMib * MIB, "" + data, "" + device.getKey());
       }
       assertThat(List.of(freeShare("node1"), freeShare("node2"))).allMatch(free -> free > 0.05);
-      assertThat(cluster.cli(top, "events")).doesNotContain("CopyAbandoned", "OutOfSpace");
 
       cluster.act("start", "node3");
       awaitStatus(it -> it.at("/volumes/byState/Healthy").asInt() == VOLUMES);
+      assertThat(cluster.cli(top, "events")).doesNotContain("CopyAbandoned", "OutOfSpace");
     }
   }
 
@@ -86,7 +86,7 @@ final class RebuildSpaceTest {
     return mib;
   }
 
-  private void anImportIsAbandonedAtTheMargin(Path image) throws Exception {
+  private void anImportFailsAndTakesNoSpace(Path image) throws Exception {
     double before = freeShare("node1");
     cluster.exec("node1", "sh", "-c", "head -c 300M /dev/urandom >" + image);
     assertThatThrownBy(() -> cluster.cli(top, "volume", "import", "image", image.toString()))

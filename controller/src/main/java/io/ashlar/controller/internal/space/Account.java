@@ -10,6 +10,11 @@ import java.util.List;
  * @param committedBytes a lower bound of the pool's content once all copies are complete
  */
 record Account(Candidate node, PoolState pool, List<Claim> claims, long committedBytes) {
+  /** A daemon that is starting reports a size of zero, which is no shortage. */
+  boolean isMeasured() {
+    return pool.totalBytes() > 0;
+  }
+
   /** Free space once the claims of this kind, and of those with priority over it, are met. */
   long freeAfter(Claim.Kind kind) {
     long free = pool.freeBytes();

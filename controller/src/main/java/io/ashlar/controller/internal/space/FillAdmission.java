@@ -154,7 +154,10 @@ public final class FillAdmission {
   }
 
   private static List<Account> accounts(Ledger ledger, VolumeRecord volume) {
-    return volume.replicas().stream().flatMap(it -> ledger.live(it.node()).stream()).toList();
+    return volume.replicas().stream()
+        .flatMap(it -> ledger.live(it.node()).stream())
+        .filter(Account::isMeasured)
+        .toList();
   }
 
   private static Optional<String> shortage(

@@ -24,6 +24,9 @@ record Overdraft(List<Claim> victims, boolean certain) {
    * @param expendable whether the copy's volume is safe without it; asked only of would-be victims
    */
   static Overdraft of(Ledger ledger, Account account, Predicate<Claim> expendable) {
+    if (!account.isMeasured()) {
+      return new Overdraft(List.of(), false);
+    }
     PoolState pool = account.pool();
     long floor = ledger.policy().floorBytes(pool);
     long returningFloor = Math.min(floor, pool.totalBytes() / 100 * RETURNING_FLOOR_PERCENT);

@@ -137,6 +137,13 @@ final class FillAdmissionTest {
   }
 
   @Test
+  void anImportOutlastsTheRestartOfANode() {
+    bench.disk(1).totalBytes = 0;
+    assertThat(space().fills().admitChunk(filling("image", Restore.Phase.IMPORTING), GIB))
+        .isEmpty();
+  }
+
+  @Test
   void aThinVolumeIsFilledWhereMostOfItFits() {
     bench.disk(2).otherBytes = 30 * GIB;
     PlacementRequest request =

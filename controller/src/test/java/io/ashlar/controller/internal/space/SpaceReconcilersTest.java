@@ -264,6 +264,18 @@ final class SpaceReconcilersTest {
   }
 
   @Test
+  void aStartingNodeThatReportsNoSizeYetKeepsItsReplicas() {
+    bench.create("v", 10, 1, 2);
+    bench.copyBytesPerSecond = 0;
+    bench.disk(2).totalBytes = 0;
+    bench.outdate("v", 2, 11);
+    bench.run(30);
+
+    assertThat(bench.placed("v")).containsExactly(1, 2);
+    assertThat(bench.events).isEmpty();
+  }
+
+  @Test
   void aReturningReplicaMayUseTheReserve() {
     bench.create("v", 10, 1, 2);
     bench.disk(2).otherBytes = 86 * GIB;
