@@ -12,6 +12,9 @@ import io.ashlar.controller.internal.request.VolumeWatch;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.internal.space.SpaceAdmission;
+import io.ashlar.controller.internal.status.MetadataStatus;
+import io.ashlar.controller.internal.status.StatusService;
+import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.keys.WrappingKeys;
 import io.ashlar.controller.nodes.ClusterIdentity;
 import io.ashlar.controller.nodes.Controllers;
@@ -20,6 +23,7 @@ import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.NodesService;
 import io.ashlar.controller.nodes.VolumesService;
+import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.placement.Placement;
@@ -57,11 +61,14 @@ final class ControlPlane {
   final LeaderRole leader;
   final WrappingKeys keys;
 
-  /** Volumes, snapshots and attachments. Their calls take {@code services.deadline()}. */
+  /**
+   * Volumes, snapshots, attachments and nodes. Calls that wait take {@code services.deadline()}.
+   */
   final Services services;
 
   final BackupContext backups;
   final BackupLoops backupLoops;
+  final StatusService status;
   final NodesService nodesService;
   final VolumesService volumesService;
 
@@ -138,6 +145,14 @@ final class ControlPlane {
             backend.backupEnvironment(),
             new Events(Optional.of(tasks.eventLog())));
     backupLoops = startBackups();
+    Optional<Claims> claims = backend.orchestrator().map(Orchestrator::claims);
+    status =
+        new StatusService(
+            cluster,
+            this::metadataStatus,
+            stats,
+            () -> new VolumeLookup(cluster, services.records(), claims),
+            Optional.of(backups));
   }
 
   private Cluster cluster(StoreClock storeClock, NodeDirectory nodes, NodeAgents agents) {
@@ -217,7 +232,12 @@ final class ControlPlane {
     return loops;
   }
 
-  ClusterStatus status() {
+  private MetadataStatus metadataStatus() {
+    return new MetadataStatus(
+        features.level(), negotiation.waitingFor(), metadata.unreadable().size());
+  }
+
+  ClusterStatus clusterStatus() {
     return new ClusterStatus(
         Controller.version(),
         features.level(),

@@ -1,8 +1,8 @@
 package io.ashlar.controller;
 
 import io.ashlar.controller.ControllerConfig.BackendConfig;
-import io.ashlar.controller.api.ApiContext;
 import io.ashlar.controller.api.ApiServer;
+import io.ashlar.controller.api.internal.ApiServices;
 import io.ashlar.controller.backup.CsiBackups;
 import io.ashlar.controller.csi.ControllerService;
 import io.ashlar.controller.csi.GroupControllerService;
@@ -154,17 +154,18 @@ public final class Controller implements AutoCloseable {
       Optional<Trust> trust)
       throws IOException {
     Files.createDirectories(config.api().socket().getParent());
-    ApiContext context =
-        new ApiContext(
+    ApiServices context =
+        new ApiServices(
             plane.services.waiting(API_WAIT),
+            plane.status,
+            plane::clusterStatus,
             trust,
-            plane::status,
             plane.channels,
             plane.stats,
             reports,
             backend.orchestrator().map(Orchestrator::claims),
             backend.claimUsers(),
-            plane.backups.waiting(API_WAIT));
+            Optional.of(plane.backups.waiting(API_WAIT)));
     api =
         parts.add(
             new ApiServer(

@@ -25,12 +25,12 @@ final class ArchitectureTest {
           .importPackages("io.ashlar.controller");
 
   private static final String[] SERVICES = {
-    "..internal.request",
-    "..internal.volume",
-    "..internal.snapshot",
-    "..internal.attachment",
-    "..internal.status",
-    "..internal.node"
+    "..controller.internal.request",
+    "..controller.internal.volume",
+    "..controller.internal.snapshot",
+    "..controller.internal.attachment",
+    "..controller.internal.status",
+    "..controller.internal.node"
   };
 
   private static void neverKnows(String from, String... to) {
@@ -119,13 +119,19 @@ final class ArchitectureTest {
         .resideInAnyPackage(SERVICES)
         .should()
         .dependOnClassesThat()
-        .resideInAPackage("..internal.service")
+        .resideInAPackage("..controller.internal.service")
         .check(CLASSES);
     slices()
-        .matching("..controller.internal.(request|volume|snapshot|attachment)")
+        .matching("..controller.internal.(request|volume|snapshot|attachment|status|node)")
         .should()
         .beFreeOfCycles()
         .check(CLASSES);
+  }
+
+  @Test
+  void apiResourcesFormNoCycle() {
+    slices().matching("..api.internal.(*)").should().beFreeOfCycles().check(CLASSES);
+    neverKnows("..api.internal.http", "..controller.internal..");
   }
 
   /** {@code CsiBackups} is an adapter, which was released in that package. */

@@ -1,19 +1,19 @@
 package io.ashlar.controller.api;
 
-import io.ashlar.control.v1.NodeStatsReply;
+import io.ashlar.controller.api.internal.ApiServices;
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.csi.VolumeWork;
 import io.ashlar.controller.internal.service.Services;
+import io.ashlar.controller.internal.status.MetadataStatus;
+import io.ashlar.controller.internal.status.StatusService;
+import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.nodes.NodeChannels;
-import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.orchestrator.ClaimUsers;
 import io.ashlar.controller.orchestrator.Claims;
-import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.telemetry.ControllerReports;
 import io.ashlar.controller.telemetry.EventLog;
 import io.ashlar.controller.telemetry.NodeStats;
-import io.ashlar.model.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,12 +22,12 @@ import java.util.function.Supplier;
 /**
  * What the API's resources work with.
  *
- * @param trust of the daemons; empty if they use plain text
- * @param claims empty without an orchestrator
  * @param backups null if backups are not served
+ * @deprecated use {@link ApiServices}
  */
+@Deprecated
 public record ApiContext(
-    Services services,
+    VolumeWork work,
     Optional<Trust> trust,
     Supplier<ClusterStatus> status,
     NodeChannels channels,
@@ -36,37 +36,12 @@ public record ApiContext(
     Optional<Claims> claims,
     ClaimUsers pods,
     BackupContext backups) {
-  /**
-   * @deprecated pass {@link Services}
-   */
-  @Deprecated
-  public ApiContext(
-      VolumeWork work,
-      Optional<Trust> trust,
-      Supplier<ClusterStatus> status,
-      NodeChannels channels,
-      NodeStats stats,
-      ControllerReports reports,
-      Optional<Claims> claims,
-      ClaimUsers pods,
-      BackupContext backups) {
-    this(work.services(), trust, status, channels, stats, reports, claims, pods, backups);
-  }
-
-  /**
-   * @deprecated use {@link #services}
-   */
-  @Deprecated
-  public VolumeWork work() {
-    return VolumeWork.of(services);
-  }
-
   /** With only the metadata store as a source. */
   static ApiContext withoutTelemetry(
-      Services services, Optional<Trust> trust, Supplier<ClusterStatus> status) {
+      VolumeWork work, Optional<Trust> trust, Supplier<ClusterStatus> status) {
     NodeChannels none = _ -> Optional.empty();
     return new ApiContext(
-        services,
+        work,
         trust,
         status,
         none,
@@ -77,16 +52,23 @@ public record ApiContext(
         null);
   }
 
-  Cluster cluster() {
-    return services.cluster();
+  ApiServices services() {
+    Services services = work.services();
+    Optional<BackupContext> served = Optional.ofNullable(backups);
+    StatusService statusService =
+        new StatusService(
+            work.cluster(),
+            this::metadataStatus,
+            stats,
+            () -> new VolumeLookup(work.cluster(), services.records(), claims),
+            served);
+    return new ApiServices(
+        services, statusService, status, trust, channels, stats, reports, claims, pods, served);
   }
 
-  /** For one request. */
-  VolumeLookup volumes() {
-    return new VolumeLookup(cluster(), services.records(), claims);
-  }
-
-  Map<NodeId, NodeStatsReply> statsOfAllNodes() {
-    return stats.of(cluster().nodes().all().stream().map(NodeStatus::id).toList());
+  private MetadataStatus metadataStatus() {
+    ClusterStatus now = status.get();
+    return new MetadataStatus(
+        now.featureLevel(), now.featureLevelWaitsFor(), now.unreadableRecords().size());
   }
 }

@@ -1,6 +1,29 @@
 package io.ashlar.controller.api;
 
 import io.ashlar.controller.access.Authenticator;
+import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.backup.BackupsResource;
+import io.ashlar.controller.api.internal.backup.ImagesResource;
+import io.ashlar.controller.api.internal.backup.RestoresResource;
+import io.ashlar.controller.api.internal.backup.SchedulesResource;
+import io.ashlar.controller.api.internal.backup.TargetsResource;
+import io.ashlar.controller.api.internal.cluster.ClusterResource;
+import io.ashlar.controller.api.internal.cluster.EventsResource;
+import io.ashlar.controller.api.internal.cluster.RecoveryResource;
+import io.ashlar.controller.api.internal.cluster.StatusResource;
+import io.ashlar.controller.api.internal.cluster.WhatIfResource;
+import io.ashlar.controller.api.internal.http.AuditLog;
+import io.ashlar.controller.api.internal.http.Resource;
+import io.ashlar.controller.api.internal.http.Router;
+import io.ashlar.controller.api.internal.http.Session;
+import io.ashlar.controller.api.internal.http.SessionResource;
+import io.ashlar.controller.api.internal.node.DisksResource;
+import io.ashlar.controller.api.internal.node.NodesResource;
+import io.ashlar.controller.api.internal.snapshot.SnapshotsResource;
+import io.ashlar.controller.api.internal.volume.AttachmentsResource;
+import io.ashlar.controller.api.internal.volume.IoResource;
+import io.ashlar.controller.api.internal.volume.PowerLossResource;
+import io.ashlar.controller.api.internal.volume.VolumesResource;
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Images;
@@ -21,8 +44,6 @@ import java.util.function.Supplier;
 
 /** Serves the API and the web UI on a Unix socket, and optionally over HTTPS. */
 public final class ApiServer implements AutoCloseable {
-  static final String ROOT = "/api/v1";
-
   /**
    * @param tlsFolder with {@code tls.crt} and {@code tls.key}; null for a certificate from the
    *     cluster's authority
@@ -43,16 +64,31 @@ public final class ApiServer implements AutoCloseable {
   /**
    * Binds and serves.
    *
-   * @param trust of the daemons; none where they talk in plain text
-   * @throws IOException if a socket or port cannot be bound, or a file not be read
-   * @deprecated pass an {@link ApiContext}
+   * @param users authenticates the orchestrator's users
+   * @throws IOException if a socket or port cannot be bound, or a file cannot be read
+   */
+  public ApiServer(
+      ApiServices api, Optional<Authenticator> users, Path socket, Optional<Remote> remote)
+      throws IOException {
+    this(
+        new Router(resources(api), new AuditLog(api.reports().localEvents())),
+        api.trust(),
+        users,
+        socket,
+        remote);
+  }
+
+  /**
+   * Serves only volumes, snapshots and nodes.
+   *
+   * @deprecated pass {@link ApiServices}
    */
   @Deprecated
   public ApiServer(VolumeWork work, Optional<Trust> trust, Path socket, Optional<Remote> remote)
       throws IOException {
     this(
         new Router(
-            coreResources(ApiContext.withoutTelemetry(work.services(), trust, null)),
+            coreResources(ApiContext.withoutTelemetry(work, trust, null).services()),
             new AuditLog(new EventLog(Optional.empty()))),
         trust,
         Optional.empty(),
@@ -63,7 +99,7 @@ public final class ApiServer implements AutoCloseable {
   /**
    * The same, with {@code /cluster}.
    *
-   * @deprecated pass an {@link ApiContext}
+   * @deprecated pass {@link ApiServices}
    */
   @Deprecated
   public ApiServer(
@@ -73,23 +109,17 @@ public final class ApiServer implements AutoCloseable {
       Path socket,
       Optional<Remote> remote)
       throws IOException {
-    this(
-        ApiContext.withoutTelemetry(work.services(), trust, status),
-        Optional.empty(),
-        socket,
-        remote);
+    this(ApiContext.withoutTelemetry(work, trust, status), Optional.empty(), socket, remote);
   }
 
-  /** Binds and serves. {@code users} authenticates the orchestrator's users. */
+  /**
+   * @deprecated pass {@link ApiServices}
+   */
+  @Deprecated
   public ApiServer(
       ApiContext context, Optional<Authenticator> users, Path socket, Optional<Remote> remote)
       throws IOException {
-    this(
-        new Router(resources(context), new AuditLog(context.reports().localEvents())),
-        context.trust(),
-        users,
-        socket,
-        remote);
+    this(context.services(), users, socket, remote);
   }
 
   private ApiServer(
@@ -111,11 +141,11 @@ public final class ApiServer implements AutoCloseable {
     }
   }
 
-  static List<Resource> resources(ApiContext context) {
+  static List<Resource> resources(ApiServices context) {
     List<Resource> all = new ArrayList<>(coreResources(context));
-    all.add(new ClusterResource(context.status()));
+    all.add(new ClusterResource(context.clusterStatus()));
     all.add(new RecoveryResource(context));
-    all.add(new StatusResource(context));
+    all.add(new StatusResource(context.status()));
     all.add(new WhatIfResource(context));
     all.add(new AttachmentsResource(context));
     all.add(new PowerLossResource(context));
@@ -123,13 +153,11 @@ public final class ApiServer implements AutoCloseable {
     all.add(new IoResource(context));
     all.add(new EventsResource(context));
     all.add(new SessionResource());
-    if (context.backups() != null) {
-      all.addAll(backupResources(context, context.backups()));
-    }
+    context.backups().ifPresent(backups -> all.addAll(backupResources(context, backups)));
     return all;
   }
 
-  static List<Resource> backupResources(ApiContext context, BackupContext backups) {
+  static List<Resource> backupResources(ApiServices context, BackupContext backups) {
     return List.of(
         new BackupsResource(context, new Backups(backups)),
         new TargetsResource(new Targets(backups)),
@@ -138,7 +166,7 @@ public final class ApiServer implements AutoCloseable {
         new ImagesResource(context, new Images(backups)));
   }
 
-  private static List<Resource> coreResources(ApiContext context) {
+  private static List<Resource> coreResources(ApiServices context) {
     return List.of(
         new VolumesResource(context), new SnapshotsResource(context), new NodesResource(context));
   }
@@ -148,7 +176,7 @@ public final class ApiServer implements AutoCloseable {
     remote.ifPresent(HttpsListener::reloadCertificate);
   }
 
-  /** Of the one with TLS; 0 without it. */
+  /** The HTTPS port; 0 if there is none. */
   public int port() {
     return remote.map(HttpsListener::port).orElse(0);
   }

@@ -2,6 +2,8 @@ package io.ashlar.controller.api;
 
 import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.access.TokenFile;
+import io.ashlar.controller.api.internal.http.Router;
+import io.ashlar.controller.api.internal.http.Session;
 import io.ashlar.controller.nodes.Trust;
 import io.ashlar.http.GuardedHttp;
 import java.io.IOException;

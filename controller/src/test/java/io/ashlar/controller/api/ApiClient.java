@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
+import io.ashlar.controller.api.internal.http.Router;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -65,7 +66,7 @@ final class ApiClient implements AutoCloseable {
   private ContentResponse send(String method, String path, String body, Map<String, String> headers)
       throws Exception {
     Request request =
-        http.newRequest("http://localhost" + ApiServer.ROOT + path)
+        http.newRequest("http://localhost" + Router.ROOT + path)
             .transport(new Transport.TCPUnix(socket))
             .method(method)
             .timeout(20, TimeUnit.SECONDS)

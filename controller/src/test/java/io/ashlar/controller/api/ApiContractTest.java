@@ -16,7 +16,8 @@ import io.ashlar.control.v1.VolumeView;
 import io.ashlar.controller.FakeNode;
 import io.ashlar.controller.TestCluster;
 import io.ashlar.controller.api.ApiClient.Answer;
-import io.ashlar.controller.api.Resource.Route;
+import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.http.Resource.Route;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.csi.v1.ControllerModifyVolumeRequest;
 import io.ashlar.csi.v1.ControllerPublishVolumeRequest;
@@ -107,10 +108,17 @@ final class ApiContractTest {
     described.removeIf(each -> each.startsWith("parameters "));
     Set<String> served =
         ApiServer.resources(
-                ApiContext.withoutTelemetry(
+                new ApiServices(
                     Services.create(new Services.Ports(null, null, null, null, null), null),
+                    null,
+                    null,
                     Optional.empty(),
-                    null))
+                    null,
+                    null,
+                    null,
+                    Optional.empty(),
+                    null,
+                    Optional.empty()))
             .stream()
             .flatMap(resource -> resource.routes().stream())
             .map(ApiContractTest::text)
@@ -250,7 +258,7 @@ final class ApiContractTest {
           PATCH  | /volumes/there      | {"sizeBytes":33554432}                  | 400 | size      | cannot shrink
           PATCH  | /volumes/there      | {"parameters":{"ashlar.io/replicas":"7"}} | 400 | invalid | from 0 to 5
           PATCH  | /volumes/there      | {"parameters":{"ashlar.io/failure-mode":"3"}} | 400 | invalid | needs 4 copies
-          PATCH  | /volumes/there      | {"promote":"node-9"}                    | 404 | not-found | no copy on node-9
+          PATCH  | /volumes/there      | {"promote":"node-9"}                    | 404 | not-found | no replica on node-9
           PATCH  | /volumes/there      | {"promote":"node-9","sizeBytes":1}      | 400 | invalid   | nothing else
           PATCH  | /nodes/node-1       | {"scheduling":"off"}                    | 400 | invalid   | cordoned
           PATCH  | /nodes/node-9       | {"scheduling":"cordoned"}               | 404 | not-found | node-9
@@ -611,7 +619,7 @@ final class ApiContractTest {
     assertThat(api.get("/nodes/node-2").text("name")).isEqualTo("node-2");
     Answer refused = api.ask("DELETE", "/nodes/" + nodes.get(0).path("name").asText(), null);
     assertThat(refused.status()).isEqualTo(409);
-    assertThat(refused.text("detail")).contains(" copies of volumes");
+    assertThat(refused.text("detail")).contains(" is in use (replicas: ");
   }
 
   @Test

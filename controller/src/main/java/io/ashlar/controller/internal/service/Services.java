@@ -2,6 +2,7 @@ package io.ashlar.controller.internal.service;
 
 import io.ashlar.controller.internal.attachment.AttachmentService;
 import io.ashlar.controller.internal.attachment.SharedAttachments;
+import io.ashlar.controller.internal.node.NodeOperations;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Reconciliation;
 import io.ashlar.controller.internal.request.VolumeRecords;
@@ -27,6 +28,7 @@ public record Services(
     SnapshotService snapshots,
     GroupSnapshotService groupSnapshots,
     AttachmentService attachments,
+    NodeOperations nodes,
     Duration timeout) {
   /** What the services are built on. */
   public record Ports(
@@ -54,13 +56,15 @@ public record Services(
         snapshots,
         new GroupSnapshotService(cluster, records, reconciliation, index, snapshots),
         new AttachmentService(cluster, records, reconciliation, shared),
+        new NodeOperations(cluster),
         callWait);
   }
 
   /** The same services, for callers that wait at most this long. */
   public Services waiting(Duration longest) {
     return longest.compareTo(timeout) < 0
-        ? new Services(ports, records, volumes, snapshots, groupSnapshots, attachments, longest)
+        ? new Services(
+            ports, records, volumes, snapshots, groupSnapshots, attachments, nodes, longest)
         : this;
   }
 

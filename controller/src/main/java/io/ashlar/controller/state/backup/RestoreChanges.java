@@ -37,6 +37,11 @@ public final class RestoreChanges {
     return unfinished(volume).isPresent() && active(volume).isEmpty();
   }
 
+  /** Whether the restore makes no progress without an operator. */
+  public static boolean hasFailed(VolumeRecord volume) {
+    return isStale(volume) || active(volume).filter(it -> it.attempt().stuck()).isPresent();
+  }
+
   /** Why the restore makes no progress, or empty. */
   public static String problem(VolumeRecord volume) {
     return isStale(volume) ? STALE : of(volume).attempt().message();

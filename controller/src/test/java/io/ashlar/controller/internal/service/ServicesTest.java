@@ -9,8 +9,13 @@ import io.ashlar.controller.internal.request.VolumeUses;
 import io.ashlar.controller.internal.request.VolumeWatch;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.internal.space.SpaceAdmission;
+import io.ashlar.controller.internal.status.Finding;
+import io.ashlar.controller.internal.status.MetadataStatus;
+import io.ashlar.controller.internal.status.Status;
+import io.ashlar.controller.internal.status.StatusService;
 import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.internal.volume.SizeRange;
+import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.placement.Placement;
@@ -22,6 +27,7 @@ import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
@@ -33,6 +39,7 @@ import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.StoreClock;
 import io.ashlar.controller.store.embedded.EmbeddedStore;
+import io.ashlar.controller.telemetry.NodeStats;
 import io.ashlar.env.Rng;
 import io.ashlar.model.Compression;
 import io.ashlar.model.CoordinatorRef;
@@ -42,6 +49,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
+import io.ashlar.model.VolumeId;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -72,36 +80,35 @@ final class ServicesTest {
   private static final VolumeUse USE = VolumeUses.block(VolumeUses.SINGLE_NODE_WRITER);
   private static final Duration WAIT = Duration.ofSeconds(30);
 
-  /** Has a stopped clock, and no threads to wait on. */
-  private static final Platform STOPPED =
-      new Platform() {
-        private final Rng rng = Rng.of(new SplittableRandom(1));
+  /** Fails a request that waits. */
+  private static final Platform STOPPED = new StoppedClock(false, Rng.of(new SplittableRandom(1)));
 
-        @Override
-        public long nanos() {
-          return 0;
-        }
+  /** No timeout expires, however slow the machine. */
+  private static final Platform PATIENT = new StoppedClock(true, Rng.of(new SplittableRandom(2)));
 
-        @Override
-        public long epochMillis() {
-          return 1234;
-        }
+  private record StoppedClock(boolean mayWait, Rng rng) implements Platform {
 
-        @Override
-        public Rng rng() {
-          return rng;
-        }
+    @Override
+    public long nanos() {
+      return 0;
+    }
 
-        @Override
-        public Task after(Duration delay, String name, Runnable task) {
-          throw new AssertionError("a request waits");
-        }
+    @Override
+    public long epochMillis() {
+      return 1234;
+    }
 
-        @Override
-        public <T> List<T> concurrently(List<Supplier<T>> calls, Predicate<T> enough) {
-          return calls.stream().map(Supplier::get).toList();
-        }
-      };
+    @Override
+    public Task after(Duration delay, String name, Runnable task) {
+      assertThat(mayWait).as("a request may wait").isTrue();
+      return SYSTEM.after(delay, name, task);
+    }
+
+    @Override
+    public <T> List<T> concurrently(List<Supplier<T>> calls, Predicate<T> enough) {
+      return calls.stream().map(Supplier::get).toList();
+    }
+  }
 
   @TempDir Path folder;
   private EmbeddedStore store;
@@ -312,7 +319,7 @@ final class ServicesTest {
   @Test
   void snapshotsAreCreatedAndListedWithoutReadingOtherVolumes() {
     List<String> ids = IntStream.range(0, 100).mapToObj(i -> volume("v" + i)).toList();
-    Instance controller = new Instance(Platform.SYSTEM, WAIT);
+    Instance controller = new Instance(PATIENT, WAIT);
 
     TakenSnapshot single = controller.snapshot(ids.get(0), "single");
     assertThat(controller.recordsRead.getAndSet(0)).isLessThan(10);
@@ -332,8 +339,8 @@ final class ServicesTest {
   void aSnapshotNameStaysUniqueWhileTheWatchLags(boolean watchCatchesUp) {
     String a = volume("a");
     String b = volume("b");
-    Instance first = new Instance(Platform.SYSTEM, WAIT);
-    Instance second = new Instance(Platform.SYSTEM, WAIT);
+    Instance first = new Instance(PATIENT, WAIT);
+    Instance second = new Instance(watchCatchesUp ? PATIENT : Platform.SYSTEM, WAIT);
     second.holdWatch();
     var _ = first.snapshot(a, "name");
     if (watchCatchesUp) {
@@ -351,7 +358,7 @@ final class ServicesTest {
   void aLaggingControllerSeesTheOthersGroupsAndDeletions() {
     String a = volume("a");
     String b = volume("b");
-    Instance first = new Instance(Platform.SYSTEM, WAIT);
+    Instance first = new Instance(PATIENT, WAIT);
     TakenSnapshot old = first.snapshot(a, "reused");
     Instance second = new Instance(STOPPED, Duration.ofNanos(1));
     second.holdWatch();
@@ -363,6 +370,30 @@ final class ServicesTest {
     assertThat(second.snapshot(b, "reused").volume().id().value()).isEqualTo(b);
     TakenSnapshot fresh = first.snapshot(a, "fresh");
     assertThat(second.services.snapshots().requireByIdOrName("fresh").id()).isEqualTo(fresh.id());
+  }
+
+  @Test
+  void findingsNameEveryVolumeAndNodesAreManagedWithoutHttp() {
+    List<String> ids = IntStream.range(0, 25).mapToObj(i -> volume("v" + i)).toList();
+    Services services = new Instance(STOPPED, Duration.ofNanos(1)).services;
+    StatusService status =
+        new StatusService(
+            services.cluster(),
+            () -> new MetadataStatus(3, List.of(), 0),
+            new NodeStats(_ -> Optional.empty()),
+            () -> new VolumeLookup(services.cluster(), services.records(), Optional.empty()),
+            Optional.empty());
+
+    services.nodes().schedule(NODE, Scheduling.CORDONED);
+    Status report = status.report();
+
+    assertThat(report.findings()).extracting(Finding::code).contains("NodeCordoned");
+    assertThat(ids)
+        .allSatisfy(id -> assertThat(report.findingsAbout(new VolumeId(id))).isNotEmpty());
+    assertThat(report.abbreviated().findings())
+        .allSatisfy(it -> assertThat(it.volumes()).hasSizeLessThanOrEqualTo(20));
+    assertRefused(Kind.WRONG_STATE, () -> services.nodes().delete(NODE.value()));
+    assertRefused(Kind.NOT_FOUND, () -> services.nodes().delete("other"));
   }
 
   @Test

@@ -1,0 +1,52 @@
+package io.ashlar.controller.api.internal;
+
+import io.ashlar.control.v1.NodeStatsReply;
+import io.ashlar.controller.api.ClusterStatus;
+import io.ashlar.controller.backup.BackupContext;
+import io.ashlar.controller.internal.service.Services;
+import io.ashlar.controller.internal.status.StatusService;
+import io.ashlar.controller.internal.volume.VolumeLookup;
+import io.ashlar.controller.nodes.NodeChannels;
+import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.nodes.Trust;
+import io.ashlar.controller.orchestrator.ClaimUsers;
+import io.ashlar.controller.orchestrator.Claims;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.telemetry.ControllerReports;
+import io.ashlar.controller.telemetry.NodeStats;
+import io.ashlar.model.NodeId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * What the API's resources work with.
+ *
+ * @param trust of the daemons; empty if they use plain text
+ * @param claims empty without an orchestrator
+ * @param backups empty if backups are not served
+ */
+public record ApiServices(
+    Services services,
+    StatusService status,
+    Supplier<ClusterStatus> clusterStatus,
+    Optional<Trust> trust,
+    NodeChannels channels,
+    NodeStats stats,
+    ControllerReports reports,
+    Optional<Claims> claims,
+    ClaimUsers pods,
+    Optional<BackupContext> backups) {
+  public Cluster cluster() {
+    return services.cluster();
+  }
+
+  /** For one request. */
+  public VolumeLookup lookup() {
+    return new VolumeLookup(cluster(), services.records(), claims);
+  }
+
+  public Map<NodeId, NodeStatsReply> statsOfAllNodes() {
+    return stats.of(cluster().nodes().all().stream().map(NodeStatus::id).toList());
+  }
+}

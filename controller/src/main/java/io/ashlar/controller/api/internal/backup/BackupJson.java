@@ -1,0 +1,69 @@
+package io.ashlar.controller.api.internal.backup;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.controller.state.backup.BackupRecord;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+
+/** A backup in the API. */
+record BackupJson(
+    String id,
+    String name,
+    String target,
+    String volumeId,
+    String volumeName,
+    String namespace,
+    String claim,
+    String schedule,
+    String group,
+    String state,
+    String message,
+    boolean stalled,
+    String node,
+    String createdAt,
+    long sizeBytes,
+    long doneBytes,
+    long totalBytes,
+    long uploadedBytes,
+    boolean incremental,
+    boolean encrypted,
+    String verification) {
+  static BackupJson of(BackupRecord backup) {
+    Manifest manifest = backup.manifest();
+    Manifest.Volume volume = manifest.volume();
+    return new BackupJson(
+        backup.id(),
+        manifest.name(),
+        backup.target(),
+        volume.id(),
+        volume.name(),
+        volume.namespace(),
+        volume.claim(),
+        manifest.schedule(),
+        manifest.groupSize() > 1 ? manifest.group() : "",
+        word(backup.phase()),
+        backup.problem(),
+        backup.attempt().stuck(),
+        backup.attempt().node(),
+        time(backup.createdMillis()),
+        manifest.snapshot().sizeBytes(),
+        backup.doneBytes(),
+        backup.totalBytes(),
+        manifest.content().storedBytes(),
+        !manifest.content().parent().isEmpty(),
+        !volume.wrappedKey().isEmpty(),
+        word(
+            backup.damaged() && !backup.busy()
+                ? BackupRecord.Verification.DAMAGED
+                : backup.verification()));
+  }
+
+  static String word(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT);
+  }
+
+  static String time(long millis) {
+    return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+}

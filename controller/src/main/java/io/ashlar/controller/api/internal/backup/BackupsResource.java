@@ -1,0 +1,119 @@
+package io.ashlar.controller.api.internal.backup;
+
+import static io.ashlar.model.Invariants.require;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.http.Json;
+import io.ashlar.controller.api.internal.http.Requests;
+import io.ashlar.controller.api.internal.http.Resource;
+import io.ashlar.controller.api.internal.http.Resource.Route;
+import io.ashlar.controller.api.internal.volume.VolumeRequests;
+import io.ashlar.controller.backup.Backups;
+import io.ashlar.controller.backup.Targets;
+import io.ashlar.controller.internal.request.Page;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.store.Records.Versioned;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** {@code /backups}. Changes return at once; clients poll the backup. */
+public record BackupsResource(ApiServices api, Backups backups) implements Resource {
+  private record Listing(List<BackupJson> items, String next) {}
+
+  private record NewBackup(String name, String target, List<String> volumes, boolean full) {}
+
+  @Override
+  public String name() {
+    return "backups";
+  }
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        new Route(HandlerType.GET, "/backups", "backups were not listed", this::list),
+        new Route(HandlerType.POST, "/backups", "the backup was not started", this::create),
+        new Route(HandlerType.GET, "/backups/{backup}", "the backup was not read", this::get),
+        new Route(
+            HandlerType.DELETE, "/backups/{backup}", "the backup was not deleted", this::delete),
+        new Route(
+            HandlerType.POST,
+            "/backups/{backup}/verify",
+            "the backup was not verified",
+            this::verify));
+  }
+
+  private void list(Context exchange) {
+    Requests.requireOnly(exchange, Set.of("limit", "after", "volume", "target"));
+    Optional<String> volume = Requests.query(exchange, "volume");
+    Optional<String> target = Requests.query(exchange, "target");
+    Stream<BackupRecord> wanted =
+        backups.list().stream()
+            .filter(it -> target.map(it.target()::equals).orElse(true))
+            .filter(it -> volume.map(names(it.manifest().volume())::contains).orElse(true));
+    Page<BackupRecord> page =
+        Page.of(
+            wanted,
+            BackupRecord::id,
+            Manifest::isId,
+            Requests.pageSize(exchange),
+            Requests.query(exchange, "after").orElse(""));
+    respond(exchange, page.entries(), page.nextToken());
+  }
+
+  /** From the manifest: the volume may be gone, or in another cluster. */
+  private static List<String> names(Manifest.Volume volume) {
+    return List.of(
+        volume.id(),
+        volume.name(),
+        volume.namespace() + "/" + volume.claim(),
+        volume.namespace() + ":" + volume.claim());
+  }
+
+  private void create(Context exchange) {
+    NewBackup wanted = Json.read(exchange, NewBackup.class);
+    VolumeRequests.requireName(wanted.name());
+    require(wanted.volumes() != null && !wanted.volumes().contains(null), "volumes are required");
+    List<VolumeRecord> volumes =
+        wanted.volumes().stream().map(api.lookup()::require).map(Versioned::value).toList();
+    new Targets(backups.context()).requireAvailable(wanted.target());
+    respond(
+        exchange,
+        backups.create(
+            new Backups.Request(
+                wanted.name(),
+                wanted.target(),
+                volumes,
+                "",
+                new BackupRecord.Options(wanted.full(), false))),
+        "");
+  }
+
+  private void get(Context exchange) {
+    Json.respond(exchange, 200, Json.TYPE, BackupJson.of(named(exchange)));
+  }
+
+  private void delete(Context exchange) {
+    backups.delete(named(exchange));
+    exchange.status(204);
+  }
+
+  private void verify(Context exchange) {
+    backups.verify(named(exchange));
+    get(exchange);
+  }
+
+  private BackupRecord named(Context exchange) {
+    return backups.get(exchange.pathParam("backup"));
+  }
+
+  private static void respond(Context exchange, List<BackupRecord> items, String next) {
+    Json.respond(
+        exchange, 200, Json.TYPE, new Listing(items.stream().map(BackupJson::of).toList(), next));
+  }
+}

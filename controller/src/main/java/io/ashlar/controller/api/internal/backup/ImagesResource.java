@@ -1,0 +1,119 @@
+package io.ashlar.controller.api.internal.backup;
+
+import static io.ashlar.model.Invariants.require;
+import static java.util.Objects.requireNonNullElse;
+
+import io.ashlar.control.v1.JobStatus;
+import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.http.AuditLog;
+import io.ashlar.controller.api.internal.http.Json;
+import io.ashlar.controller.api.internal.http.Requests;
+import io.ashlar.controller.api.internal.http.Resource;
+import io.ashlar.controller.api.internal.http.Resource.Route;
+import io.ashlar.controller.api.internal.volume.VolumeJson;
+import io.ashlar.controller.api.internal.volume.VolumeRequests;
+import io.ashlar.controller.backup.Images;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeRecord;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/** Import and export of raw images. Reading data is a POST, so that it needs the admin role. */
+public record ImagesResource(ApiServices api, Images images) implements Resource {
+  private record NewImport(
+      String name,
+      String token,
+      Long sizeBytes,
+      String fileSystem,
+      Map<String, String> parameters,
+      String keySecret) {}
+
+  private record Export(long offset, String keySecret) {}
+
+  @Override
+  public String name() {
+    return "images";
+  }
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        new Route(HandlerType.POST, "/imports", "the import was not started", this::begin),
+        new Route(
+            HandlerType.PUT,
+            "/imports/{volume}/data/{offset}",
+            "the data was not written",
+            this::write),
+        new Route(
+            HandlerType.POST,
+            "/imports/{volume}/finish",
+            "the import was not finished",
+            this::finish),
+        new Route(
+            HandlerType.POST,
+            "/snapshots/{snapshot}/export",
+            "the snapshot was not exported",
+            this::read));
+  }
+
+  private void begin(Context exchange) {
+    NewImport wanted = Json.read(exchange, NewImport.class);
+    VolumeRequest request =
+        VolumeRequests.blank(
+            wanted.name(),
+            wanted.sizeBytes(),
+            requireNonNullElse(wanted.fileSystem(), VolumeJson.RAW),
+            wanted.parameters());
+    respond(
+        exchange,
+        images.begin(request, wanted.token(), requireNonNullElse(wanted.keySecret(), "")));
+  }
+
+  private void write(Context exchange) {
+    require(
+        exchange.pathParam("offset").matches("[0-9]{1,18}"),
+        "the offset must be a number of bytes");
+    String verbatim = Requests.query(exchange, "verbatim").orElse("false");
+    require(verbatim.matches("true|false"), "verbatim must be true or false");
+    long offset = Long.parseLong(exchange.pathParam("offset"));
+    try {
+      byte[] data = exchange.req().getInputStream().readNBytes(Images.CHUNK_BYTES_MAX + 1);
+      VolumeRecord volume = RestoreJson.volumeIn(exchange, api);
+      if (verbatim.equals("false")) {
+        images.inspect(volume, offset, data);
+      }
+      images.write(volume, offset, data);
+    } catch (IOException broken) {
+      throw new RefusedException(Kind.INVALID, "the request body is incomplete: %s", broken);
+    }
+    AuditLog.noteRoutine(exchange);
+    exchange.status(204);
+  }
+
+  private void finish(Context exchange) {
+    respond(exchange, images.finish(RestoreJson.volumeIn(exchange, api)));
+  }
+
+  private void read(Context exchange) {
+    Export wanted = Json.read(exchange, Export.class);
+    TakenSnapshot snapshot = api.services().snapshots().require(exchange.pathParam("snapshot"));
+    Json.respond(
+        exchange,
+        200,
+        Json.TYPE,
+        images.read(snapshot, wanted.offset(), requireNonNullElse(wanted.keySecret(), "")));
+    if (wanted.offset() > 0) {
+      AuditLog.noteRoutine(exchange);
+    }
+  }
+
+  private static void respond(Context exchange, VolumeRecord volume) {
+    Json.respond(exchange, 200, Json.TYPE, RestoreJson.of(volume, JobStatus.getDefaultInstance()));
+  }
+}

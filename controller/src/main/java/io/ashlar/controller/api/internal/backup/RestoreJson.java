@@ -1,0 +1,64 @@
+package io.ashlar.controller.api.internal.backup;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.control.v1.JobStatus;
+import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.backup.Restores;
+import io.ashlar.controller.backup.internal.Standby;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.javalin.http.Context;
+import java.util.Optional;
+
+/** A restore, standby or import in the API. */
+record RestoreJson(
+    String volumeId,
+    String volumeName,
+    String state,
+    String applied,
+    String appliedAt,
+    String applying,
+    String node,
+    long doneBytes,
+    long totalBytes,
+    String message) {
+  /** With its progress, and what keeps a standby from following its source. */
+  static RestoreJson of(VolumeRecord volume, Restores restores) {
+    return of(volume, restores.progress(volume), restores.context().catalog().standby(volume));
+  }
+
+  static RestoreJson of(VolumeRecord volume, JobStatus progress) {
+    return of(volume, progress, Optional.empty());
+  }
+
+  private static RestoreJson of(
+      VolumeRecord volume, JobStatus progress, Optional<Standby> standby) {
+    Restore restore = RestoreChanges.of(volume);
+    boolean failed =
+        RestoreChanges.hasFailed(volume) || standby.filter(Standby::hasNothingToHold).isPresent();
+    return new RestoreJson(
+        volume.id().value(),
+        volume.spec().name(),
+        failed ? "failed" : BackupJson.word(restore.phase()),
+        restore.applied().map(Restore.Applied::backup).orElse(""),
+        restore.applied().map(it -> BackupJson.time(it.createdMillis())).orElse(null),
+        restore.applying().map(Restore.Applying::backup).filter(Manifest::isId).orElse(""),
+        restore.attempt().node(),
+        progress.getDoneBytes(),
+        progress.getTotalBytes(),
+        standby.flatMap(Standby::obstacle).orElseGet(() -> RestoreChanges.problem(volume)));
+  }
+
+  /** Fails for a volume that was neither restored nor imported. */
+  static VolumeRecord volumeIn(Context exchange, ApiServices api) {
+    VolumeRecord volume = api.lookup().require(exchange.pathParam("volume")).value();
+    if (volume.deleted() || volume.spec().restore().isEmpty()) {
+      throw new RefusedException(
+          Kind.NOT_FOUND, "volume %s is not a restore, standby or import", volume.spec().name());
+    }
+    return volume;
+  }
+}

@@ -1,0 +1,102 @@
+package io.ashlar.controller.api.internal.backup;
+
+import static io.ashlar.model.Invariants.require;
+import static java.util.Objects.requireNonNullElse;
+
+import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.http.AuditLog;
+import io.ashlar.controller.api.internal.http.Json;
+import io.ashlar.controller.api.internal.http.Resource;
+import io.ashlar.controller.api.internal.http.Resource.Route;
+import io.ashlar.controller.api.internal.volume.VolumeJson;
+import io.ashlar.controller.api.internal.volume.VolumeRequests;
+import io.ashlar.controller.backup.Backups;
+import io.ashlar.controller.backup.Restores;
+import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import java.util.List;
+import java.util.Map;
+
+/** {@code /restores}: the volumes that backups fill. Deleting the volume cancels its restore. */
+public record RestoresResource(ApiServices api, Restores restores) implements Resource {
+  private record Page(List<RestoreJson> items, String next) {}
+
+  private record NewRestore(
+      String name,
+      String backup,
+      boolean standby,
+      Long sizeBytes,
+      Map<String, String> parameters,
+      String keySecret) {}
+
+  private record Promotion(boolean now, boolean force) {}
+
+  @Override
+  public String name() {
+    return "restores";
+  }
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        new Route(HandlerType.GET, "/restores", "restores were not listed", this::list),
+        new Route(HandlerType.POST, "/restores", "the restore was not started", this::create),
+        new Route(HandlerType.GET, "/restores/{volume}", "the restore was not read", this::get),
+        new Route(
+            HandlerType.POST,
+            "/restores/{volume}/promote",
+            "the standby was not promoted",
+            this::promote));
+  }
+
+  private void list(Context exchange) {
+    Json.respond(
+        exchange,
+        200,
+        Json.TYPE,
+        new Page(
+            api.cluster().volumes().cached().values().stream()
+                .filter(it -> !it.deleted() && it.spec().restore().isPresent())
+                .map(it -> RestoreJson.of(it, restores))
+                .toList(),
+            ""));
+  }
+
+  private void create(Context exchange) {
+    NewRestore wanted = Json.read(exchange, NewRestore.class);
+    require(wanted.backup() != null, "backup is required: give its id or name");
+    BackupRecord backup = new Backups(restores.context()).get(wanted.backup());
+    String fileSystem = backup.manifest().volume().fileSystem();
+    VolumeRequest request =
+        VolumeRequests.blank(
+            wanted.name(),
+            requireNonNullElse(wanted.sizeBytes(), backup.manifest().snapshot().sizeBytes()),
+            fileSystem.isEmpty() ? VolumeJson.RAW : fileSystem,
+            wanted.parameters());
+    respond(
+        exchange,
+        restores.create(
+            request, backup, wanted.standby(), requireNonNullElse(wanted.keySecret(), "")));
+  }
+
+  private void get(Context exchange) {
+    respond(exchange, RestoreJson.volumeIn(exchange, api));
+  }
+
+  private void promote(Context exchange) {
+    Promotion wanted = Json.read(exchange, Promotion.class);
+    Restores.Promotion how = wanted.now() ? Restores.Promotion.NOW : Restores.Promotion.LATEST;
+    respond(
+        exchange,
+        restores.promote(
+            RestoreJson.volumeIn(exchange, api), wanted.force() ? Restores.Promotion.FORCE : how));
+  }
+
+  private void respond(Context exchange, VolumeRecord volume) {
+    AuditLog.noteVolume(exchange, volume.id().value());
+    Json.respond(exchange, 200, Json.TYPE, RestoreJson.of(volume, restores));
+  }
+}

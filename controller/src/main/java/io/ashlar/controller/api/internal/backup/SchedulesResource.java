@@ -1,0 +1,72 @@
+package io.ashlar.controller.api.internal.backup;
+
+import io.ashlar.controller.api.internal.http.Json;
+import io.ashlar.controller.api.internal.http.Resource;
+import io.ashlar.controller.api.internal.http.Resource.Route;
+import io.ashlar.controller.backup.Schedules;
+import io.ashlar.controller.state.backup.ScheduleRecord;
+import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.controller.store.Records.Versioned;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import java.util.List;
+
+/** {@code /schedules}. */
+public record SchedulesResource(Schedules schedules) implements Resource {
+  private record Page(List<ScheduleJson> items, String next) {}
+
+  private record ScheduleJson(
+      String name, ScheduleSpec spec, String lastRunAt, String nextRunAt, String message) {
+    static ScheduleJson of(Versioned<ScheduleRecord> stored) {
+      ScheduleRecord value = stored.value();
+      return new ScheduleJson(
+          stored.key(),
+          value.spec(),
+          value.lastRun().isEmpty() ? null : value.lastRun(),
+          value.dueMillis().map(BackupJson::time).orElse(null),
+          value.message());
+    }
+  }
+
+  @Override
+  public String name() {
+    return "schedules";
+  }
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        new Route(HandlerType.GET, "/schedules", "schedules were not listed", this::list),
+        new Route(HandlerType.GET, "/schedules/{name}", "the schedule was not read", this::get),
+        new Route(HandlerType.PUT, "/schedules/{name}", "the schedule was not saved", this::put),
+        new Route(
+            HandlerType.DELETE, "/schedules/{name}", "the schedule was not deleted", this::delete));
+  }
+
+  private void list(Context exchange) {
+    Json.respond(
+        exchange,
+        200,
+        Json.TYPE,
+        new Page(schedules.list().stream().map(ScheduleJson::of).toList(), ""));
+  }
+
+  private void get(Context exchange) {
+    respond(exchange, schedules.get(exchange.pathParam("name")));
+  }
+
+  private void put(Context exchange) {
+    respond(
+        exchange,
+        schedules.put(exchange.pathParam("name"), Json.read(exchange, ScheduleSpec.class)));
+  }
+
+  private void delete(Context exchange) {
+    schedules.delete(exchange.pathParam("name"));
+    exchange.status(204);
+  }
+
+  private static void respond(Context exchange, Versioned<ScheduleRecord> stored) {
+    Json.respond(exchange, 200, Json.TYPE, ScheduleJson.of(stored));
+  }
+}

@@ -1,0 +1,29 @@
+package io.ashlar.controller.api.internal.cluster;
+
+import io.ashlar.controller.api.internal.http.Json;
+import io.ashlar.controller.api.internal.http.Requests;
+import io.ashlar.controller.api.internal.http.Resource;
+import io.ashlar.controller.internal.status.StatusService;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import java.util.List;
+import java.util.Set;
+
+/** Whether the data is safe, what is wrong, and what to do about it. */
+public record StatusResource(StatusService status) implements Resource {
+  @Override
+  public String name() {
+    return "status";
+  }
+
+  @Override
+  public List<Resource.Route> routes() {
+    return List.of(
+        new Resource.Route(HandlerType.GET, "/status", "the status was not read", this::get));
+  }
+
+  private void get(Context exchange) {
+    Requests.requireOnly(exchange, Set.of());
+    Json.respond(exchange, 200, Json.TYPE, status.report().abbreviated());
+  }
+}

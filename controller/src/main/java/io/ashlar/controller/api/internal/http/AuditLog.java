@@ -1,0 +1,100 @@
+package io.ashlar.controller.api.internal.http;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.ashlar.control.v1.ClusterEvent;
+import io.ashlar.controller.access.Caller;
+import io.ashlar.controller.access.Role;
+import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.telemetry.EventLog;
+import io.javalin.http.Context;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Records every attempted change with its user and outcome, in the log and as an event. */
+public record AuditLog(EventLog events) {
+  private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
+  private static final String BODY = "audit.body";
+  private static final String VOLUME = "audit.volume";
+  private static final String ROUTINE = "audit.routine";
+
+  /** An allowlist, so that a new field with a secret is not logged by default. */
+  private static final Set<String> FIELDS =
+      Set.of(
+          "name",
+          "volume",
+          "volumes",
+          "sizeBytes",
+          "parameters",
+          "fromSnapshot",
+          "fromVolume",
+          "rollbackTo",
+          "promote",
+          "userIsGone",
+          "scheduling",
+          "path",
+          "erase",
+          "draining",
+          "readOnly",
+          "backup",
+          "target",
+          "standby",
+          "now",
+          "force",
+          "cron",
+          "keep",
+          "suspend",
+          "namespace",
+          "selector",
+          "allowCrossNamespaceRestore",
+          "lostNodes");
+
+  static void noteBody(Context exchange, ObjectNode body) {
+    exchange.attribute(BODY, " " + body.retain(FIELDS));
+  }
+
+  /** One of thousands of requests of a transfer: it is logged, but is no event. */
+  public static void noteRoutine(Context exchange) {
+    exchange.attribute(ROUTINE, "routine");
+  }
+
+  /** Lists the change among this volume's events. */
+  public static void noteVolume(Context exchange, String volumeId) {
+    exchange.attribute(VOLUME, volumeId);
+  }
+
+  /**
+   * @param problem empty if the change succeeded
+   */
+  void record(Context exchange, Caller caller, Optional<Problem> problem) {
+    String query = exchange.queryString() == null ? "" : "?" + exchange.queryString();
+    String request =
+        exchange.method().name() + " " + exchange.path() + query + noted(exchange, BODY);
+    String outcome = problem.map(Problem::code).orElse("ok");
+    log.info(
+        "event=audit user={} outcome={} request={}",
+        TextNode.valueOf(caller.user()),
+        outcome,
+        request);
+    // Neither polling nor users without the role may push other events out.
+    if (!outcome.equals("in-progress")
+        && caller.role() == Role.ADMIN
+        && noted(exchange, ROUTINE).isEmpty()) {
+      events.add(
+          ClusterEvent.newBuilder()
+              .setUser(caller.user())
+              .setVolumeId(noted(exchange, VOLUME))
+              .setNodeId(exchange.pathParamMap().getOrDefault("node", "")),
+          problem.isEmpty()
+              ? Events.normal("ApiChange", "%s", request)
+              : Events.warning("ApiChangeFailed", "%s: %s", request, outcome));
+    }
+  }
+
+  private static String noted(Context exchange, String key) {
+    return Objects.requireNonNullElse(exchange.attribute(key), "");
+  }
+}

@@ -1,0 +1,66 @@
+package io.ashlar.controller.api.internal.http;
+
+import io.ashlar.controller.access.Authenticator;
+import io.ashlar.controller.access.Caller;
+import io.ashlar.controller.access.Role;
+import io.ashlar.controller.state.RefusedException;
+import io.javalin.http.Context;
+import io.javalin.http.UnauthorizedResponse;
+import java.util.List;
+import java.util.Optional;
+
+/** The authenticated caller of a request. */
+public record Session(Caller caller, Runnable signOut) {
+  public static final Session LOCAL = new Session(Caller.LOCAL, () -> {});
+
+  private static final String SCHEME = "Bearer ";
+
+  /** The Kubernetes service proxy removes the Authorization header. */
+  private static final String TOKEN_HEADER = "X-Ashlar-Token";
+
+  public static Session authenticate(Context exchange, List<Authenticator> authenticators) {
+    Optional<Session> session = token(exchange).flatMap(token -> verify(token, authenticators));
+    if (session.isEmpty()) {
+      exchange.header("WWW-Authenticate", "Bearer");
+      throw new UnauthorizedResponse(
+          "the token is missing, invalid or expired; send it as 'Authorization: Bearer TOKEN'");
+    }
+    return session.get();
+  }
+
+  private static Optional<String> token(Context exchange) {
+    return Optional.ofNullable(exchange.header(TOKEN_HEADER))
+        .or(
+            () ->
+                Optional.ofNullable(exchange.header("Authorization"))
+                    .filter(it -> it.startsWith(SCHEME))
+                    .map(it -> it.substring(SCHEME.length())))
+        .filter(it -> !it.isBlank());
+  }
+
+  private static Optional<Session> verify(String token, List<Authenticator> authenticators) {
+    for (Authenticator authenticator : authenticators) {
+      Optional<Caller> caller = authenticator.authenticate(token);
+      if (caller.isPresent()) {
+        return Optional.of(new Session(caller.get(), () -> authenticator.signOut(token)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Checks the role, and makes this session available to the handler. */
+  void authorize(Context exchange, Role needed) {
+    if (!caller.role().includes(needed)) {
+      throw new RefusedException(
+          RefusedException.Kind.FORBIDDEN,
+          "user %s does not have the %s role",
+          caller.user(),
+          needed.text());
+    }
+    exchange.attribute(Session.class.getName(), this);
+  }
+
+  static Session of(Context exchange) {
+    return exchange.attribute(Session.class.getName());
+  }
+}

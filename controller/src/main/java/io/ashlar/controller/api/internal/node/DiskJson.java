@@ -1,0 +1,34 @@
+package io.ashlar.controller.api.internal.node;
+
+import io.ashlar.control.v1.Disk;
+import io.ashlar.control.v1.NodeStatsReply;
+import io.ashlar.model.NodeId;
+import java.util.List;
+import java.util.Locale;
+
+/** A data disk; nodes.yaml describes the fields. */
+record DiskJson(
+    String node,
+    String id,
+    String path,
+    String state,
+    long totalBytes,
+    long freeBytes,
+    int shards,
+    String detail) {
+  static DiskJson of(NodeId node, Disk disk) {
+    return new DiskJson(
+        node.value(),
+        disk.getDiskId(),
+        disk.getPath(),
+        disk.getState().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+        disk.getTotalBytes(),
+        disk.getFreeBytes(),
+        disk.getShards(),
+        disk.getDetail());
+  }
+
+  static List<DiskJson> allOf(NodeId node, NodeStatsReply stats) {
+    return stats.getDisksList().stream().map(disk -> of(node, disk)).toList();
+  }
+}

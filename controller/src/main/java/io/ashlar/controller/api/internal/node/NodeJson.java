@@ -1,0 +1,58 @@
+package io.ashlar.controller.api.internal.node;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ashlar.control.v1.NodeStatsReply;
+import io.ashlar.controller.placement.Candidate;
+import io.ashlar.controller.state.NodeRecord;
+import io.ashlar.controller.state.PoolState;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** A node as the API shows it; nodes.yaml says what the fields mean. */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+record NodeJson(
+    String name,
+    boolean reachable,
+    String scheduling,
+    boolean computeOnly,
+    String zone,
+    String version,
+    int copies,
+    long provisionedBytes,
+    long attached,
+    int maxVolumes,
+    List<PoolState> pools,
+    SortedMap<String, String> topology,
+    String agentAddress,
+    String replicationAddress,
+    List<DiskJson> disks,
+    String frontEnd,
+    String frontEndWarning) {
+
+  /**
+   * @param node with what the volumes' records have put on it
+   * @param attached volumes there
+   */
+  static NodeJson of(Candidate node, long attached, Optional<NodeStatsReply> stats) {
+    NodeRecord record = node.node().record();
+    return new NodeJson(
+        record.id().value(),
+        node.node().reachable(),
+        record.scheduling().text(),
+        node.node().computeOnly(),
+        node.zone(),
+        record.version(),
+        node.copies(),
+        node.provisionedBytes(),
+        attached,
+        record.maxVolumes(),
+        record.pools(),
+        record.topology(),
+        record.agentAddress(),
+        record.replicationAddress(),
+        stats.map(it -> DiskJson.allOf(record.id(), it)).orElse(null),
+        stats.map(NodeStatsReply::getFrontEnd).orElse(null),
+        stats.map(NodeStatsReply::getFrontEndWarning).filter(it -> !it.isEmpty()).orElse(null));
+  }
+}

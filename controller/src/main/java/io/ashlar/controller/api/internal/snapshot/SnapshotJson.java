@@ -1,0 +1,42 @@
+package io.ashlar.controller.api.internal.snapshot;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.volume.ClaimName;
+import io.ashlar.controller.internal.volume.VolumeLookup;
+import io.ashlar.controller.state.internal.RecoveredSnapshots;
+import java.time.Instant;
+
+/**
+ * A snapshot as the API shows it; snapshots.yaml says what the fields mean.
+ *
+ * @param group null if it was taken by itself
+ * @param recovered true or null
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+record SnapshotJson(
+    String id,
+    String name,
+    String volume,
+    String volumeName,
+    boolean volumeDeleted,
+    long sizeBytes,
+    String created,
+    String group,
+    ClaimName claim,
+    Boolean recovered) {
+
+  static SnapshotJson of(TakenSnapshot taken, VolumeLookup volumes) {
+    return new SnapshotJson(
+        taken.id(),
+        taken.snapshot().name(),
+        taken.volume().id().value(),
+        taken.volume().spec().name(),
+        taken.volume().deleted(),
+        taken.snapshot().sizeBytes(),
+        Instant.ofEpochMilli(taken.snapshot().createdMillis()).toString(),
+        taken.snapshot().isOfGroup() ? taken.snapshot().group() : null,
+        volumes.claim(taken.volume()).orElse(null),
+        RecoveredSnapshots.isRecovered(taken.snapshot()) ? true : null);
+  }
+}

@@ -1,0 +1,133 @@
+package io.ashlar.controller.api.internal.snapshot;
+
+import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.http.AuditLog;
+import io.ashlar.controller.api.internal.http.Json;
+import io.ashlar.controller.api.internal.http.Requests;
+import io.ashlar.controller.api.internal.http.Resource;
+import io.ashlar.controller.api.internal.http.Resource.Route;
+import io.ashlar.controller.api.internal.volume.VolumeRequests;
+import io.ashlar.controller.internal.request.Page;
+import io.ashlar.controller.internal.snapshot.GroupSnapshotService;
+import io.ashlar.controller.internal.snapshot.SnapshotService;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.volume.VolumeLookup;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * {@code /snapshots}. In paths a snapshot is named by its id or by its name. They have no revision:
+ * nothing of them can be changed.
+ */
+public final class SnapshotsResource implements Resource {
+  private static final String SNAPSHOT = "snapshot";
+
+  private final ApiServices context;
+  private final SnapshotService snapshots;
+  private final GroupSnapshotService groups;
+
+  public SnapshotsResource(ApiServices context) {
+    this.context = context;
+    this.snapshots = context.services().snapshots();
+    this.groups = context.services().groupSnapshots();
+  }
+
+  private record Listing(List<SnapshotJson> items, String next) {}
+
+  /**
+   * @param volume its id or name
+   */
+  private record NewSnapshot(String name, String volume) {}
+
+  /**
+   * @param volumes their ids or names
+   */
+  private record NewGroup(String name, List<String> volumes) {}
+
+  @Override
+  public String name() {
+    return "snapshots";
+  }
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        new Route(HandlerType.GET, "/snapshots", "snapshots were not listed", this::list),
+        new Route(HandlerType.POST, "/snapshots", "the snapshot was not taken", this::create),
+        new Route(
+            HandlerType.POST, "/group-snapshots", "the group was not taken", this::createGroup),
+        new Route(HandlerType.GET, "/snapshots/{snapshot}", "the snapshot was not read", this::get),
+        new Route(
+            HandlerType.DELETE,
+            "/snapshots/{snapshot}",
+            "the snapshot was not deleted",
+            this::delete));
+  }
+
+  private void list(Context exchange) {
+    Requests.requireOnly(exchange, Set.of("limit", "after", "volume"));
+    Optional<String> volumeId = Requests.query(exchange, "volume").map(this::volumeId);
+    int limit = Requests.pageSize(exchange);
+    String after = Requests.query(exchange, "after").orElse("");
+    Page<TakenSnapshot> page =
+        volumeId
+            .map(id -> snapshots.listOf(id, limit, after, _ -> true))
+            .orElseGet(() -> snapshots.list(limit, after, _ -> true));
+    List<SnapshotJson> items = json(page.entries());
+    Json.respond(exchange, 200, Json.TYPE, new Listing(items, page.nextToken()));
+  }
+
+  private String volumeId(String reference) {
+    return context.lookup().require(reference).value().id().value();
+  }
+
+  private List<SnapshotJson> json(List<TakenSnapshot> taken) {
+    VolumeLookup volumes = context.lookup();
+    return taken.stream().map(it -> SnapshotJson.of(it, volumes)).toList();
+  }
+
+  private void create(Context exchange) {
+    NewSnapshot wanted = Json.read(exchange, NewSnapshot.class);
+    VolumeRequests.requireName(wanted.name);
+    if (wanted.volume == null) {
+      throw new RefusedException(Kind.INVALID, "volume is missing: want its id or name");
+    }
+    answer(
+        exchange,
+        snapshots.create(volumeId(wanted.volume), wanted.name, context.services().deadline()));
+  }
+
+  private void createGroup(Context exchange) {
+    NewGroup wanted = Json.read(exchange, NewGroup.class);
+    VolumeRequests.requireName(wanted.name);
+    if (wanted.volumes == null || wanted.volumes.contains(null)) {
+      throw new RefusedException(Kind.INVALID, "volumes are missing: want their ids or names");
+    }
+    List<SnapshotJson> items =
+        json(
+            groups.create(
+                wanted.name,
+                wanted.volumes.stream().map(this::volumeId).toList(),
+                context.services().deadline()));
+    Json.respond(exchange, 200, Json.TYPE, new Listing(items, ""));
+  }
+
+  private void get(Context exchange) {
+    answer(exchange, snapshots.requireByIdOrName(exchange.pathParam(SNAPSHOT)));
+  }
+
+  private void delete(Context exchange) {
+    snapshots.delete(snapshots.requireByIdOrName(exchange.pathParam(SNAPSHOT)).id());
+    exchange.status(204);
+  }
+
+  private void answer(Context exchange, TakenSnapshot taken) {
+    AuditLog.noteVolume(exchange, taken.volume().id().value());
+    Json.respond(exchange, 200, Json.TYPE, SnapshotJson.of(taken, context.lookup()));
+  }
+}

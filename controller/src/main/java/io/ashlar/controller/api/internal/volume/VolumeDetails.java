@@ -1,0 +1,104 @@
+package io.ashlar.controller.api.internal.volume;
+
+import com.google.common.base.Suppliers;
+import io.ashlar.control.v1.NodeStatsReply;
+import io.ashlar.control.v1.ReplicaUsage;
+import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.internal.health.Observations;
+import io.ashlar.controller.internal.health.Presence;
+import io.ashlar.controller.internal.volume.ClaimName;
+import io.ashlar.controller.internal.volume.VolumeLookup;
+import io.ashlar.controller.nodes.NodeAgents;
+import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.controller.telemetry.NodeStats;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** What records do not say about some volumes, gathered once for one response. */
+final class VolumeDetails {
+  private final ApiServices context;
+  private final VolumeLookup lookup;
+  private final Map<NodeId, NodeStatsReply> stats;
+  private final Supplier<Optional<Map<String, List<String>>>> pods;
+  private final Supplier<Map<String, String>> peerProblems;
+
+  VolumeDetails(ApiServices context, List<Versioned<VolumeRecord>> volumes) {
+    this.context = context;
+    lookup = context.lookup();
+    stats =
+        context
+            .stats()
+            .of(
+                volumes.stream()
+                    .flatMap(it -> it.value().indexTerms().stream())
+                    .distinct()
+                    .map(NodeId::new)
+                    .toList());
+    pods = Suppliers.memoize(context.pods()::byClaim);
+    peerProblems = Suppliers.memoize(context.reports()::peerProblems);
+  }
+
+  HealthReport health(VolumeRecord volume) {
+    return context.cluster().health().of(volume);
+  }
+
+  boolean isDefective(Member member) {
+    return context.cluster().health().isDefective(member);
+  }
+
+  Optional<String> replicaProblem(VolumeRecord volume, Member member) {
+    Observations observations = context.cluster().nodes().observations();
+    Presence presence = observations.presence(member);
+    long corrupt = observations.corruption(member.node(), volume.id()).count();
+    return presence.isDefect()
+        ? Optional.of(presence.text())
+        : Optional.of("corrupt blocks: " + corrupt).filter(_ -> corrupt > 0);
+  }
+
+  Optional<ClaimName> claim(VolumeRecord volume) {
+    return lookup.claim(volume);
+  }
+
+  Optional<List<String>> pods(VolumeRecord volume) {
+    return claim(volume)
+        .flatMap(claim -> pods.get().map(all -> all.getOrDefault(claim.toString(), List.of())));
+  }
+
+  /** What the leader's reconcilers wait for. */
+  Optional<String> problem(String key) {
+    return context
+        .services()
+        .ports()
+        .attention()
+        .problem(key)
+        .or(() -> Optional.ofNullable(peerProblems.get().get(key)));
+  }
+
+  Optional<ReplicaUsage> usage(VolumeRecord volume) {
+    return NodeStats.usage(volume, stats);
+  }
+
+  List<NodeAgents.Resync> resyncs(VolumeRecord volume) {
+    return volume
+        .membership()
+        .coordinator()
+        .map(it -> stats.get(it.node()))
+        .map(node -> node.getResyncsMap().get(volume.id().value()))
+        .map(
+            at ->
+                new NodeAgents.Resync(
+                    at.getReplica(),
+                    at.getDoneBytes(),
+                    at.getLeftBytes(),
+                    at.getBytesPerSecond(),
+                    at.getSecondsLeft()))
+        .stream()
+        .toList();
+  }
+}

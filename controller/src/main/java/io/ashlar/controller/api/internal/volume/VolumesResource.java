@@ -1,0 +1,257 @@
+package io.ashlar.controller.api.internal.volume;
+
+import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.http.AuditLog;
+import io.ashlar.controller.api.internal.http.Json;
+import io.ashlar.controller.api.internal.http.Problems.StaleException;
+import io.ashlar.controller.api.internal.http.Requests;
+import io.ashlar.controller.api.internal.http.Resource;
+import io.ashlar.controller.api.internal.http.Resource.Route;
+import io.ashlar.controller.api.internal.volume.VolumeRequests.NewVolume;
+import io.ashlar.controller.api.internal.volume.VolumeRequests.VolumeChange;
+import io.ashlar.controller.internal.request.Page;
+import io.ashlar.controller.internal.snapshot.SnapshotService;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.volume.ClaimName;
+import io.ashlar.controller.internal.volume.VolumeLookup;
+import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.internal.volume.VolumeService;
+import io.ashlar.controller.internal.volume.VolumeUpdate;
+import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.nodes.NodeAgents.Resync;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeFault;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSummary;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.CoordinatorRef;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code /volumes}. In paths a volume is named by its id, name or claim. */
+public final class VolumesResource implements Resource {
+  private static final Logger log = LoggerFactory.getLogger(VolumesResource.class);
+  private static final String VOLUME = "volume";
+  private static final List<String> STATES =
+      Stream.concat(
+              Arrays.stream(VolumeSummary.State.values()).map(VolumeSummary.State::text),
+              Stream.of(
+                      VolumeFault.Kind.OUT_OF_SPACE,
+                      VolumeFault.Kind.DATA_LOST,
+                      VolumeFault.Kind.CORRUPT_BLOCKS,
+                      VolumeFault.Kind.UNVERIFIED)
+                  .map(VolumeFault.Kind::reason))
+          .toList();
+
+  private final ApiServices context;
+  private final VolumeService volumes;
+  private final SnapshotService snapshots;
+
+  public VolumesResource(ApiServices context) {
+    this.context = context;
+    this.volumes = context.services().volumes();
+    this.snapshots = context.services().snapshots();
+  }
+
+  private record Cancellation(Boolean force) {}
+
+  private record Listing(List<VolumeJson> items, String next) {}
+
+  @Override
+  public String name() {
+    return "volumes";
+  }
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        new Route(HandlerType.GET, "/volumes", "volumes were not listed", this::list),
+        new Route(HandlerType.POST, "/volumes", "the volume was not created", this::create),
+        new Route(HandlerType.GET, "/volumes/{volume}", "the volume was not read", this::get),
+        new Route(
+            HandlerType.PATCH, "/volumes/{volume}", "the volume was not changed", this::change),
+        new Route(
+            HandlerType.POST,
+            "/volumes/{volume}/cancel-rollback",
+            "the rollback was not cancelled",
+            this::cancelRollback),
+        new Route(
+            HandlerType.POST,
+            "/volumes/{volume}/acknowledge-loss",
+            "the loss was not acknowledged",
+            this::acknowledgeLoss),
+        new Route(
+            HandlerType.DELETE, "/volumes/{volume}", "the volume was not deleted", this::delete));
+  }
+
+  private void list(Context exchange) {
+    Requests.requireOnly(exchange, Set.of("limit", "after", "state", "node", "namespace"));
+    Page<Versioned<VolumeRecord>> page =
+        Page.ofVolumes(
+            context.cluster().volumes().cached().all(),
+            Requests.pageSize(exchange),
+            Requests.query(exchange, "after").orElse(""),
+            inState(exchange).and(onNode(exchange)).and(inNamespace(exchange)));
+    VolumeDetails details = new VolumeDetails(context, page.entries());
+    List<VolumeJson> items =
+        page.entries().stream()
+            .map(volume -> VolumeJson.of(volume, details, details.resyncs(volume.value())))
+            .toList();
+    Json.respond(exchange, 200, Json.TYPE, new Listing(items, page.nextToken()));
+  }
+
+  private Predicate<VolumeRecord> inState(Context exchange) {
+    Optional<String> text = Requests.query(exchange, "state");
+    if (text.isEmpty()) {
+      return record -> true;
+    }
+    if (STATES.stream().noneMatch(text.get()::equalsIgnoreCase)) {
+      throw new RefusedException(
+          Kind.INVALID, "state is '%s': expected one of %s", text.get(), STATES);
+    }
+    return record -> context.cluster().health().of(record).stateText().equalsIgnoreCase(text.get());
+  }
+
+  private Predicate<VolumeRecord> inNamespace(Context exchange) {
+    Optional<String> namespace = Requests.query(exchange, "namespace");
+    VolumeLookup lookup = context.lookup();
+    return record ->
+        namespace.isEmpty() || lookup.claim(record).map(ClaimName::namespace).equals(namespace);
+  }
+
+  private static Predicate<VolumeRecord> onNode(Context exchange) {
+    Optional<NodeId> node = Requests.query(exchange, "node").map(NodeId::new);
+    return record ->
+        node.isEmpty()
+            || record.attachedTo(node.get())
+            || record.replicas().stream().map(Member::node).anyMatch(node.get()::equals);
+  }
+
+  private void create(Context exchange) {
+    NewVolume wanted = Json.read(exchange, NewVolume.class);
+    VolumeRequest request =
+        wanted.toRequest(snapshots::requireByIdOrName, volume -> require(volume).value());
+    Optional<VolumeRecord> source =
+        Optional.ofNullable(wanted.fromSnapshot())
+            .map(snapshot -> snapshots.requireByIdOrName(snapshot).volume())
+            .or(() -> Optional.ofNullable(wanted.fromVolume()).map(it -> require(it).value()));
+    VolumeRecord created = volumes.create(request, source, context.services().deadline());
+    AuditLog.noteVolume(exchange, created.id().value());
+    answer(exchange, created.id().value());
+  }
+
+  private void get(Context exchange) {
+    answer(exchange, id(exchange));
+  }
+
+  private void change(Context exchange) {
+    String volumeId = id(exchange);
+    VolumeChange wanted = Json.read(exchange, VolumeChange.class);
+    if (wanted.promote() != null && wanted.rollbackTo() == null && !wanted.isOfSpec()) {
+      boolean userIsGone = Boolean.TRUE.equals(wanted.userIsGone());
+      NodeId node = new NodeId(wanted.promote());
+      unlessStale(
+          volumeId, () -> volumes.promote(volumeId, node, userIsGone, Requests.revision(exchange)));
+    } else if (wanted.rollbackTo() == null && wanted.promote() == null) {
+      VolumeUpdate update = wanted.toUpdate();
+      unlessStale(
+          volumeId,
+          () ->
+              volumes.update(
+                  volumeId, update, Requests.revision(exchange), context.services().deadline()));
+    } else if (wanted.promote() == null && !wanted.isOfSpec()) {
+      TakenSnapshot to = snapshots.requireRollbackTarget(volumeId, wanted.rollbackTo());
+      unlessStale(volumeId, () -> volumes.rollBack(volumeId, to, Requests.revision(exchange)));
+    } else {
+      throw new RefusedException(
+          Kind.INVALID, "with rollbackTo or promote nothing else can be changed");
+    }
+    answer(exchange, volumeId);
+  }
+
+  private void cancelRollback(Context exchange) {
+    String volumeId = id(exchange);
+    boolean force = Boolean.TRUE.equals(Json.read(exchange, Cancellation.class).force());
+    unlessStale(
+        volumeId, () -> volumes.cancelRollback(volumeId, force, Requests.revision(exchange)));
+    answer(exchange, volumeId);
+  }
+
+  private void acknowledgeLoss(Context exchange) {
+    String volumeId = id(exchange);
+    unlessStale(volumeId, () -> volumes.acknowledgeLoss(volumeId, Requests.revision(exchange)));
+    answer(exchange, volumeId);
+  }
+
+  private void delete(Context exchange) {
+    String volumeId = id(exchange);
+    OptionalLong revision = Requests.revision(exchange);
+    unlessStale(
+        volumeId,
+        () -> volumes.deleteEvenIfStale(volumeId, revision, context.services().deadline()));
+    exchange.status(204);
+  }
+
+  /** A client with a stale revision gets the current volume along with the refusal. */
+  private void unlessStale(String volumeId, Runnable change) {
+    try {
+      change.run();
+    } catch (RefusedException refused) {
+      if (refused.kind() != Kind.STALE) {
+        throw refused;
+      }
+      throw new StaleException(refused, json(require(volumeId), List.of()));
+    }
+  }
+
+  private String id(Context exchange) {
+    String id = require(exchange.pathParam(VOLUME)).value().id().value();
+    AuditLog.noteVolume(exchange, id);
+    return id;
+  }
+
+  private Versioned<VolumeRecord> require(String reference) {
+    return context.lookup().require(reference);
+  }
+
+  private void answer(Context exchange, String volumeId) {
+    Versioned<VolumeRecord> volume = require(volumeId);
+    exchange.header("ETag", "\"" + volume.revision() + "\"");
+    Json.respond(exchange, 200, Json.TYPE, json(volume, resyncs(volume.value())));
+  }
+
+  private VolumeJson json(Versioned<VolumeRecord> volume, List<Resync> resyncs) {
+    return VolumeJson.of(volume, new VolumeDetails(context, List.of(volume)), resyncs);
+  }
+
+  /** From the coordinator, if there may be any and it can be asked. */
+  private List<Resync> resyncs(VolumeRecord record) {
+    Optional<NodeId> node =
+        record
+            .membership()
+            .coordinator()
+            .map(CoordinatorRef::node)
+            .filter(context.cluster().nodes()::isReachable);
+    if (node.isEmpty() || record.membership().members().stream().allMatch(Member::inSync)) {
+      return List.of();
+    }
+    try {
+      return context.cluster().agents().resyncs(node.get(), record.id());
+    } catch (AgentException notNow) {
+      log.info("resyncs are not known volume={} reason={}", record.id(), notNow.getMessage());
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package io.ashlar.controller.internal.node;
+
+import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.placement.Candidates;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.Scheduling;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.NodeId;
+import java.util.List;
+
+/** What an operator does to a node. */
+public final class NodeOperations {
+  private final Cluster cluster;
+
+  public NodeOperations(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  public NodeStatus require(String name) {
+    return cluster.nodes().all().stream()
+        .filter(it -> it.id().value().equals(name))
+        .findFirst()
+        .orElseThrow(() -> notFound(name));
+  }
+
+  /** Cordons, drains or uncordons a node. The reconcilers move the replicas of a drained one. */
+  public void schedule(NodeId node, Scheduling scheduling) {
+    if (!cluster.nodes().schedule(node, scheduling)) {
+      throw notFound(node.value());
+    }
+  }
+
+  /**
+   * Refuses while a volume has a replica or its attachment there, which it would wait for
+   * indefinitely.
+   */
+  public void delete(String name) {
+    List<VolumeRecord> volumes =
+        cluster.volumes().listFor("membership", name).stream().map(Versioned::value).toList();
+    NodeStatus node = require(name);
+    int replicas = Candidates.of(List.of(node), volumes).getFirst().copies();
+    long attached = volumes.stream().filter(it -> it.attachedTo(node.id())).count();
+    if (replicas > 0 || attached > 0) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "node %s is in use (replicas: %d, attached volumes: %d): drain it, delete the pods that"
+              + " use those volumes, or delete the volumes whose only replica is there",
+          name,
+          replicas,
+          attached);
+    }
+    cluster.nodes().delete(node.id());
+  }
+
+  public static RefusedException notFound(String name) {
+    return new RefusedException(Kind.NOT_FOUND, "no node '%s' has ever registered", name);
+  }
+}

@@ -1,0 +1,50 @@
+package io.ashlar.controller.internal.status;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.List;
+import java.util.Locale;
+
+/** A problem and its remedy; status.yaml describes the fields. */
+public record Finding(
+    Severity severity,
+    String code,
+    String message,
+    String remedy,
+    String command,
+    List<Subject> volumes,
+    int volumeCount) {
+  private static final int LISTED_MAX = 20;
+
+  /** Most severe first. */
+  public enum Severity {
+    CRITICAL,
+    WARNING,
+    INFO;
+
+    @JsonValue
+    public String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * @param name the claim, if the volume has one
+   */
+  public record Subject(String id, String name) {}
+
+  Finding(Severity severity, String code, String message, String remedy, String command) {
+    this(severity, code, message, remedy, command, List.of(), 0);
+  }
+
+  /** With only the first volumes listed; {@code volumeCount} still counts all. */
+  public Finding abbreviated() {
+    return new Finding(
+        severity,
+        code,
+        message,
+        remedy,
+        command,
+        volumes.stream().limit(LISTED_MAX).toList(),
+        volumeCount);
+  }
+}

@@ -1,0 +1,174 @@
+package io.ashlar.controller.internal.status;
+
+import io.ashlar.control.v1.Disk;
+import io.ashlar.controller.internal.observe.UnrecordedReplicas;
+import io.ashlar.controller.internal.status.Finding.Severity;
+import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.state.PoolState;
+import io.ashlar.controller.store.UnreadableRecordException;
+import io.ashlar.model.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Problems of nodes, disks and the cluster as a whole. Pure. */
+final class Findings {
+  private static final int NEARLY_FULL_PERCENT = 85;
+
+  private Findings() {}
+
+  static List<Finding> ofCluster(
+      MetadataStatus metadata, List<NodeStatus> nodes, boolean livenessKnown) {
+    List<Finding> findings = new ArrayList<>();
+    if (metadata.unreadableRecords() > 0) {
+      findings.add(
+          new Finding(
+              Severity.CRITICAL,
+              "RecordUnreadable",
+              "Unreadable metadata records: " + metadata.unreadableRecords() + ".",
+              UnreadableRecordException.REMEDY,
+              "ashlar cluster get"));
+    }
+    if (nodes.stream().allMatch(NodeStatus::computeOnly)) {
+      findings.add(
+          new Finding(
+              Severity.WARNING,
+              "NoStorageNodes",
+              "No node provides storage.",
+              "Start a node daemon with a disk, or read its log if it does not register.",
+              "ashlar node list"));
+    }
+    if (!livenessKnown) {
+      findings.add(
+          new Finding(
+              Severity.WARNING,
+              "ControllerStarting",
+              "The controller has just started and has not heard from every node.",
+              "Check again in 15 seconds.",
+              "ashlar status"));
+    }
+    if (!metadata.featureLevelWaitsFor().isEmpty()) {
+      findings.add(
+          new Finding(
+              Severity.INFO,
+              "FeatureLevelHeld",
+              "The feature level stays at %d: %s."
+                  .formatted(metadata.featureLevel(), metadata.featureLevelWaitsFor().getFirst()),
+              "Newer features become available when the upgrade is complete.",
+              "ashlar cluster get"));
+    }
+    return findings;
+  }
+
+  static Optional<Finding> ofUnrecorded(UnrecordedReplicas found) {
+    return found.volumes() == 0
+        ? Optional.empty()
+        : Optional.of(
+            new Finding(
+                Severity.WARNING,
+                "UnrecordedReplicas",
+                "The disks hold %d MiB in replicas of %s that the metadata store does not know."
+                    .formatted(
+                        Math.ceilDiv(found.bytes(), 1 << 20),
+                        found.volumes() == 1 ? "1 volume" : found.volumes() + " volumes"),
+                "They are from an earlier installation, or metadata was lost. If the data is not"
+                    + " wanted, 'ashlar cluster discard' frees the space. To get the volumes back:",
+                "ashlar cluster recover"));
+  }
+
+  static List<Finding> ofNode(NodeStatus node, boolean hasVolumes) {
+    NodeId id = node.id();
+    if (!node.reachable()) {
+      return List.of(
+          new Finding(
+              Severity.WARNING,
+              "NodeUnreachable",
+              "Node %s is unreachable.".formatted(id),
+              "Check the machine, its network and its node daemon. If it is gone for good:",
+              (hasVolumes ? "ashlar node drain " : "ashlar node delete ") + id));
+    }
+    List<Finding> findings = new ArrayList<>();
+    node.record().pools().forEach(pool -> ofPool(id, pool).ifPresent(findings::add));
+    if (!node.inService()) {
+      findings.add(
+          new Finding(
+              Severity.INFO,
+              "NodeCordoned",
+              "Node %s is %s and takes no new replicas."
+                  .formatted(id, node.record().scheduling().text()),
+              "After the maintenance, undo any 'kubectl cordon', and:",
+              "ashlar node uncordon " + id));
+    }
+    return findings;
+  }
+
+  private static Optional<Finding> ofPool(NodeId node, PoolState pool) {
+    if (pool.failed()) {
+      return Optional.of(
+          new Finding(
+              Severity.WARNING,
+              "PoolFailed",
+              "Node %s has no working disk.".formatted(node),
+              "Replace the disk and restart the node daemon.",
+              "ashlar disk list --node " + node));
+    }
+    long percent = 100 * (pool.totalBytes() - pool.freeBytes()) / Math.max(1, pool.totalBytes());
+    return percent < NEARLY_FULL_PERCENT
+        ? Optional.empty()
+        : Optional.of(
+            new Finding(
+                Severity.WARNING,
+                "PoolNearlyFull",
+                "The pool of node %s is %d%% full.".formatted(node, percent),
+                "Delete snapshots or volumes, run fstrim, or add a disk.",
+                "ashlar disk add --node %s DEVICE".formatted(node)));
+  }
+
+  static Optional<Finding> ofFrontEnd(NodeId node, String warning) {
+    return warning.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Finding(
+                Severity.WARNING,
+                "FrontEndLimited",
+                "The front-end of node %s is limited: %s.".formatted(node, warning),
+                "Use Linux 6.1 or newer with the nbd module, and the front-end 'auto'.",
+                "ashlar node get " + node));
+  }
+
+  private static Finding ofMissingDisk(NodeId node, Disk disk) {
+    return new Finding(
+        Severity.WARNING,
+        "DiskMissing",
+        "Disk %s of node %s is not in use (%s)."
+            .formatted(disk.getDiskId(), node, disk.getDetail()),
+        "Reattach it under any name and restart the node daemon. It may hold the only copy of a"
+            + " volume. If it is lost for good:",
+        "ashlar disk remove --node %s %s".formatted(node, disk.getDiskId()));
+  }
+
+  static Optional<Finding> ofDisk(NodeId node, Disk disk) {
+    String subject = "Disk %s of node %s".formatted(disk.getPath(), node);
+    return switch (disk.getState()) {
+      case FAILED ->
+          Optional.of(
+              new Finding(
+                  Severity.WARNING,
+                  "DiskFailed",
+                  subject + " has failed: " + disk.getDetail(),
+                  "Add a replacement, then remove the failed disk.",
+                  "ashlar disk remove --node %s %s".formatted(node, disk.getDiskId())));
+      case LEFT_OUT ->
+          Optional.of(
+              !disk.getDiskId().isEmpty()
+                  ? ofMissingDisk(node, disk)
+                  : new Finding(
+                      Severity.INFO,
+                      "DiskUnused",
+                      subject + " is not used: " + disk.getDetail(),
+                      "No action is needed if the disk is not meant for Ashlar.",
+                      "ashlar disk list --node " + node));
+      default -> Optional.empty();
+    };
+  }
+}

@@ -1,0 +1,65 @@
+package io.ashlar.controller.internal.status;
+
+import io.ashlar.control.v1.NodeStatsReply;
+import io.ashlar.control.v1.ReplicaUsage;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.RecoveredSnapshots;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Reports the snapshots that lost their names in a metadata recovery, and so never expire. */
+final class RecoveredSnapshotFindings {
+  private static final double MIB = 1 << 20;
+
+  private RecoveredSnapshotFindings() {}
+
+  static Optional<Finding> of(
+      List<VolumeRecord> existing,
+      Function<VolumeRecord, String> name,
+      Collection<NodeStatsReply> stats) {
+    List<VolumeRecord> volumes =
+        existing.stream().filter(it -> !RecoveredSnapshots.of(it).isEmpty()).toList();
+    if (volumes.isEmpty()) {
+      return Optional.empty();
+    }
+    int count = volumes.stream().mapToInt(it -> RecoveredSnapshots.of(it).size()).sum();
+    // Not a warning: a user may want to keep such a snapshot, and cannot rename it.
+    return Optional.of(
+        new Finding(
+            Finding.Severity.INFO,
+            "RecoveredSnapshots",
+            "Snapshots that lost their names in a metadata recovery: %d. %s"
+                .formatted(count, space(volumes, stats)),
+            "They are named recovered-N. Unless a backup identifies one as its own, it never"
+                + " expires, because it may be a user's. Delete those that you do not need.",
+            "ashlar snapshot delete-recovered",
+            volumes.stream()
+                .map(it -> new Finding.Subject(it.id().value(), name.apply(it)))
+                .toList(),
+            volumes.size()));
+  }
+
+  /** An upper bound: nodes count the blocks of all of a replica's snapshots together. */
+  private static String space(List<VolumeRecord> volumes, Collection<NodeStatsReply> stats) {
+    List<ReplicaUsage> replicas =
+        volumes.stream()
+            .map(volume -> volume.id().value())
+            .flatMap(
+                id ->
+                    stats.stream()
+                        .filter(node -> node.containsReplicas(id))
+                        .map(node -> node.getReplicasOrThrow(id)))
+            .toList();
+    double mib = replicas.stream().mapToLong(ReplicaUsage::getSnapshotBytes).sum() / MIB;
+    return replicas.isEmpty()
+        ? "No node reports how much space they hold."
+        : String.format(
+            Locale.ROOT,
+            "They hold up to %.1f %s on the reachable nodes.",
+            mib < 1024 ? mib : mib / 1024,
+            mib < 1024 ? "MiB" : "GiB");
+  }
+}

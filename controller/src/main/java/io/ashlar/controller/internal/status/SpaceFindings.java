@@ -1,0 +1,251 @@
+package io.ashlar.controller.internal.status;
+
+import io.ashlar.controller.internal.space.ByteText;
+import io.ashlar.controller.internal.space.Forecast;
+import io.ashlar.controller.internal.space.Forecast.Loss;
+import io.ashlar.controller.internal.space.Ledger;
+import io.ashlar.controller.internal.space.RebuildPlan;
+import io.ashlar.controller.internal.space.RebuildPlan.Outcome;
+import io.ashlar.controller.internal.space.SpaceView;
+import io.ashlar.controller.internal.status.Finding.Severity;
+import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.state.Scheduling;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Copies that cannot finish, now or after the loss of a node or zone. */
+final class SpaceFindings {
+  private static final int NAMES_LISTED_MAX = 5;
+  private static final String ADD_SPACE =
+      "Add a disk or a node, delete volumes or snapshots, or run fstrim";
+
+  private final Ledger ledger;
+  private final RebuildPlan plan;
+  private final Map<VolumeId, NodeId> overdrawn;
+  private final Forecast forecast;
+  private final List<NodeStatus> nodes;
+  private final Function<VolumeRecord, String> names;
+
+  SpaceFindings(SpaceView space, List<NodeStatus> nodes, Function<VolumeRecord, String> names) {
+    this.ledger = space.ledger();
+    this.plan = space.plan();
+    this.overdrawn = space.overdrawn();
+    this.forecast = space.forecast();
+    this.nodes = nodes;
+    this.names = names;
+  }
+
+  /** Whether the volume will not regain its redundancy by itself. */
+  boolean isStalled(VolumeId volume) {
+    return overdrawn.containsKey(volume)
+        || plan.outcomes().getOrDefault(volume, Outcome.FITS) != Outcome.FITS;
+  }
+
+  List<Finding> all() {
+    List<Finding> all = new ArrayList<>();
+    rebuildsWithoutSpace().ifPresent(all::add);
+    rebuildsWithoutNode().ifPresent(all::add);
+    resyncsWithoutSpace().ifPresent(all::add);
+    nodes.forEach(node -> blockedDrain(node).ifPresent(all::add));
+    // Once space is missing, what a further loss would add is no news.
+    if (plan.missingBytes() == 0) {
+      lossWithoutSpace("node", forecast.nodes())
+          .or(() -> lossWithoutSpace("zone", forecast.zones()))
+          .ifPresent(all::add);
+    }
+    if (plan.outcomes().isEmpty()) {
+      lossWithoutNode("node", forecast.nodes())
+          .or(() -> lossWithoutNode("zone", forecast.zones()))
+          .ifPresent(all::add);
+    }
+    return all;
+  }
+
+  private Optional<Finding> rebuildsWithoutSpace() {
+    List<VolumeRecord> volumes = volumes(Outcome.NO_SPACE).toList();
+    if (volumes.isEmpty()) {
+      return Optional.empty();
+    }
+    SortedMap<NodeId, Long> missing = plan.missingBytesByNode();
+    boolean absent = volumes.stream().anyMatch(this::hasUnreachableReplica);
+    return Optional.of(
+        about(
+            volumes,
+            "RebuildNeedsSpace",
+            "The replicas of %s cannot be rebuilt: %s%s of free space is missing (%s)."
+                .formatted(
+                    volumeCount(volumes.size()),
+                    plan.isEstimated() ? "up to " : "",
+                    ByteText.of(plan.missingBytes()),
+                    list(
+                        missing.entrySet().stream()
+                            .map(it -> ByteText.of(it.getValue()) + " on " + it.getKey())
+                            .toList())),
+            ADD_SPACE
+                + (absent ? "; or bring the unreachable node back" : "")
+                + ". The rebuild then continues.",
+            addDisk(missing.firstKey())));
+  }
+
+  /** A volume that was never complete has a finding of its own. */
+  private Optional<Finding> rebuildsWithoutNode() {
+    return Optional.of(volumes(Outcome.NO_NODE).filter(this::hasUnreachableReplica).toList())
+        .filter(volumes -> !volumes.isEmpty())
+        .map(
+            volumes ->
+                about(
+                    volumes,
+                    "RebuildNeedsNode",
+                    "The replicas of %s cannot be rebuilt: no other node is eligible."
+                        .formatted(volumeCount(volumes.size())),
+                    "Bring the unreachable node back. Otherwise add or uncordon a node that"
+                        + " satisfies the placement rules and the provisioning limit.",
+                    "ashlar node list"));
+  }
+
+  private Optional<Finding> resyncsWithoutSpace() {
+    List<VolumeRecord> volumes =
+        overdrawn.keySet().stream().flatMap(id -> ledger.volume(id).stream()).toList();
+    if (volumes.isEmpty()) {
+      return Optional.empty();
+    }
+    SortedSet<NodeId> full = new TreeSet<>(overdrawn.values());
+    return Optional.of(
+        about(
+            volumes,
+            "ResyncNeedsSpace",
+            "The resync of %s does not fit the pool of %s."
+                .formatted(
+                    volumeCount(volumes.size()), list(full.stream().map(NodeId::value).toList())),
+            ADD_SPACE
+                + ". Otherwise the out-of-sync replica is deleted once an in-sync one is"
+                + " confirmed.",
+            addDisk(full.first())));
+  }
+
+  private Optional<Finding> blockedDrain(NodeStatus node) {
+    if (node.record().scheduling() == Scheduling.ACTIVE) {
+      return Optional.empty();
+    }
+    boolean draining = node.record().scheduling() == Scheduling.DRAINING;
+    List<VolumeRecord> volumes =
+        Stream.concat(volumes(Outcome.NO_SPACE), volumes(Outcome.NO_NODE))
+            .filter(
+                it ->
+                    it.membership()
+                        .memberOn(node.id())
+                        .filter(member -> draining || member.leaving())
+                        .isPresent())
+            .toList();
+    if (volumes.isEmpty()) {
+      return Optional.empty();
+    }
+    boolean lacksNode =
+        volumes.stream().anyMatch(it -> plan.outcomes().get(it.id()) == Outcome.NO_NODE);
+    return Optional.of(
+        about(
+            volumes,
+            "DrainBlocked",
+            "The drain of node %s cannot complete: no other node %s for the replicas of %s."
+                .formatted(
+                    node.id(),
+                    lacksNode ? "is eligible" : "has space",
+                    volumeCount(volumes.size())),
+            (lacksNode ? "Add or uncordon a node, or lower 'replicas'" : ADD_SPACE)
+                + ". To cancel the drain, undo any 'kubectl cordon', and:",
+            "ashlar node uncordon " + node.id()));
+  }
+
+  private static Optional<Finding> lossWithoutSpace(String kind, List<Loss> losses) {
+    List<Loss> worstFirst =
+        losses.stream()
+            .filter(it -> it.withoutSpace() > 0)
+            .sorted(Comparator.comparingLong(it -> -it.missingBytes()))
+            .toList();
+    return worstFirst.stream()
+        .findFirst()
+        .map(
+            worst ->
+                new Finding(
+                    Severity.WARNING,
+                    "NoSpaceToRebuild",
+                    "The loss of %s could not be rebuilt: without %s, the other nodes lack %s for %s."
+                        .formatted(
+                            anyOf(kind, worstFirst),
+                            worst.name(),
+                            ByteText.of(worst.missingBytes()),
+                            volumeCount(worst.withoutSpace())),
+                    ADD_SPACE
+                        + ". Otherwise those volumes stay degraded until the "
+                        + kind
+                        + " returns.",
+                    "ashlar node list"));
+  }
+
+  /** Not a warning: a cluster with as many nodes as replicas is a legitimate choice. */
+  private static Optional<Finding> lossWithoutNode(String kind, List<Loss> losses) {
+    return Optional.of(losses.stream().filter(it -> it.withoutNode() > 0).toList())
+        .filter(affected -> !affected.isEmpty())
+        .map(
+            affected ->
+                new Finding(
+                    Severity.INFO,
+                    "NoSpareNode",
+                    "The loss of %s could not be rebuilt: some volumes have no other eligible node."
+                        .formatted(anyOf(kind, affected)),
+                    "They would stay degraded until the " + kind + " returns, or a node is added.",
+                    "ashlar node list"));
+  }
+
+  private Stream<VolumeRecord> volumes(Outcome outcome) {
+    return plan.outcomes().entrySet().stream()
+        .filter(it -> it.getValue() == outcome)
+        .flatMap(it -> ledger.volume(it.getKey()).stream());
+  }
+
+  private boolean hasUnreachableReplica(VolumeRecord volume) {
+    return volume.replicas().stream()
+        .anyMatch(it -> ledger.node(it.node()).filter(NodeStatus::reachable).isEmpty());
+  }
+
+  private Finding about(
+      List<VolumeRecord> volumes, String code, String message, String remedy, String command) {
+    List<Finding.Subject> listed =
+        volumes.stream()
+            .map(it -> new Finding.Subject(it.id().value(), names.apply(it)))
+            .sorted(Comparator.comparing(Finding.Subject::name))
+            .toList();
+    return new Finding(Severity.WARNING, code, message, remedy, command, listed, volumes.size());
+  }
+
+  private static String addDisk(NodeId node) {
+    return "ashlar disk add --node %s DEVICE".formatted(node);
+  }
+
+  private static String anyOf(String kind, List<Loss> losses) {
+    String listed = list(losses.stream().map(Loss::name).sorted().toList());
+    return losses.size() == 1 ? kind + " " + listed : "any one of the " + kind + "s " + listed;
+  }
+
+  private static String volumeCount(long count) {
+    return count == 1 ? "1 volume" : count + " volumes";
+  }
+
+  private static String list(List<String> items) {
+    String first = String.join(", ", items.subList(0, Math.min(items.size(), NAMES_LISTED_MAX)));
+    return items.size() > NAMES_LISTED_MAX
+        ? first + " and " + (items.size() - NAMES_LISTED_MAX) + " more"
+        : first;
+  }
+}

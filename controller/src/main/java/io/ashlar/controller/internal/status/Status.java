@@ -1,0 +1,42 @@
+package io.ashlar.controller.internal.status;
+
+import io.ashlar.model.VolumeId;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The state of the cluster at a glance; status.yaml describes the fields.
+ *
+ * @param findings most severe first, each with all its volumes
+ */
+public record Status(
+    String health,
+    String summary,
+    Volumes volumes,
+    Nodes nodes,
+    Capacity capacity,
+    List<Finding> findings) {
+  public record Volumes(int total, Map<String, Long> byState) {}
+
+  public record Nodes(int total, long reachable) {}
+
+  public record Capacity(long totalBytes, long freeBytes, long provisionedBytes) {}
+
+  public List<Finding> findingsAbout(VolumeId volume) {
+    return findings.stream()
+        .filter(
+            it -> it.volumes().stream().anyMatch(subject -> subject.id().equals(volume.value())))
+        .toList();
+  }
+
+  /** See {@link Finding#abbreviated}. */
+  public Status abbreviated() {
+    return new Status(
+        health,
+        summary,
+        volumes,
+        nodes,
+        capacity,
+        findings.stream().map(Finding::abbreviated).toList());
+  }
+}

@@ -1,0 +1,159 @@
+package io.ashlar.controller.internal.status;
+
+import io.ashlar.control.v1.NodeStatsReply;
+import io.ashlar.controller.backup.BackupContext;
+import io.ashlar.controller.internal.attachment.PowerLossService;
+import io.ashlar.controller.internal.observe.UnrecordedReplicas;
+import io.ashlar.controller.internal.status.Finding.Severity;
+import io.ashlar.controller.internal.volume.VolumeLookup;
+import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.PoolState;
+import io.ashlar.controller.state.VolumeFault;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.telemetry.NodeStats;
+import io.ashlar.model.NodeId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Reports whether the data is safe, what is wrong, and what to do about it. Reads the caches and
+ * the nodes' statistics.
+ */
+public final class StatusService {
+  private final Cluster cluster;
+  private final Supplier<MetadataStatus> metadata;
+  private final NodeStats stats;
+  private final Supplier<VolumeLookup> lookups;
+  private final Optional<BackupContext> backups;
+
+  /**
+   * @param lookups gives a new lookup for each report
+   */
+  public StatusService(
+      Cluster cluster,
+      Supplier<MetadataStatus> metadata,
+      NodeStats stats,
+      Supplier<VolumeLookup> lookups,
+      Optional<BackupContext> backups) {
+    this.cluster = cluster;
+    this.metadata = metadata;
+    this.stats = stats;
+    this.lookups = lookups;
+    this.backups = backups;
+  }
+
+  public Status report() {
+    List<VolumeRecord> records =
+        cluster.volumes().cached().values().stream().filter(VolumeRecord::exists).toList();
+    List<NodeStatus> nodes = cluster.nodes().all();
+    Function<VolumeRecord, String> name = lookups.get()::displayName;
+    SpaceFindings space = new SpaceFindings(cluster.space().view(), nodes, name);
+    List<VolumeFindings.Volume> volumes =
+        records.stream().map(it -> assess(it, name, space)).toList();
+    List<Finding> findings = findings(records, volumes, nodes, space, name);
+    Severity worst = findings.isEmpty() ? Severity.INFO : findings.getFirst().severity();
+    Map<String, Long> byState =
+        volumes.stream()
+            .collect(
+                Collectors.groupingBy(
+                    it -> it.health().stateText(), TreeMap::new, Collectors.counting()));
+    return new Status(
+        worst == Severity.INFO ? "ok" : worst.text(),
+        summary(worst, volumes),
+        new Status.Volumes(volumes.size(), byState),
+        new Status.Nodes(nodes.size(), nodes.stream().filter(NodeStatus::reachable).count()),
+        capacity(nodes, records),
+        findings);
+  }
+
+  private VolumeFindings.Volume assess(
+      VolumeRecord volume, Function<VolumeRecord, String> name, SpaceFindings space) {
+    return new VolumeFindings.Volume(
+        new Finding.Subject(volume.id().value(), name.apply(volume)),
+        cluster.health().assess(volume),
+        !cluster.nodes().haveSpoken() || cluster.isSure(volume),
+        space.isStalled(volume.id()));
+  }
+
+  private List<Finding> findings(
+      List<VolumeRecord> records,
+      List<VolumeFindings.Volume> volumes,
+      List<NodeStatus> nodes,
+      SpaceFindings space,
+      Function<VolumeRecord, String> name) {
+    long now = cluster.platform().epochMillis();
+    Map<NodeId, NodeStatsReply> samples = stats.of(nodes.stream().map(NodeStatus::id).toList());
+    List<Finding> all =
+        new ArrayList<>(
+            Findings.ofCluster(metadata.get(), nodes, cluster.nodes().isLivenessKnown()));
+    all.addAll(
+        PowerLossFindings.of(
+            new PowerLossService(cluster, stats).waits(), name, Instant.ofEpochMilli(now)));
+    backups.ifPresent(it -> all.addAll(BackupFindings.of(it, records, now)));
+    RecoveredSnapshotFindings.of(records, name, samples.values()).ifPresent(all::add);
+    nodes.forEach(
+        node -> all.addAll(Findings.ofNode(node, !cluster.volumesOn(node.id()).isEmpty())));
+    samples.forEach(
+        (node, sample) -> {
+          sample.getDisksList().forEach(disk -> Findings.ofDisk(node, disk).ifPresent(all::add));
+          Findings.ofFrontEnd(node, sample.getFrontEndWarning()).ifPresent(all::add);
+        });
+    all.addAll(VolumeFindings.of(volumes));
+    if (cluster.nodes().isLivenessKnown()) {
+      all.addAll(space.all());
+    }
+    Findings.ofUnrecorded(UnrecordedReplicas.of(cluster)).ifPresent(all::add);
+    all.sort(Comparator.comparing(Finding::severity));
+    return all;
+  }
+
+  private String summary(Severity worst, List<VolumeFindings.Volume> volumes) {
+    if (volumes.stream().anyMatch(it -> it.health().has(VolumeFault.Kind.DATA_LOST))) {
+      return "Data was lost.";
+    }
+    if (worst == Severity.CRITICAL) {
+      return "Some data cannot be read or written.";
+    }
+    if (!cluster.nodes().isLivenessKnown()
+        || volumes.stream().anyMatch(it -> it.health().has(VolumeFault.Kind.UNVERIFIED))) {
+      return "The state of the replicas is not known yet.";
+    }
+    if (volumes.stream().anyMatch(it -> it.health().available() < it.health().copies())) {
+      return "No data is lost, but redundancy is reduced.";
+    }
+    if (volumes.stream().anyMatch(it -> it.health().has(VolumeFault.Kind.CORRUPT_BLOCKS))) {
+      return "Some replicas have corrupt blocks, which are being repaired.";
+    }
+    if (volumes.stream().anyMatch(it -> it.assessed().loss().acknowledged())) {
+      return "All replicas are in sync, but some blocks were lost.";
+    }
+    if (!volumes.isEmpty()) {
+      return "Data is safe: all replicas are in sync.";
+    }
+    return UnrecordedReplicas.of(cluster).volumes() == 0
+        ? "There are no volumes yet."
+        : "The disks hold volumes that have no record.";
+  }
+
+  private static Status.Capacity capacity(List<NodeStatus> nodes, List<VolumeRecord> volumes) {
+    List<PoolState> pools =
+        nodes.stream()
+            .filter(NodeStatus::reachable)
+            .flatMap(node -> node.record().pools().stream())
+            .filter(pool -> !pool.failed())
+            .toList();
+    return new Status.Capacity(
+        pools.stream().mapToLong(PoolState::totalBytes).sum(),
+        pools.stream().mapToLong(PoolState::freeBytes).sum(),
+        volumes.stream().mapToLong(it -> it.spec().sizeBytes() * it.replicas().size()).sum());
+  }
+}

@@ -1,0 +1,240 @@
+package io.ashlar.controller.internal.status;
+
+import io.ashlar.controller.internal.health.VolumeHealth;
+import io.ashlar.controller.internal.status.Finding.Severity;
+import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.VolumeFault;
+import io.ashlar.controller.state.VolumeSummary.State;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Groups volumes by their most serious problem. Pure. */
+final class VolumeFindings {
+  private static final String INSPECT = "ashlar volume get VOLUME";
+
+  /**
+   * @param verified false while the record may predate a restore of the metadata store
+   * @param stalled it lacks the space or the node to regain its redundancy
+   */
+  record Volume(Finding.Subject subject, VolumeHealth assessed, boolean verified, boolean stalled) {
+    Volume(Finding.Subject subject, VolumeHealth assessed, boolean verified) {
+      this(subject, assessed, verified, false);
+    }
+
+    HealthReport health() {
+      return assessed.report();
+    }
+
+    boolean lostAllReplicas() {
+      return !assessed.loss().replicas().isEmpty();
+    }
+  }
+
+  /**
+   * In {@code command}, VOLUME stands for the first volume that matches, and NODE for its
+   * promotable replica.
+   */
+  private record Rule(
+      Severity severity,
+      String code,
+      Predicate<Volume> matches,
+      String problem,
+      String remedy,
+      String command) {}
+
+  /** The first match applies. */
+  private static final List<Rule> RULES =
+      List.of(
+          new Rule(
+              Severity.CRITICAL,
+              "DataLost",
+              it -> it.lostAllReplicas() && it.assessed().promotable().isPresent(),
+              "lost every in-sync replica; an outdated one survives",
+              "Bring back the missing disks. If they are gone, detach the volume and promote the"
+                  + " outdated replica, which loses the newer writes:",
+              "ashlar volume promote VOLUME NODE"),
+          new Rule(
+              Severity.CRITICAL,
+              "DataLost",
+              Volume::lostAllReplicas,
+              "lost every in-sync replica",
+              "Bring back the missing disks or nodes. Otherwise restore from a backup and delete"
+                  + " the volume.",
+              INSPECT),
+          new Rule(
+              Severity.CRITICAL,
+              "DataLost",
+              it -> it.health().has(VolumeFault.Kind.DATA_LOST),
+              "lost data in blocks that no replica has intact",
+              "Bring back any absent replica. Otherwise restore from a backup, overwrite the"
+                  + " blocks, or accept the loss with 'ashlar volume acknowledge-loss'.",
+              INSPECT),
+          new Rule(
+              Severity.CRITICAL,
+              "VolumeUnavailable",
+              it -> it.health().available() == 0,
+              "no reachable in-sync replica",
+              "Bring back a node with an in-sync replica. If none can return, 'ashlar volume"
+                  + " promote' uses a stale one and loses newer writes.",
+              INSPECT),
+          new Rule(
+              Severity.CRITICAL,
+              "RecordUnverified",
+              it -> !it.verified(),
+              "unverified metadata after a restore of the metadata store",
+              "Bring back the nodes of all replicas.",
+              INSPECT),
+          new Rule(
+              Severity.CRITICAL,
+              "VolumeBlocked",
+              it -> it.health().state() == State.BLOCKED,
+              "too few in-sync replicas to accept writes",
+              "Bring back or add a node. To write with less redundancy until then:",
+              "ashlar volume set VOLUME failure-mode=alwayson"),
+          new Rule(
+              Severity.CRITICAL,
+              "OutOfSpace",
+              it -> it.health().has(VolumeFault.Kind.OUT_OF_SPACE),
+              "writes failing for lack of pool space",
+              "Add a disk to the full node, delete snapshots or volumes, or run fstrim.",
+              "ashlar disk list --all-nodes"),
+          new Rule(
+              Severity.CRITICAL,
+              "DeadMount",
+              it -> it.health().has(VolumeFault.Kind.DEAD_MOUNT),
+              "a dead mount",
+              "Restart the pod, or unmount the volume and mount it again.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
+              "VolumeFencing",
+              it -> it.health().state() == State.FENCING,
+              "a fence in progress",
+              "This ends when the previous node's lease expires.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
+              "ResyncStalled",
+              it -> it.health().impaired() && it.assessed().resyncStalled(),
+              "a resync that has made no progress for five minutes",
+              "Check the disks, free space and log of the target node, and the network to it."
+                  + " Draining that node rebuilds the replica elsewhere.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
+              "ReplicaMissing",
+              it -> it.health().has(VolumeFault.Kind.REPLICA_MISSING),
+              "a replica that is missing from its node",
+              "It is rebuilt from another replica if a node has space. Check the node for an absent"
+                  + " or failed disk.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
+              "VolumeResyncing",
+              it -> it.health().impaired() && !it.health().resyncing().isEmpty() && !it.stalled(),
+              "a replica that is resyncing",
+              "No action is needed. To follow the progress:",
+              INSPECT + " --wait"),
+          new Rule(
+              Severity.WARNING,
+              "VolumeDegraded",
+              it -> it.health().impaired() && !it.health().unreachable().isEmpty() && it.stalled(),
+              "a replica or attachment on an unreachable node",
+              "Bring the node back, or provide the space or the node that a rebuild lacks.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
+              "VolumeDegraded",
+              it -> it.health().impaired() && !it.health().unreachable().isEmpty(),
+              "a replica or attachment on an unreachable node",
+              "Bring the node back. Otherwise replicas are rebuilt on spare nodes after the grace"
+                  + " period.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
+              "ReplicasMissing",
+              it -> it.health().impaired(),
+              "fewer replicas than requested",
+              "Each replica needs its own eligible node with free space. Add or uncordon a node, or"
+                  + " lower 'replicas'.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
+              "CorruptBlocks",
+              it -> it.health().has(VolumeFault.Kind.CORRUPT_BLOCKS),
+              "corrupt blocks on a replica",
+              "They are repaired from the other replicas. If this persists or recurs, replace the"
+                  + " disk.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
+              "ReplicasUnverified",
+              it -> it.health().has(VolumeFault.Kind.UNVERIFIED),
+              "a replica that its node has not reported",
+              "This is normal while a node daemon starts. Otherwise check its log, and that the"
+                  + " controller can reach its agent port.",
+              INSPECT),
+          new Rule(
+              Severity.INFO,
+              "LossAcknowledged",
+              it -> it.assessed().loss().acknowledged(),
+              "lost blocks whose loss was acknowledged",
+              "Reading them fails until they are overwritten.",
+              INSPECT),
+          new Rule(
+              Severity.INFO,
+              "Unreplicated",
+              it -> it.health().copies() == 1 && it.health().state() == State.HEALTHY,
+              "a single copy, which is lost if its disk fails",
+              "Unless the application replicates its own data, add a replica.",
+              "ashlar volume set VOLUME replicas=1"));
+
+  private VolumeFindings() {}
+
+  static List<Finding> of(List<Volume> volumes) {
+    Map<Optional<Rule>, List<Volume>> groups =
+        volumes.stream()
+            .collect(
+                Collectors.groupingBy(
+                    volume ->
+                        RULES.stream().filter(rule -> rule.matches().test(volume)).findFirst()));
+    return RULES.stream()
+        .flatMap(
+            rule ->
+                Stream.ofNullable(groups.get(Optional.of(rule))).map(group -> finding(rule, group)))
+        .toList();
+  }
+
+  private static Finding finding(Rule rule, List<Volume> volumes) {
+    List<Volume> listed =
+        volumes.stream().sorted(Comparator.comparing(it -> it.subject().name())).toList();
+    Volume first = listed.getFirst();
+    String subject = volumes.size() == 1 ? "1 volume has " : volumes.size() + " volumes have ";
+    return new Finding(
+        rule.severity(),
+        rule.code(),
+        subject + rule.problem() + ".",
+        rule.remedy(),
+        Stream.of(rule.command().split(" "))
+            .map(
+                word ->
+                    switch (word) {
+                      case "VOLUME" -> shellWord(first.subject());
+                      case "NODE" -> first.assessed().promotable().orElseThrow().value();
+                      default -> word;
+                    })
+            .collect(Collectors.joining(" ")),
+        listed.stream().map(Volume::subject).toList(),
+        volumes.size());
+  }
+
+  /** Operators paste the command, and a CSI name can contain anything. */
+  private static String shellWord(Finding.Subject volume) {
+    return volume.name().matches("\\w[-\\w./]*") ? volume.name() : volume.id();
+  }
+}

@@ -1,0 +1,90 @@
+package io.ashlar.controller.internal.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.controller.internal.health.VolumeHealth;
+import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.VolumeFault;
+import io.ashlar.controller.state.VolumeSummary.State;
+import io.ashlar.controller.state.internal.DataLoss;
+import io.ashlar.model.NodeId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class VolumeFindingsTest {
+  private static VolumeFindings.Volume volume(
+      String name, State state, int available, VolumeFault.Kind... faults) {
+    return new VolumeFindings.Volume(
+        new Finding.Subject("vol-1", name),
+        new VolumeHealth(
+            new HealthReport(
+                state,
+                available,
+                2,
+                List.of(),
+                List.of(),
+                List.of(),
+                Stream.of(faults).map(it -> new VolumeFault(it, "")).toList()),
+            DataLoss.NONE,
+            DataLoss.NONE,
+            Optional.empty(),
+            false,
+            false,
+            false),
+        true);
+  }
+
+  @Test
+  void aResyncNeedsNoActionOnlyIfTheVolumeCanRecover() {
+    List<NodeId> target = List.of(new NodeId("n2"));
+    HealthReport report =
+        new HealthReport(State.DEGRADED, 1, 2, List.of(), target, target, List.of());
+    VolumeHealth health =
+        new VolumeHealth(
+            report, DataLoss.NONE, DataLoss.NONE, Optional.empty(), false, false, false);
+    for (boolean stalled : new boolean[] {false, true}) {
+      VolumeFindings.Volume volume =
+          new VolumeFindings.Volume(new Finding.Subject("vol-1", "a"), health, true, stalled);
+      assertThat(
+              VolumeFindings.of(List.of(volume))
+                  .getFirst()
+                  .remedy()
+                  .contains("No action is needed"))
+          .isEqualTo(!stalled);
+    }
+  }
+
+  @Test
+  void aFaultyVolumeIsNotHealthy() {
+    for (VolumeFault.Kind fault :
+        List.of(VolumeFault.Kind.OUT_OF_SPACE, VolumeFault.Kind.DATA_LOST)) {
+      VolumeFindings.Volume volume = volume("a", State.HEALTHY, 2, fault);
+      assertThat(volume.health().stateText()).isEqualTo(fault.reason());
+      assertThat(VolumeFindings.of(List.of(volume)))
+          .extracting(Finding::code)
+          .containsExactly(fault.reason());
+    }
+  }
+
+  @Test
+  void eachVolumeCountsOnceUnderItsWorstProblem() {
+    List<VolumeFindings.Volume> volumes =
+        new ArrayList<>(Collections.nCopies(30, volume("db/a", State.DEGRADED, 1)));
+    volumes.add(volume("fine", State.HEALTHY, 2));
+    volumes.add(volume("a b;c", State.BLOCKED, 0));
+    List<Finding> findings = VolumeFindings.of(volumes);
+    assertThat(findings)
+        .extracting(Finding::code)
+        .containsExactly("VolumeUnavailable", "ReplicasMissing");
+    assertThat(findings).extracting(Finding::volumeCount).containsExactly(1, 30);
+    assertThat(findings)
+        .extracting(Finding::command)
+        .containsExactly("ashlar volume get vol-1", "ashlar volume get db/a");
+    assertThat(findings.getLast().volumes()).hasSize(30);
+    assertThat(findings.getLast().abbreviated().volumes()).hasSize(20);
+  }
+}
