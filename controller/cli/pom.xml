@@ -36,4 +36,35 @@
       <artifactId>jetty-client</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>api-client</id>
+            <phase>generate-sources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>-cp</argument>
+                <classpath/>
+                <argument>${project.basedir}/src/build/java/io/ashlar/cli/generator/ClientGenerator.java</argument>
+                <argument>${project.basedir}/../src/main/resources/io/ashlar/controller/api</argument>
+                <argument>${project.build.directory}/generated-sources/openapi</argument>
+              </arguments>
+              <sourceRoot>${project.build.directory}/generated-sources/openapi</sourceRoot>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

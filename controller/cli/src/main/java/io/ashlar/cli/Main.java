@@ -1,10 +1,27 @@
 package io.ashlar.cli;
 
+import io.ashlar.cli.internal.Program;
+import io.ashlar.cli.internal.command.CompletionCommand;
+import io.ashlar.cli.internal.command.FailureHandler;
+import io.ashlar.cli.internal.command.backup.BackupCommands;
+import io.ashlar.cli.internal.command.cluster.ClusterCommands;
+import io.ashlar.cli.internal.command.diagnostics.EventsCommand;
+import io.ashlar.cli.internal.command.diagnostics.PreflightCommand;
+import io.ashlar.cli.internal.command.diagnostics.StatusCommand;
+import io.ashlar.cli.internal.command.diagnostics.SupportBundleCommand;
+import io.ashlar.cli.internal.command.diagnostics.TopCommand;
+import io.ashlar.cli.internal.command.diagnostics.UiCommand;
+import io.ashlar.cli.internal.command.diagnostics.WhoAmI;
+import io.ashlar.cli.internal.command.disk.DiskCommands;
+import io.ashlar.cli.internal.command.node.NodeCommands;
+import io.ashlar.cli.internal.command.schedule.ScheduleCommands;
+import io.ashlar.cli.internal.command.snapshot.SnapshotCommands;
+import io.ashlar.cli.internal.command.volume.ParameterHelp;
+import io.ashlar.cli.internal.command.volume.VolumeCommands;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -77,26 +94,16 @@ public final class Main {
     return rotated;
   }
 
-  /** What the user typed to run this program. */
-  static String name() {
-    return System.getenv("ASHLAR_KUBECTL_PLUGIN") == null ? "ashlar" : "kubectl ashlar";
-  }
-
-  static String version() {
-    return "ashlar "
-        + Objects.requireNonNullElse(Main.class.getPackage().getImplementationVersion(), "dev");
-  }
-
   static CommandLine commandLine() {
     CommandLine root = ParameterHelp.addTo(new CommandLine(new Main()));
     configureHelp(root);
-    return root.setCommandName(name()).setExecutionExceptionHandler(new Failures());
+    return root.setCommandName(Program.name()).setExecutionExceptionHandler(new FailureHandler());
   }
 
   private static void configureHelp(CommandLine command) {
     command
         .getCommandSpec()
-        .version(version())
+        .version(Program.version())
         .usageMessage()
         .abbreviateSynopsis(true)
         .sortOptions(false)

@@ -1,22 +1,37 @@
 package io.ashlar.cli;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/**
- * The command line knows the API, and of our own code only how sizes, parameters, images and
- * certificates are read.
- */
+/** The layers of the command line, and its distance from the daemons. */
 final class ArchitectureTest {
+  private static final String INTERNAL = "io.ashlar.cli.internal";
+  private static final String BINDING = INTERNAL + ".client.binding.";
+  private static final String[] COMMANDS_AND_VIEWS = {
+    "io.ashlar.cli", INTERNAL + ".command..", INTERNAL + ".view.."
+  };
+  private static final JavaClasses CLASSES =
+      new ClassFileImporter()
+          .withImportOption(new ImportOption.DoNotIncludeTests())
+          .importPackages("io.ashlar.cli");
+
+  /**
+   * Of Ashlar's other code it uses only the parsers of sizes, parameters, images and certificates.
+   */
   @Test
   void itIsAClientAndNothingElse() {
     noClasses()
         .should()
         .dependOnClassesThat(
-            com.tngtech.archunit.base.DescribedPredicate.describe(
+            DescribedPredicate.describe(
                 "are of the daemons",
                 type ->
                     type.getPackageName().startsWith("io.ashlar.")
@@ -24,9 +39,89 @@ final class ArchitectureTest {
                         && !type.getName()
                             .matches(
                                 "io.ashlar.(model.(ByteSizes|Durations|VolumeParameter.*|ParameterType|Invariants)|tls.Pem|internal.image.*)")))
-        .check(
-            new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
-                .importPackages("io.ashlar.cli"));
+        .check(CLASSES);
+  }
+
+  @Test
+  void eachLayerUsesOnlyThoseBelowIt() {
+    layeredArchitecture()
+        .consideringOnlyDependenciesInLayers()
+        .ensureAllClassesAreContainedInArchitecture()
+        .layer("main")
+        .definedBy("io.ashlar.cli")
+        .layer("command")
+        .definedBy(INTERNAL + ".command..")
+        .layer("preflight")
+        .definedBy(INTERNAL + ".preflight")
+        .layer("bundle")
+        .definedBy(INTERNAL + ".bundle")
+        .layer("view")
+        .definedBy(INTERNAL + ".view")
+        .layer("transport")
+        .definedBy(INTERNAL + ".client")
+        .layer("generated")
+        .definedBy(INTERNAL + ".client.generated")
+        .layer("binding")
+        .definedBy(INTERNAL + ".client.binding")
+        .layer("base")
+        .definedBy(INTERNAL)
+        .whereLayer("main")
+        .mayNotBeAccessedByAnyLayer()
+        .whereLayer("command")
+        .mayOnlyBeAccessedByLayers("main")
+        .whereLayer("preflight")
+        .mayOnlyBeAccessedByLayers("command")
+        .whereLayer("bundle")
+        .mayOnlyBeAccessedByLayers("command")
+        .whereLayer("view")
+        .mayOnlyBeAccessedByLayers("command", "preflight")
+        .whereLayer("transport")
+        .mayOnlyBeAccessedByLayers("command", "preflight", "bundle")
+        .whereLayer("generated")
+        .mayOnlyBeAccessedByLayers("command", "bundle", "view", "transport")
+        .whereLayer("base")
+        .mayNotAccessAnyLayer()
+        .check(CLASSES);
+  }
+
+  @Test
+  void theNounsAreIndependent() {
+    slices().matching(INTERNAL + ".command.(*)").should().notDependOnEachOther().check(CLASSES);
+  }
+
+  @Test
+  void commandsAndViewsUseNeitherJsonNorHttp() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(COMMANDS_AND_VIEWS)
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("com.fasterxml..", "org.eclipse.jetty..")
+        .check(CLASSES);
+  }
+
+  /** FieldsView lists all fields of an object, and looks none up. */
+  @Test
+  void commandsAndViewsReachTheApiOnlyThroughGeneratedCode() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(COMMANDS_AND_VIEWS)
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.describe(
+                "bypasses the generated types", ArchitectureTest::isUntyped))
+        .check(CLASSES);
+  }
+
+  private static boolean isUntyped(JavaAccess<?> access) {
+    String owner = access.getTargetOwner().getName();
+    String member = access.getName();
+    return (owner.startsWith(INTERNAL + ".client.") && member.equals("json"))
+        || owner.equals(BINDING + "Fields")
+        || (owner.equals(BINDING + "Call") && member.equals("<init>"))
+        || (owner.equals(INTERNAL + ".client.Connection") && member.equals("send"))
+        || (owner.equals(BINDING + "Document")
+            && member.equals("fields")
+            && !access.getOriginOwner().getSimpleName().equals("FieldsView"));
   }
 }

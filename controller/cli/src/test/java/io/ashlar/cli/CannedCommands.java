@@ -1,5 +1,6 @@
 package io.ashlar.cli;
 
+import io.ashlar.cli.internal.CannedServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -10,24 +11,35 @@ import java.util.stream.Stream;
 
 /** Runs a whole command against a {@link CannedServer}. */
 final class CannedCommands {
-  record Result(int exitCode, String error, List<String> requests, List<String> bodies) {}
+  record Result(
+      int exitCode, String output, String error, List<String> requests, List<String> bodies) {}
 
   private CannedCommands() {}
 
-  /** In the answers, single quotes stand for double quotes. */
-  static Result run(Path folder, String command, String... answers) throws IOException {
+  /**
+   * The output is JSON unless the command says otherwise. In the responses, single quotes stand for
+   * double quotes.
+   */
+  static Result run(Path folder, String command, String... responses) throws IOException {
     Path socket = folder.resolve("s");
     Files.deleteIfExists(socket);
+    StringWriter output = new StringWriter();
     StringWriter error = new StringWriter();
     try (CannedServer server =
         new CannedServer(
-            socket, Stream.of(answers).map(it -> it.replace('\'', '"')).toArray(String[]::new))) {
+            socket, Stream.of(responses).map(it -> it.replace('\'', '"')).toArray(String[]::new))) {
       int exitCode =
           Main.commandLine()
-              .setOut(new PrintWriter(new StringWriter()))
+              .setOut(new PrintWriter(output))
               .setErr(new PrintWriter(error))
-              .execute((command + " -o json --server=unix://" + socket).split(" "));
-      return new Result(exitCode, error.toString(), server.requests(), server.bodies());
+              .execute(
+                  (command
+                          + (command.contains(" -o ") ? "" : " -o json")
+                          + " --server=unix://"
+                          + socket)
+                      .split(" "));
+      return new Result(
+          exitCode, output.toString(), error.toString(), server.requests(), server.bodies());
     }
   }
 }

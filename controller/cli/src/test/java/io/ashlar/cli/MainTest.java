@@ -2,6 +2,8 @@ package io.ashlar.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.cli.internal.CannedServer;
+import io.ashlar.cli.internal.command.CompletionCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -10,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Whole commands against answers that a controller gives; 52-command-line has a real one. */
+/** Whole commands against canned responses; 52-command-line uses a real controller. */
 final class MainTest {
   private static final String VOLUME =
       """
@@ -18,8 +20,8 @@ final class MainTest {
       "copies":[{"node":"n1","state":"in-sync"},{"node":"n2","state":"syncing",\
       "resync":{"doneBytes":1048576,"leftBytes":3145728,"bytesPerSecond":1,"secondsLeft":3}}]}\
       """;
-  private static final String GOES_ON =
-      "409 {\"code\":\"in-progress\",\"title\":\"t\",\"detail\":\"creation goes on\"}";
+  private static final String IN_PROGRESS =
+      "409 {\"code\":\"in-progress\",\"title\":\"t\",\"detail\":\"creation is in progress\"}";
   private static final String GONE =
       "404 {\"code\":\"not-found\",\"title\":\"not"
           + " read\",\"detail\":\"gone\",\"remedy\":\"List.\"}";
@@ -45,8 +47,9 @@ final class MainTest {
   }
 
   @Test
-  void workThatGoesOnIsJoinedUntilItIsDone() throws Exception {
-    try (CannedServer server = answers(GOES_ON, GOES_ON, "200 " + VOLUME.formatted("Healthy"))) {
+  void anOperationInProgressIsRetriedUntilItCompletes() throws Exception {
+    try (CannedServer server =
+        answers(IN_PROGRESS, IN_PROGRESS, "200 " + VOLUME.formatted("Healthy"))) {
       assertThat(run("volume", "create", "a", "--size=1G", server())).isZero();
       assertThat(server.requests()).hasSize(3).containsOnly("POST /api/v1/volumes HTTP/1.1");
     }
@@ -55,7 +58,7 @@ final class MainTest {
 
   @Test
   void aDeletionThatWasJoinedTooLateIsDone() throws Exception {
-    try (CannedServer server = answers("200 " + VOLUME.formatted("Healthy"), GOES_ON, GONE)) {
+    try (CannedServer server = answers("200 " + VOLUME.formatted("Healthy"), IN_PROGRESS, GONE)) {
       assertThat(run("volume", "delete", "a b/c", "--yes", server())).isZero();
       assertThat(server.requests())
           .containsExactly(
@@ -75,7 +78,7 @@ final class MainTest {
   @Test
   void exitCodesAreTheDocumentedOnes() throws Exception {
     assertThat(run("volume", "get", "a", server())).isEqualTo(4);
-    assertThat(error.toString()).contains("no controller answers", "--server");
+    assertThat(error.toString()).contains("no controller responds", "--server");
     assertThat(run("volume", "create", "a", "--size=ten", server())).isEqualTo(2);
     assertThat(run("volume", "get", "a", "--server=http://plain:1")).isEqualTo(2);
     try (CannedServer server = answers(GONE, "200 <html>")) {
@@ -93,9 +96,10 @@ final class MainTest {
       assertThat(run("volume", "get", "a", "--wait", server())).isZero();
       assertThat(server.requests()).hasSize(2);
     }
-    // One copy is half of the bar, a quarter of the other one an eighth.
+    // One replica is half of the bar, and a quarter of the other an eighth.
     assertThat(error.toString())
-        .contains("[##################............] 1 of 2 copies in sync, 3 MiB left, about 3 s");
+        .contains(
+            "[##################............] 1 of 2 replicas in sync, 3 MiB left, about 3 s");
   }
 
   @Test

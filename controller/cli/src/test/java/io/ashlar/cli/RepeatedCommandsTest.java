@@ -3,6 +3,7 @@ package io.ashlar.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cli.CannedCommands.Result;
+import io.ashlar.cli.internal.command.PendingRequests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,8 +35,8 @@ final class RepeatedCommandsTest {
     System.clearProperty("XDG_STATE_HOME");
   }
 
-  private Result run(String command, String... answers) throws IOException {
-    return CannedCommands.run(folder, command, answers);
+  private Result run(String command, String... responses) throws IOException {
+    return CannedCommands.run(folder, command, responses);
   }
 
   private static String backup(String state) {

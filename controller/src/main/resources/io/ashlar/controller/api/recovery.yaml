@@ -72,6 +72,7 @@ components:
         volumes:
           type: array
           items:
+            title: RecoveryVolume
             type: object
             additionalProperties: false
             required: [id, name, claim, sizeBytes, snapshots, nodes, state, detail]

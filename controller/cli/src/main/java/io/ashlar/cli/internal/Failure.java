@@ -1,0 +1,28 @@
+package io.ashlar.cli.internal;
+
+/** An expected error, with its remedy and exit code. */
+public final class Failure extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  private final int exitCode;
+  private final String remedy;
+
+  /**
+   * @param exitCode one of {@link ExitCodes}
+   * @param message what failed and why
+   * @param remedy what to do
+   */
+  public Failure(int exitCode, String message, String remedy) {
+    super(message);
+    this.exitCode = exitCode;
+    this.remedy = remedy;
+  }
+
+  public String remedy() {
+    return remedy;
+  }
+
+  public int exitCode() {
+    return exitCode;
+  }
+}

@@ -1,0 +1,78 @@
+package io.ashlar.cli.internal.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.eclipse.jetty.client.CompletableResponseListener;
+import org.eclipse.jetty.client.ContentResponse;
+import org.eclipse.jetty.client.HttpClient;
+import org.eclipse.jetty.client.Request;
+import org.eclipse.jetty.client.StringRequestContent;
+import org.eclipse.jetty.io.Transport;
+import org.eclipse.jetty.util.component.LifeCycle;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+
+/** An HTTP client for one server, which follows no redirects. Thread-safe. */
+final class Http implements AutoCloseable {
+  private static final int RESPONSE_BYTES_MAX = 32 << 20;
+  private static final long TIMEOUT_SECONDS = 30;
+
+  private final HttpClient client;
+  private final String base;
+  private final Transport transport;
+
+  private Http(HttpClient client, String base, Transport transport) {
+    this.client = client;
+    this.base = base;
+    this.transport = transport;
+    // Below the controller's idle limit, so that no request races with a closing connection.
+    client.setIdleTimeout(2000);
+    LifeCycle.start(client);
+    client.getProtocolHandlers().clear();
+  }
+
+  static Http unix(Path socket) {
+    return new Http(new HttpClient(), "http://localhost", new Transport.TCPUnix(socket));
+  }
+
+  static Http https(String base, SslContextFactory.Client tls) {
+    HttpClient client = new HttpClient();
+    client.setSslContextFactory(tls);
+    return new Http(client, base, Transport.TCP_IP);
+  }
+
+  /**
+   * @param body null for none
+   */
+  static Consumer<Request> json(JsonNode body) {
+    return request ->
+        request.body(
+            body == null ? null : new StringRequestContent("application/json", body.toString()));
+  }
+
+  ContentResponse send(String method, String path, Consumer<Request> content)
+      throws IOException, InterruptedException {
+    Request request =
+        client
+            .newRequest(URI.create(base + path))
+            .transport(transport)
+            .method(method)
+            .timeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    content.accept(request);
+    request.idleTimeout(request.getTimeout(), TimeUnit.MILLISECONDS);
+    try {
+      return new CompletableResponseListener(request, RESPONSE_BYTES_MAX).send().get();
+    } catch (ExecutionException failed) {
+      throw new IOException(failed.getCause().getMessage(), failed);
+    }
+  }
+
+  @Override
+  public void close() {
+    LifeCycle.stop(client);
+  }
+}

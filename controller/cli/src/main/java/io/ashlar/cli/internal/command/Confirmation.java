@@ -1,0 +1,27 @@
+package io.ashlar.cli.internal.command;
+
+import io.ashlar.cli.internal.ExitCodes;
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.view.Terminal;
+
+/** Asks the user before a destructive action. */
+public final class Confirmation {
+  private Confirmation() {}
+
+  /**
+   * Fails unless a user at the terminal confirms.
+   *
+   * @param outcome what the error says has not happened
+   */
+  public static void ask(String question, String outcome) throws Failure {
+    boolean confirmed =
+        Terminal.console()
+            .map(console -> console.readLine("%s (yes/no) ", question))
+            .filter("yes"::equals)
+            .isPresent();
+    if (!confirmed) {
+      throw new Failure(
+          ExitCodes.FAILED, outcome + ": confirmation is required", "Add --yes to confirm.");
+    }
+  }
+}

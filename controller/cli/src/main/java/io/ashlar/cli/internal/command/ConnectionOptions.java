@@ -1,0 +1,68 @@
+package io.ashlar.cli.internal.command;
+
+import static io.ashlar.model.Invariants.require;
+
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Connection;
+import java.nio.file.Path;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Options that select the controller and the credentials. */
+final class ConnectionOptions {
+  /** Lists these after the options of the command itself. */
+  static final int HELP_ORDER = 100;
+
+  private static final String UNIX = "unix://";
+
+  @Option(
+      names = "--server",
+      order = HELP_ORDER,
+      paramLabel = "URL",
+      defaultValue = "${env:ASHLAR_API:-unix:///var/lib/ashlar/controller/api.sock}",
+      description = {
+        "unix:///PATH of the controller's api.sock, https://HOST:PORT, or kubernetes.",
+        "Default: $$ASHLAR_API, else unix:///var/lib/ashlar/controller/api.sock."
+      })
+  private String address;
+
+  @Option(
+      names = "--token-file",
+      order = HELP_ORDER,
+      paramLabel = "FILE",
+      defaultValue = "${env:ASHLAR_TOKEN_FILE:-}",
+      description = "The token, for HTTPS. Default: $$ASHLAR_TOKEN_FILE.")
+  private String tokenFile;
+
+  @Option(
+      names = "--ca-file",
+      order = HELP_ORDER,
+      paramLabel = "FILE",
+      defaultValue = "${env:ASHLAR_CA_FILE:-}",
+      description =
+          "CA certificates for HTTPS, in PEM. Default:"
+              + " $$ASHLAR_CA_FILE, else Java's trust store.")
+  private String authorityFile;
+
+  @Mixin private KubernetesOptions kubernetes;
+
+  String address() {
+    return address;
+  }
+
+  Connection connect() throws Failure, InterruptedException {
+    if (address.equals("kubernetes")) {
+      return kubernetes.connect();
+    }
+    require(
+        !kubernetes.isAnySet(), "Kubernetes options need 'kubectl ashlar' or --server kubernetes");
+    if (address.startsWith(UNIX)) {
+      return Connection.unix(address, Path.of(address.substring(UNIX.length())));
+    }
+    require(
+        address.startsWith("https://"),
+        "invalid --server '%s': expected unix:///PATH, https://HOST:PORT or kubernetes",
+        address);
+    return Connection.https(address, tokenFile, authorityFile);
+  }
+}

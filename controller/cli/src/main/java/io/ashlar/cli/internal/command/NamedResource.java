@@ -1,0 +1,80 @@
+package io.ashlar.cli.internal.command;
+
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.binding.ApiObject;
+import io.ashlar.cli.internal.client.binding.Call;
+import io.ashlar.cli.internal.client.binding.ItemList;
+import io.ashlar.cli.internal.view.View;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/**
+ * A group of commands for objects that are addressed by name, and the verbs that all such groups
+ * share.
+ */
+public abstract class NamedResource<T extends ApiObject> {
+  private final String noun;
+  private final View<T> view;
+
+  protected NamedResource(String noun, View<T> view) {
+    this.noun = noun;
+    this.view = view;
+  }
+
+  protected abstract Call<? extends ItemList<T>> list();
+
+  protected abstract Call<T> get(String name);
+
+  protected abstract Call<?> delete(String name);
+
+  private void printAll(Verb verb, Api api) throws Failure, InterruptedException {
+    verb.printList(api.call(list()), view);
+  }
+
+  private void printOne(Verb verb, Api api, String name) throws Failure, InterruptedException {
+    verb.print(api.call(get(name)), view);
+  }
+
+  @Command(
+      name = "list",
+      mixinStandardHelpOptions = true,
+      description = "Lists ${PARENT-COMMAND-NAME}s.")
+  public static final class Listing extends Verb {
+    @ParentCommand private NamedResource<?> resource;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      resource.printAll(this, api);
+    }
+  }
+
+  /** A command about one object. */
+  public abstract static class ObjectVerb extends Verb {
+    @ParentCommand NamedResource<?> resource;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
+    protected String name;
+  }
+
+  @Command(
+      name = "get",
+      mixinStandardHelpOptions = true,
+      description = "Shows one ${PARENT-COMMAND-NAME}.")
+  public static final class Get extends ObjectVerb {
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      resource.printOne(this, api, name);
+    }
+  }
+
+  /** Each subclass describes what the deletion leaves behind. */
+  public abstract static class Removal extends ObjectVerb {
+    @Override
+    protected final void run(Api api) throws Failure, InterruptedException {
+      api.send(resource.delete(name));
+      out().println(resource.noun + " " + name + " is deleted");
+    }
+  }
+}

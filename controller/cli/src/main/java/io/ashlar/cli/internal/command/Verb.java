@@ -1,0 +1,94 @@
+package io.ashlar.cli.internal.command;
+
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.binding.ApiObject;
+import io.ashlar.cli.internal.client.binding.Document;
+import io.ashlar.cli.internal.client.binding.ItemList;
+import io.ashlar.cli.internal.view.Format;
+import io.ashlar.cli.internal.view.View;
+import io.ashlar.model.Durations;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** A command that uses the controller's API. */
+public abstract class Verb implements Callable<Integer> {
+  @Mixin private ConnectionOptions server;
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FORMAT",
+      defaultValue = "table",
+      description = "One of ${COMPLETION-CANDIDATES}.")
+  private Format format;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      defaultValue = "300",
+      description =
+          "How long to wait: seconds, or a duration such as 1h. Default: ${DEFAULT-VALUE}.")
+  private String timeout;
+
+  @Spec private CommandSpec spec;
+
+  /** Throws if the command fails. */
+  protected abstract void run(Api api) throws Failure, InterruptedException;
+
+  @Override
+  public final Integer call() throws Failure, InterruptedException {
+    Duration limit = timeout();
+    try (Api api = new Api(server.address(), server.connect(), limit)) {
+      run(api);
+      return 0;
+    } finally {
+      out().flush();
+    }
+  }
+
+  protected final Duration timeout() {
+    return duration(timeout);
+  }
+
+  protected static Duration duration(String text) {
+    return text.matches("[0-9]{1,10}")
+        ? Duration.ofSeconds(Integer.parseInt(text))
+        : Durations.parse(text);
+  }
+
+  protected final Format format() {
+    return format;
+  }
+
+  protected final PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+
+  /** Standard error, for progress and hints. */
+  protected final PrintWriter notes() {
+    return spec.commandLine().getErr();
+  }
+
+  protected final <T extends ApiObject> void print(T object, View<T> view) {
+    out().print(format.render(object, () -> view.details(object)));
+  }
+
+  /** For a result that has no view. */
+  protected final void print(ApiObject object, String text) {
+    out().print(format.render(object, () -> text));
+  }
+
+  protected final <T extends ApiObject> void printList(ItemList<T> list, View<T> view) {
+    out().print(format.render(list, () -> view.table(list.items())));
+  }
+
+  protected final <T extends ApiObject> void printList(List<T> objects, View<T> view) {
+    out().print(format.render(Document.listOf(objects), () -> view.table(objects)));
+  }
+}

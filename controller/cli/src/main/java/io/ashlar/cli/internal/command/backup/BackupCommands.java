@@ -1,0 +1,258 @@
+package io.ashlar.cli.internal.command.backup;
+
+import io.ashlar.cli.internal.ExitCodes;
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.generated.Backup;
+import io.ashlar.cli.internal.client.generated.BackupState;
+import io.ashlar.cli.internal.client.generated.BackupVerification;
+import io.ashlar.cli.internal.client.generated.NewBackup;
+import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.command.Confirmation;
+import io.ashlar.cli.internal.command.JobVerb;
+import io.ashlar.cli.internal.command.RepeatGuard;
+import io.ashlar.cli.internal.command.Verb;
+import io.ashlar.cli.internal.view.BackupView;
+import io.ashlar.cli.internal.view.JobProgress;
+import io.ashlar.cli.internal.view.Terminal;
+import io.ashlar.cli.internal.view.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar backup}. */
+@Command(
+    name = "backup",
+    mixinStandardHelpOptions = true,
+    description = "Backs volumes up to S3 or a directory, and restores them.",
+    subcommands = {
+      TargetCommands.class,
+      BackupCommands.Listing.class,
+      BackupCommands.Get.class,
+      BackupCommands.Create.class,
+      BackupCommands.Verify.class,
+      BackupCommands.Delete.class,
+      RestoreCommands.Create.class,
+      RestoreCommands.Listing.class,
+      RestoreCommands.Promote.class
+    })
+public final class BackupCommands {
+  private static final View<Backup> VIEW = new BackupView();
+
+  private BackupCommands() {}
+
+  private static boolean isDamaged(Backup backup) {
+    return backup.verification().is(BackupVerification.DAMAGED);
+  }
+
+  @Command(
+      name = "list",
+      mixinStandardHelpOptions = true,
+      description = "Lists the backups in all targets, oldest first.")
+  static final class Listing extends Verb {
+    @Option(
+        names = "--volume",
+        paramLabel = "VOLUME",
+        description = "Only those of this name, id or NAMESPACE/CLAIM.")
+    private String volume = "";
+
+    @Option(names = "--target", paramLabel = "NAME", description = "Only those in this target.")
+    private String target = "";
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      printList(
+          api.all(Operations.listBackups().volume(volume).target(target), Backup::createdAt), VIEW);
+    }
+  }
+
+  @Command(name = "get", mixinStandardHelpOptions = true, description = "Shows one backup.")
+  static final class Get extends Verb {
+    @Parameters(index = "0", paramLabel = "BACKUP", description = "Its name or id.")
+    private String backup;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      print(api.call(Operations.getBackup(backup)), VIEW);
+    }
+  }
+
+  @Command(
+      name = "create",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Backs up a volume, or several at one instant.",
+        "Example: ashlar backup create monday --volume shop/data --target offsite"
+      })
+  static final class Create extends JobVerb {
+    @Parameters(index = "0", paramLabel = "NAME", description = "A unique name.")
+    private String name;
+
+    @Option(
+        names = "--volume",
+        paramLabel = "VOLUME",
+        required = true,
+        description = "A name, id or NAMESPACE/CLAIM; repeat it for a group.")
+    private List<String> volumes;
+
+    @Option(
+        names = "--target",
+        paramLabel = "NAME",
+        required = true,
+        description = "The backup target.")
+    private String target;
+
+    @Option(
+        names = "--full",
+        description = "Upload everything, sharing nothing with earlier backups.")
+    private boolean full;
+
+    @Mixin private RepeatGuard repeat;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      NewBackup request =
+          NewBackup.builder().name(name).target(target).full(full).volumes(volumes).build();
+      List<Backup> backups = api.call(Operations.createBackups(request)).items();
+      repeat.run(
+          "backup " + backups.stream().map(Backup::id).toList(),
+          Optional.of(backups)
+              .filter(all -> all.stream().allMatch(it -> it.state().is(BackupState.READY)))
+              .map(
+                  all ->
+                      "backup '%s' already exists: it was made at %s"
+                          .formatted(name, all.getFirst().createdAt())),
+          notes(),
+          () -> await(api, backups));
+    }
+
+    private void await(Api api, List<Backup> backups) throws Failure, InterruptedException {
+      List<Backup> results = new ArrayList<>();
+      for (Backup started : backups) {
+        Backup backup =
+            follow(
+                api,
+                Operations.getBackup(started.id()),
+                JobProgress::of,
+                "backing up",
+                it -> it.state().is(BackupState.PENDING, BackupState.RUNNING));
+        if (backup.state().is(BackupState.FAILED, BackupState.DELETING)) {
+          throw failure(
+              "the backup failed or was deleted",
+              backup.message(),
+              "Fix the cause, delete this backup and create it again.");
+        }
+        if (isDamaged(backup)) {
+          throw failure(
+              "the backup is damaged", backup.message(), "Create a backup with another name.");
+        }
+        warnOfDamage(api, backup);
+        results.add(backup);
+      }
+      if (volumes.size() == 1) {
+        print(results.getFirst(), VIEW);
+      } else {
+        printList(results, VIEW);
+      }
+    }
+
+    private void warnOfDamage(Api api, Backup backup) throws Failure, InterruptedException {
+      long damaged =
+          api
+              .all(Operations.listBackups().volume(backup.volumeId()).target(target), Backup::id)
+              .stream()
+              .filter(BackupCommands::isDamaged)
+              .count();
+      if (damaged > 0) {
+        notes()
+            .printf(
+                "warning: earlier backups of %s that are damaged and cannot be restored: %d. See"
+                    + " 'ashlar backup list'.%n",
+                Terminal.printable(backup.volumeName()), damaged);
+      }
+    }
+  }
+
+  @Command(
+      name = "verify",
+      mixinStandardHelpOptions = true,
+      description = "Downloads a backup on a node and checks every object.")
+  static final class Verify extends JobVerb {
+    @Parameters(index = "0", paramLabel = "BACKUP", description = "Its name or id.")
+    private String backup;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      String id = api.call(Operations.verifyBackup(backup)).id();
+      Backup result =
+          follow(
+              api,
+              Operations.getBackup(id),
+              JobProgress::of,
+              "verifying",
+              it -> it.verification().is(BackupVerification.RUNNING));
+      if (isDamaged(result)) {
+        throw failure(
+            "the backup is damaged",
+            result.message(),
+            "Create a new backup, which will be full. 'ashlar backup list' shows which others share"
+                + " the damage.");
+      }
+      if (result.verification().is(BackupVerification.FAILED, BackupVerification.NONE)) {
+        throw failure(
+            "the backup could not be verified",
+            result.message(),
+            "Fix the cause and repeat the command.");
+      }
+      print(result, VIEW);
+    }
+  }
+
+  @Command(
+      name = "delete",
+      mixinStandardHelpOptions = true,
+      description = "Deletes or cancels a backup. All others stay restorable.")
+  static final class Delete extends JobVerb {
+    @Parameters(index = "0", paramLabel = "BACKUP", description = "Its name or id.")
+    private String backup;
+
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    private boolean yes;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      Backup found = api.call(Operations.getBackup(backup));
+      String what =
+          Terminal.printable("backup %s of volume %s".formatted(found.name(), found.volumeName()));
+      if (!yes) {
+        Confirmation.ask("Delete " + what + "?", what + " was not deleted");
+      }
+      api.send(Operations.deleteBackup(found.id()));
+      try {
+        Backup left =
+            follow(
+                api,
+                Operations.getBackup(found.id()),
+                JobProgress::of,
+                "deleting",
+                it -> !it.stalled());
+        if (left.stalled()) {
+          throw failure(
+              what + " is not completely deleted",
+              left.message(),
+              "Fix the cause and repeat the command.");
+        }
+        out().println(what + " is being deleted");
+      } catch (Failure failed) {
+        if (failed.exitCode() != ExitCodes.NOT_FOUND) {
+          throw failed;
+        }
+        out().println(what + " is deleted");
+      }
+    }
+  }
+}

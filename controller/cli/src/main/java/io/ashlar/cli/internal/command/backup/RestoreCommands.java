@@ -1,0 +1,169 @@
+package io.ashlar.cli.internal.command.backup;
+
+import io.ashlar.cli.internal.ExitCodes;
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.generated.NewRestore;
+import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.client.generated.Restore;
+import io.ashlar.cli.internal.client.generated.RestoreState;
+import io.ashlar.cli.internal.client.generated.StandbyPromotion;
+import io.ashlar.cli.internal.command.JobVerb;
+import io.ashlar.cli.internal.command.RepeatGuard;
+import io.ashlar.cli.internal.command.Verb;
+import io.ashlar.cli.internal.command.VolumeParameters;
+import io.ashlar.cli.internal.view.JobProgress;
+import io.ashlar.cli.internal.view.RestoreView;
+import io.ashlar.cli.internal.view.View;
+import io.ashlar.model.ByteSizes;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands of {@code ashlar backup} for restores and standby volumes. */
+final class RestoreCommands {
+  private static final View<Restore> VIEW = new RestoreView();
+
+  private RestoreCommands() {}
+
+  abstract static class RestoreVerb extends JobVerb {
+    final void await(Api api, Restore started) throws Failure, InterruptedException {
+      Restore restore =
+          follow(
+              api,
+              Operations.getRestore(started.volumeId()),
+              JobProgress::of,
+              "restoring",
+              it ->
+                  it.state().is(RestoreState.RESTORING, RestoreState.PROMOTING)
+                      || (it.state().is(RestoreState.STANDBY) && it.applied().isEmpty()));
+      if (restore.state().is(RestoreState.FAILED)) {
+        throw failure(
+            "the restore failed",
+            restore.message(),
+            restore.applied().isEmpty()
+                ? "Fix the cause and repeat the command to resume, or delete the volume."
+                : "Fix the cause and repeat the command, or use the last applied backup with"
+                    + " 'backup promote --now'.");
+      }
+      print(restore, VIEW);
+    }
+  }
+
+  @Command(
+      name = "restore",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Creates a volume from a backup. It cannot be attached until it is complete.",
+        "Example: ashlar backup restore monday data-restored replicas=1"
+      })
+  static final class Create extends RestoreVerb {
+    @Parameters(index = "0", paramLabel = "BACKUP", description = "Its name or id.")
+    private String backup;
+
+    @Parameters(index = "1", paramLabel = "VOLUME", description = "Name of the new volume.")
+    private String name;
+
+    @Parameters(
+        index = "2..*",
+        paramLabel = "KEY=VALUE",
+        description =
+            "Volume parameters. Default: those of the source, without placement and I/O limits.")
+    private Map<String, String> parameters = new TreeMap<>();
+
+    @Option(names = "--size", paramLabel = "SIZE", description = "Default: the source's size.")
+    private String size;
+
+    @Option(
+        names = "--standby",
+        description = "Keep applying newer backups of the same volume until promoted.")
+    private boolean standby;
+
+    @Option(
+        names = "--key-secret",
+        paramLabel = "NAME",
+        description =
+            "Secret in Ashlar's namespace with the wrapping key. Default: the cluster key or key"
+                + " file.")
+    private String keySecret;
+
+    @Mixin private RepeatGuard repeat;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      NewRestore request =
+          NewRestore.builder()
+              .name(name)
+              .backup(backup)
+              .standby(standby)
+              .keySecret(keySecret)
+              .parameters(VolumeParameters.qualified(parameters))
+              .sizeBytes(size == null ? null : ByteSizes.parse(size))
+              .build();
+      String backupId = api.call(Operations.getBackup(backup)).id();
+      repeat.run(
+          "restore " + backupId + " " + name,
+          finished(api),
+          notes(),
+          () -> await(api, api.call(Operations.createRestore(request))));
+    }
+
+    /** A standby is unfinished until it is promoted. */
+    private Optional<String> finished(Api api) throws Failure, InterruptedException {
+      try {
+        return Optional.of(api.call(Operations.getRestore(name)))
+            .filter(it -> it.state().is(RestoreState.DONE) && !it.applied().isEmpty())
+            .map(
+                it ->
+                    ("volume '%s' already exists: it was restored from a backup made at %s, and may"
+                            + " have been written to since")
+                        .formatted(name, it.appliedAt().orElse("an unknown time")));
+      } catch (Failure failed) {
+        if (failed.exitCode() != ExitCodes.NOT_FOUND) {
+          throw failed;
+        }
+        return Optional.empty();
+      }
+    }
+  }
+
+  @Command(
+      name = "restores",
+      mixinStandardHelpOptions = true,
+      description = "Lists restores, standby volumes and imports.")
+  static final class Listing extends Verb {
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      printList(api.call(Operations.listRestores()), VIEW);
+    }
+  }
+
+  @Command(
+      name = "promote",
+      mixinStandardHelpOptions = true,
+      description = "Applies the newest backup to a standby, and makes it an ordinary volume.")
+  static final class Promote extends RestoreVerb {
+    @Parameters(index = "0", paramLabel = "VOLUME", description = "The standby.")
+    private String volume;
+
+    @Option(
+        names = "--now",
+        description = "Do not contact the target: use the last completely applied backup.")
+    private boolean now;
+
+    @Option(
+        names = "--force",
+        description = "After a metadata recovery: accept the volume as it is, even if incomplete.")
+    private boolean force;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      StandbyPromotion request = StandbyPromotion.builder().now(now).force(force).build();
+      await(api, api.call(Operations.promoteStandby(volume, request)));
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package io.ashlar.cli.internal.command.diagnostics;
+
+import static io.ashlar.model.Invariants.require;
+
+import io.ashlar.cli.internal.ExitCodes;
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.bundle.SupportBundle;
+import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.command.Verb;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar support-bundle}. */
+@Command(
+    name = "support-bundle",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Collects state and logs into a ZIP file.",
+      "Reads no Secrets, keys or volume data. The file does contain names and addresses."
+    })
+public final class SupportBundleCommand extends Verb {
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "Default: ashlar-support-TIME.zip.")
+  private Path file = Path.of("ashlar-support-" + Instant.now().getEpochSecond() + ".zip");
+
+  @Option(
+      names = "--log-lines",
+      paramLabel = "N",
+      description = "Lines from the end of each log. Default: ${DEFAULT-VALUE}.")
+  private int logLines = 10_000;
+
+  @Override
+  protected void run(Api api) throws Failure, InterruptedException {
+    require(logLines > 0, "--log-lines must be at least 1");
+    try {
+      if (!new SupportBundle(api, logLines).writeTo(file)) {
+        notes().println("Some items could not be collected; see errors.txt in the bundle.");
+      }
+    } catch (IOException failed) {
+      throw new Failure(
+          ExitCodes.FAILED,
+          "cannot write the bundle: " + failed,
+          "Name a new file in a writable directory.");
+    }
+    out().println(file);
+  }
+}

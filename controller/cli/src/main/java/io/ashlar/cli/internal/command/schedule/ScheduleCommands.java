@@ -1,0 +1,128 @@
+package io.ashlar.cli.internal.command.schedule;
+
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.binding.Call;
+import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.client.generated.Schedule;
+import io.ashlar.cli.internal.client.generated.SchedulePage;
+import io.ashlar.cli.internal.client.generated.ScheduleSpec;
+import io.ashlar.cli.internal.command.NamedResource;
+import io.ashlar.cli.internal.view.ScheduleView;
+import io.ashlar.cli.internal.view.View;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code ashlar schedule}. */
+@Command(
+    name = "schedule",
+    mixinStandardHelpOptions = true,
+    description = "Manages recurring snapshots and backups.",
+    subcommands = {
+      NamedResource.Listing.class,
+      NamedResource.Get.class,
+      ScheduleCommands.Put.class,
+      ScheduleCommands.Delete.class
+    })
+public final class ScheduleCommands extends NamedResource<Schedule> {
+  private static final View<Schedule> VIEW = new ScheduleView();
+
+  ScheduleCommands() {
+    super("schedule", VIEW);
+  }
+
+  @Override
+  protected Call<SchedulePage> list() {
+    return Operations.listSchedules();
+  }
+
+  @Override
+  protected Call<Schedule> get(String name) {
+    return Operations.getSchedule(name);
+  }
+
+  @Override
+  protected Call<?> delete(String name) {
+    return Operations.deleteSchedule(name);
+  }
+
+  @Command(
+      name = "delete",
+      mixinStandardHelpOptions = true,
+      description = "Deletes a schedule. Its snapshots and backups stay.")
+  static final class Delete extends Removal {}
+
+  @Command(
+      name = "set",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Creates or replaces a schedule.",
+        "Example: ashlar schedule set nightly --cron '30 2 * * *' --namespace shop --target offsite"
+            + " --keep 14"
+      })
+  static final class Put extends ObjectVerb {
+
+    @Option(
+        names = "--cron",
+        paramLabel = "TIMES",
+        required = true,
+        description = "Five cron fields, @hourly, @daily, @weekly, @monthly or '@every 10m'.")
+    private String cron;
+
+    @Option(names = "--time-zone", paramLabel = "ZONE", description = "Default: UTC.")
+    private String timeZone;
+
+    @Option(
+        names = "--target",
+        paramLabel = "NAME",
+        description = "Back up to this target. Without it, take snapshots.")
+    private String target;
+
+    @Option(
+        names = "--namespace",
+        paramLabel = "NAME",
+        description = "Select the claims in this namespace.")
+    private String namespace;
+
+    @Option(names = "--selector", paramLabel = "LABELS", description = "Select claims by label.")
+    private String selector;
+
+    @Option(
+        names = "--volume",
+        paramLabel = "VOLUME",
+        description = "Select a volume by name or id, or by a prefix and *. Repeatable.")
+    private List<String> volumes = new ArrayList<>();
+
+    @Option(names = "--group", description = "Take all selected volumes at one instant.")
+    private boolean group;
+
+    @Option(
+        names = "--keep",
+        paramLabel = "N",
+        required = true,
+        description = "How many to keep of each volume; older ones are deleted.")
+    private int keep;
+
+    @Option(names = "--suspend", description = "Neither create nor delete anything.")
+    private boolean suspend;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      ScheduleSpec spec =
+          ScheduleSpec.builder()
+              .cron(cron)
+              .timeZone(timeZone)
+              .target(target)
+              .namespace(namespace)
+              .selector(selector)
+              .group(group)
+              .keep((long) keep)
+              .suspend(suspend)
+              .volumes(volumes)
+              .build();
+      print(api.call(Operations.putSchedule(name, spec)), VIEW);
+    }
+  }
+}

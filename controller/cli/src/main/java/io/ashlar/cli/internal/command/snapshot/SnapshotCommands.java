@@ -1,0 +1,116 @@
+package io.ashlar.cli.internal.command.snapshot;
+
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.generated.NewGroupSnapshot;
+import io.ashlar.cli.internal.client.generated.NewSnapshot;
+import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.client.generated.Snapshot;
+import io.ashlar.cli.internal.command.RepeatGuard;
+import io.ashlar.cli.internal.command.Verb;
+import io.ashlar.cli.internal.view.SnapshotView;
+import io.ashlar.cli.internal.view.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar snapshot}. */
+@Command(
+    name = "snapshot",
+    mixinStandardHelpOptions = true,
+    description = "Takes, lists and deletes snapshots.",
+    subcommands = {
+      SnapshotCommands.Listing.class,
+      SnapshotCommands.Get.class,
+      SnapshotCommands.Create.class,
+      SnapshotDelete.class,
+      SnapshotDeleteRecovered.class
+    })
+public final class SnapshotCommands {
+  private static final View<Snapshot> VIEW = new SnapshotView();
+
+  private SnapshotCommands() {}
+
+  @Command(
+      name = "list",
+      mixinStandardHelpOptions = true,
+      description = "Lists snapshots, the oldest first.")
+  static final class Listing extends Verb {
+    @Option(names = "--volume", description = "Only snapshots of this volume.", defaultValue = "")
+    private String volume;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      printList(api.all(Operations.listSnapshots().volume(volume), Snapshot::created), VIEW);
+    }
+  }
+
+  @Command(name = "get", mixinStandardHelpOptions = true, description = "Shows one snapshot.")
+  static final class Get extends Verb {
+    @Parameters(paramLabel = "SNAPSHOT", description = "Its name or id.")
+    private String snapshot;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      print(api.call(Operations.getSnapshot(snapshot)), VIEW);
+    }
+  }
+
+  @Command(
+      name = "create",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Takes a snapshot of a volume, attached or not.",
+        "With several volumes, the snapshots are mutually consistent.",
+        "Example: ashlar snapshot create before-upgrade --volume data --volume logs"
+      })
+  static final class Create extends Verb {
+    @Parameters(paramLabel = "NAME", description = "A unique name for the snapshot.")
+    private String name;
+
+    @Option(
+        names = "--volume",
+        required = true,
+        description = "A volume's name or id; may be repeated.")
+    private List<String> volumes = new ArrayList<>();
+
+    @Mixin private RepeatGuard repeat;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      SortedSet<String> ids = new TreeSet<>();
+      for (String volume : volumes) {
+        ids.add(api.call(Operations.getVolume(volume)).id());
+      }
+      repeat.run("snapshot " + name + ids, existing(api, ids.first()), notes(), () -> take(api));
+    }
+
+    /** Only complete snapshots are listed. */
+    private Optional<String> existing(Api api, String volumeId)
+        throws Failure, InterruptedException {
+      String wanted = volumes.size() == 1 ? name : name + "@" + volumeId;
+      return api.all(Operations.listSnapshots().volume(volumeId), Snapshot::id).stream()
+          .filter(it -> it.name().equals(wanted))
+          .findFirst()
+          .map(
+              it ->
+                  "snapshot '%s' already exists: it was taken at %s".formatted(name, it.created()));
+    }
+
+    private void take(Api api) throws Failure, InterruptedException {
+      if (volumes.size() == 1) {
+        NewSnapshot request = NewSnapshot.builder().name(name).volume(volumes.getFirst()).build();
+        print(api.call(Operations.createSnapshot(request)), VIEW);
+      } else {
+        NewGroupSnapshot request = NewGroupSnapshot.builder().name(name).volumes(volumes).build();
+        printList(api.call(Operations.createGroupSnapshot(request)), VIEW);
+      }
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package io.ashlar.cli.internal.command.snapshot;
+
+import io.ashlar.cli.internal.client.binding.Call;
+import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.client.generated.Snapshot;
+import io.ashlar.cli.internal.command.Deletion;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar snapshot delete}. */
+@Command(
+    name = "delete",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Deletes a snapshot. Its volume and clones are not affected.",
+      "If it belongs to a Kubernetes VolumeSnapshot, delete that instead."
+    })
+final class SnapshotDelete extends Deletion<Snapshot> {
+  @Parameters(paramLabel = "SNAPSHOT", description = "Its name or id.")
+  private String snapshot;
+
+  @Override
+  protected Call<Snapshot> find() {
+    return Operations.getSnapshot(snapshot);
+  }
+
+  @Override
+  protected Call<?> delete(Snapshot found) {
+    return Operations.deleteSnapshot(found.id());
+  }
+
+  @Override
+  protected String describe(Snapshot found) {
+    return "snapshot %s of volume %s, taken %s"
+        .formatted(found.name(), found.volumeName(), found.created());
+  }
+}

@@ -1,0 +1,83 @@
+package io.ashlar.cli.internal.command.volume;
+
+import io.ashlar.cli.internal.ExitCodes;
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.generated.FileSystem;
+import io.ashlar.cli.internal.client.generated.NewVolume;
+import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.client.generated.Volume;
+import io.ashlar.cli.internal.command.VolumeParameters;
+import io.ashlar.model.ByteSizes;
+import java.util.Map;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar volume create}. */
+@Command(
+    name = "create",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Creates a volume, or returns an identical existing one.",
+      "A clone or restore inherits the parameters of its source, except those given here.",
+      "Example: ashlar volume create data --size 10G replicas=2 compression=lz4",
+      "Example: ashlar volume create copy --from-snapshot monday"
+    })
+final class VolumeCreate extends VolumeVerb {
+  @Option(
+      names = "--size",
+      description = "Such as 512M, 10Gi or 1.5T, in powers of 1024. Default: the source's size.")
+  private String size;
+
+  @Option(
+      names = "--from-snapshot",
+      paramLabel = "SNAPSHOT",
+      description = "Restore this snapshot.")
+  private String fromSnapshot;
+
+  @Option(names = "--from-volume", paramLabel = "VOLUME", description = "Clone this volume.")
+  private String fromVolume;
+
+  @Option(
+      names = "--file-system",
+      paramLabel = "ext4|xfs|none",
+      description = "none is a raw block device. Default: the source's, else ext4.")
+  private String fileSystem;
+
+  @Option(names = "--shared", description = "Let several nodes mount it at once, over NFS.")
+  private boolean shared;
+
+  @Parameters(
+      index = "1..*",
+      paramLabel = "KEY=VALUE",
+      description = "StorageClass parameters; the prefix ashlar.io/ is optional.")
+  private Map<String, String> parameters = new TreeMap<>();
+
+  @Override
+  Volume result(Api api, String volume) throws Failure, InterruptedException {
+    if (size == null && fromSnapshot == null && fromVolume == null) {
+      throw new Failure(
+          ExitCodes.INVALID_USAGE,
+          "Missing required option: '--size'",
+          "Give --size, --from-snapshot or --from-volume.");
+    }
+    NewVolume.Builder request =
+        NewVolume.builder()
+            .name(volume)
+            .parameters(VolumeParameters.qualified(parameters))
+            .fromSnapshot(fromSnapshot)
+            .fromVolume(fromVolume);
+    if (fileSystem != null) {
+      request.fileSystem(new FileSystem(fileSystem));
+    }
+    if (shared) {
+      request.shared(true); // controllers of release 0.1.0 reject the field
+    }
+    if (size != null) {
+      request.sizeBytes(ByteSizes.parse(size));
+    }
+    return api.call(Operations.createVolume(request.build()));
+  }
+}

@@ -1,0 +1,39 @@
+package io.ashlar.cli.internal.command.volume;
+
+import io.ashlar.cli.internal.client.binding.Call;
+import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.client.generated.Volume;
+import io.ashlar.cli.internal.command.Deletion;
+import io.ashlar.cli.internal.view.Sizes;
+import io.ashlar.cli.internal.view.VolumeView;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar volume delete}. */
+@Command(
+    name = "delete",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Deletes a detached volume and its data. Its snapshots remain.",
+      "If it belongs to a Kubernetes claim, delete the claim instead."
+    })
+final class VolumeDelete extends Deletion<Volume> {
+  @Parameters(paramLabel = "VOLUME", description = "Its name, id or NAMESPACE/CLAIM.")
+  private String volume;
+
+  @Override
+  protected Call<Volume> find() {
+    return Operations.getVolume(volume);
+  }
+
+  @Override
+  protected Call<?> delete(Volume found) {
+    return Operations.deleteVolume(found.id());
+  }
+
+  @Override
+  protected String describe(Volume found) {
+    return "volume %s of %s (%s)"
+        .formatted(VolumeView.displayName(found), Sizes.text(found.sizeBytes()), found.id());
+  }
+}

@@ -1,0 +1,132 @@
+package io.ashlar.cli.internal.command.volume;
+
+import io.ashlar.cli.internal.ExitCodes;
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.generated.ImageExtent;
+import io.ashlar.cli.internal.client.generated.ImagePage;
+import io.ashlar.cli.internal.client.generated.ImageRead;
+import io.ashlar.cli.internal.client.generated.NewSnapshot;
+import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.client.generated.Snapshot;
+import io.ashlar.cli.internal.command.Verb;
+import io.ashlar.cli.internal.view.ProgressLine;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.UUID;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Writes a snapshot of a volume to a sparse file. */
+@Command(
+    name = "export",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Writes a volume to a sparse raw image, decrypted. The volume may be in use.",
+      "Example: ashlar volume export shop/data data.raw"
+    })
+final class VolumeExport extends Verb {
+  private static final int PAGE_BYTES = 4096;
+  private static final ByteBuffer ZEROS = ByteBuffer.allocate(PAGE_BYTES);
+
+  @Parameters(index = "0", paramLabel = "VOLUME", description = "Its name, id or NAMESPACE/CLAIM.")
+  private String volume;
+
+  @Parameters(index = "1", paramLabel = "FILE", description = "The image to create.")
+  private Path file;
+
+  @Option(
+      names = "--snapshot",
+      paramLabel = "SNAPSHOT",
+      description = "Export this snapshot of the volume. Default: a temporary one.")
+  private String snapshot;
+
+  @Option(
+      names = "--key-secret",
+      paramLabel = "NAME",
+      description =
+          "Secret in Ashlar's namespace with the wrapping key. Default: the cluster key or key"
+              + " file.")
+  private String keySecret;
+
+  @Override
+  protected void run(Api api) throws Failure, InterruptedException {
+    if (Files.exists(file) || file.toString().equals("-")) {
+      throw new Failure(
+          ExitCodes.FAILED, file + " is not a new file", "Name a file that does not exist.");
+    }
+    Snapshot source = snapshot == null ? temporary(api) : existing(api);
+    try {
+      save(api, source);
+    } catch (IOException failed) {
+      throw new Failure(
+          ExitCodes.FAILED,
+          "cannot write " + file + ": " + failed,
+          "Check the directory and its free space.");
+    } finally {
+      if (snapshot == null) {
+        api.send(Operations.deleteSnapshot(source.id()));
+      }
+    }
+    out().println("volume " + volume + " is exported to " + file);
+  }
+
+  private Snapshot temporary(Api api) throws Failure, InterruptedException {
+    NewSnapshot request =
+        NewSnapshot.builder().name("export-" + UUID.randomUUID()).volume(volume).build();
+    return api.call(Operations.createSnapshot(request));
+  }
+
+  private Snapshot existing(Api api) throws Failure, InterruptedException {
+    return api.all(Operations.listSnapshots().volume(volume), Snapshot::id).stream()
+        .filter(it -> it.name().equals(snapshot) || it.id().equals(snapshot))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new Failure(
+                    ExitCodes.NOT_FOUND,
+                    "volume %s has no snapshot '%s'".formatted(volume, snapshot),
+                    "See 'snapshot list'."));
+  }
+
+  /** The file gets its name only when it is complete. */
+  private void save(Api api, Snapshot source) throws Failure, InterruptedException, IOException {
+    long sizeBytes = source.sizeBytes();
+    Path partial =
+        Files.createTempFile(
+            file.toAbsolutePath().getParent(), file.getFileName() + ".", ".partial");
+    try (RandomAccessFile image = new RandomAccessFile(partial.toFile(), "rw");
+        ProgressLine progress = new ProgressLine(notes())) {
+      image.setLength(sizeBytes);
+      long offset = 0;
+      while (offset < sizeBytes) {
+        ImageRead request = ImageRead.builder().offset(offset).keySecret(keySecret).build();
+        ImagePage page = api.call(Operations.exportSnapshot(source.id(), request));
+        for (ImageExtent extent : page.extents()) {
+          writeSparse(image, extent.offset(), Base64.getDecoder().decode(extent.data()));
+        }
+        offset = page.next();
+        progress.transfer("exporting", offset, sizeBytes);
+      }
+      image.getFD().sync();
+      Files.move(partial, file);
+    } finally {
+      Files.deleteIfExists(partial);
+    }
+  }
+
+  private static void writeSparse(RandomAccessFile image, long offset, byte[] data)
+      throws IOException {
+    for (int at = 0; at < data.length; at += PAGE_BYTES) {
+      if (!ByteBuffer.wrap(data, at, PAGE_BYTES).equals(ZEROS)) {
+        image.seek(offset + at);
+        image.write(data, at, PAGE_BYTES);
+      }
+    }
+  }
+}

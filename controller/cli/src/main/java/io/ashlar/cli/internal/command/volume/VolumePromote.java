@@ -1,0 +1,45 @@
+package io.ashlar.cli.internal.command.volume;
+
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.client.generated.Volume;
+import io.ashlar.cli.internal.client.generated.VolumeChange;
+import io.ashlar.cli.internal.command.Confirmation;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar volume promote}. */
+@Command(
+    name = "promote",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Promotes an outdated replica, when all in-sync replicas are lost for good.",
+      "Writes and snapshots since it fell out of sync are lost. The volume must be detached.",
+      "Example: ashlar volume promote data node2"
+    })
+final class VolumePromote extends VolumeVerb {
+  @Parameters(index = "1", paramLabel = "NODE", description = "The node with the replica.")
+  private String node;
+
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
+  private boolean yes;
+
+  @Option(
+      names = "--user-is-gone",
+      description = "The last attached node could not be fenced, but is permanently off.")
+  private boolean userIsGone;
+
+  @Override
+  Volume result(Api api, String volume) throws Failure, InterruptedException {
+    if (!yes) {
+      Confirmation.ask(
+          "Discard all writes to volume %s since the replica on %s fell out of sync?"
+              .formatted(volume, node),
+          "volume " + volume + " was not changed");
+    }
+    VolumeChange change = VolumeChange.builder().promote(node).userIsGone(userIsGone).build();
+    return api.call(Operations.changeVolume(volume, change));
+  }
+}

@@ -1,0 +1,40 @@
+package io.ashlar.cli.internal.command.volume;
+
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.client.generated.Volume;
+import io.ashlar.cli.internal.client.generated.VolumeChange;
+import io.ashlar.cli.internal.command.Confirmation;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar volume rollback}. */
+@Command(
+    name = "rollback",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Reverts a detached volume to one of its snapshots.",
+      "Later writes are lost, unless a newer snapshot holds them. The rollback runs at the next"
+          + " attach.",
+      "Example: ashlar volume rollback data before-upgrade"
+    })
+final class VolumeRollback extends VolumeVerb {
+  @Parameters(index = "1", paramLabel = "SNAPSHOT", description = "Its name or id.")
+  private String snapshot;
+
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
+  private boolean yes;
+
+  @Override
+  Volume result(Api api, String volume) throws Failure, InterruptedException {
+    if (!yes) {
+      Confirmation.ask(
+          "Discard all writes to volume " + volume + " since snapshot " + snapshot + "?",
+          "volume " + volume + " was not changed");
+    }
+    VolumeChange change = VolumeChange.builder().rollbackTo(snapshot).build();
+    return api.call(Operations.changeVolume(volume, change));
+  }
+}

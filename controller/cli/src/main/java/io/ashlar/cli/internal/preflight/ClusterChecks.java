@@ -1,0 +1,139 @@
+package io.ashlar.cli.internal.preflight;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Kubernetes;
+import io.ashlar.cli.internal.client.binding.Urls;
+import java.util.List;
+
+/**
+ * Checks whether Ashlar can be installed on a Kubernetes cluster. Writes nothing.
+ *
+ * @param namespace Ashlar's, or {@code default} as a stand-in until that exists
+ * @param nodes the Linux nodes
+ */
+public record ClusterChecks(Kubernetes kubernetes, String namespace, List<JsonNode> nodes) {
+  public static final String CLUSTER = "cluster";
+
+  public static ClusterChecks of(Kubernetes kubernetes) throws Failure, InterruptedException {
+    boolean exists =
+        kubernetes
+                .send("GET", Kubernetes.inNamespace(kubernetes.namespace(), ""), _ -> {})
+                .getStatus()
+            != 404;
+    try {
+      return new ClusterChecks(
+          kubernetes,
+          exists ? kubernetes.namespace() : "default",
+          kubernetes
+              .get("/api/v1/nodes?labelSelector=" + Urls.encode("kubernetes.io/os=linux"))
+              .path("items")
+              .valueStream()
+              .toList());
+    } catch (Failure denied) {
+      throw new Failure(
+          denied.exitCode(),
+          denied.getMessage(),
+          "Like the installation, preflight needs cluster-admin rights.");
+    }
+  }
+
+  public List<String> readyNodes() {
+    return nodes.stream()
+        .filter(
+            node ->
+                node.at("/status/conditions")
+                    .valueStream()
+                    .anyMatch(
+                        it ->
+                            it.path("type").asText().equals("Ready")
+                                && it.path("status").asText().equals("True")))
+        .map(node -> node.at("/metadata/name").asText())
+        .toList();
+  }
+
+  public List<Check> run() throws Failure, InterruptedException {
+    String version = kubernetes.get("/version").path("gitVersion").asText();
+    int ready = readyNodes().size();
+    return List.of(
+        Check.required(
+            CLUSTER,
+            "version",
+            Check.isAtLeast(version, 1, 32),
+            version,
+            "Upgrade to Kubernetes 1.32 or newer."),
+        Check.advised(
+            CLUSTER,
+            "nodes",
+            ready >= 3 && ready == nodes.size(),
+            "%d of %d ready".formatted(ready, nodes.size()),
+            "Have all nodes ready, and at least three, so that a lost replica can be rebuilt."),
+        podSecurity(),
+        defaultClass());
+  }
+
+  public List<Check> kernels() {
+    return nodes.stream()
+        .map(
+            node ->
+                HostChecks.kernel(
+                    node.at("/metadata/name").asText(),
+                    node.at("/status/nodeInfo/kernelVersion").asText()))
+        .toList();
+  }
+
+  /** A dry run also sees cluster-wide defaults and other admission controllers. */
+  private Check podSecurity() throws InterruptedException {
+    String label =
+        "kubectl label --overwrite namespace %s pod-security.kubernetes.io/enforce=privileged"
+            .formatted(kubernetes.namespace());
+    String remedy =
+        namespace.equals(kubernetes.namespace())
+            ? label
+            : "kubectl create namespace " + kubernetes.namespace() + " && " + label;
+    try {
+      var _ =
+          kubernetes.request(
+              "POST",
+              Kubernetes.inNamespace(namespace, "/pods?dryRun=All"),
+              Kubernetes.template("preflight-pod"));
+      return Check.required(
+          CLUSTER,
+          "pod-security",
+          true,
+          "namespace " + namespace + " admits privileged pods",
+          remedy);
+    } catch (Failure denied) {
+      return Check.required(
+          CLUSTER,
+          "pod-security",
+          false,
+          denied.getMessage(),
+          denied.getMessage().contains("PodSecurity")
+              ? remedy
+              : "Allow privileged pods in the namespace.");
+    }
+  }
+
+  private Check defaultClass() throws Failure, InterruptedException {
+    List<String> others =
+        kubernetes
+            .get("/apis/storage.k8s.io/v1/storageclasses")
+            .path("items")
+            .valueStream()
+            .filter(it -> !it.path("provisioner").asText().equals("csi.ashlar.io"))
+            .filter(
+                it ->
+                    it.at("/metadata/annotations")
+                        .path("storageclass.kubernetes.io/is-default-class")
+                        .asBoolean())
+            .map(it -> it.at("/metadata/name").asText())
+            .toList();
+    return Check.advised(
+        CLUSTER,
+        "default-class",
+        others.isEmpty(),
+        others.isEmpty() ? "no other default StorageClass" : "the default is " + others,
+        "To keep that default, install with --set storageClass.default=false.");
+  }
+}

@@ -1,0 +1,112 @@
+package io.ashlar.cli.internal.preflight;
+
+import io.ashlar.cli.internal.view.Sizes;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Checks whether this machine can run a node daemon. Writes nothing. */
+public final class HostChecks {
+  private static final String HOST = "this machine";
+  private static final List<String> TOOLS =
+      List.of(
+          "mount",
+          "umount",
+          "losetup",
+          "blkid",
+          "blockdev",
+          "setpriv",
+          "mkfs.ext4",
+          "e2fsck",
+          "resize2fs");
+  private static final long DEFAULT_POOL_BYTES = 10L << 30;
+
+  private HostChecks() {}
+
+  public static List<Check> run(Path dataDir, List<Integer> ports) {
+    List<String> missing = TOOLS.stream().filter(tool -> !isInstalled(tool)).toList();
+    return List.of(
+        kernel(HOST, System.getProperty("os.version")),
+        new FrontEndCheck(Path.of("/"), System.getProperty("os.version")).run(HOST),
+        device(Path.of("/dev/fuse"), "fuse"),
+        device(Path.of("/dev/loop-control"), "loop"),
+        Check.required(
+            HOST,
+            "tools",
+            missing.isEmpty(),
+            missing.isEmpty() ? "util-linux, e2fsprogs" : "missing: " + missing,
+            "Install util-linux and e2fsprogs."),
+        Check.advised(
+            HOST,
+            "xfs",
+            isInstalled("mkfs.xfs"),
+            "mkfs.xfs",
+            "Install xfsprogs to use XFS volumes."),
+        space(dataDir),
+        ports(ports));
+  }
+
+  static Check kernel(String subject, String release) {
+    return Check.advised(
+        subject,
+        "kernel",
+        Check.isAtLeast(release, 6, 1),
+        release,
+        "Before Linux 6.1, volumes must be mounted again after a node daemon restart.");
+  }
+
+  private static Check device(Path device, String module) {
+    String remedy = "Run as root, and load the module with 'modprobe " + module + "'.";
+    try {
+      FileChannel.open(device, StandardOpenOption.READ, StandardOpenOption.WRITE).close();
+      return Check.required(HOST, module, true, device.toString(), remedy);
+    } catch (IOException unusable) {
+      return Check.required(HOST, module, false, "cannot open " + unusable.getMessage(), remedy);
+    }
+  }
+
+  private static boolean isInstalled(String tool) {
+    return Stream.of((System.getenv("PATH") + ":/usr/sbin:/sbin").split(":"))
+        .anyMatch(directory -> Files.isExecutable(Path.of(directory, tool)));
+  }
+
+  private static Check space(Path dataDir) {
+    Path existing = dataDir.toAbsolutePath();
+    while (!Files.exists(existing)) {
+      existing = existing.getParent();
+    }
+    long free = existing.toFile().getUsableSpace();
+    return Check.advised(
+        HOST,
+        "space",
+        free >= DEFAULT_POOL_BYTES,
+        Sizes.text(free) + " free in the data directory",
+        "The default pool file needs 10 GiB. Use a smaller one, or a blank disk.");
+  }
+
+  static Check ports(List<Integer> ports) {
+    List<Integer> taken = ports.stream().filter(port -> !isFree(port)).toList();
+    return Check.advised(
+        HOST,
+        "ports",
+        taken.isEmpty(),
+        taken.isEmpty() ? "free: " + ports : "in use: " + taken,
+        "Unless Ashlar already runs there, free the ports or configure others.");
+  }
+
+  private static boolean isFree(int port) {
+    try (Socket socket = new Socket()) {
+      socket.setReuseAddress(true);
+      socket.bind(new InetSocketAddress(port));
+      return true;
+    } catch (IOException taken) {
+      return false;
+    }
+  }
+}

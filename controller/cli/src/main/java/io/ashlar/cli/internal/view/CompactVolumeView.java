@@ -1,0 +1,25 @@
+package io.ashlar.cli.internal.view;
+
+import io.ashlar.cli.internal.client.generated.Volume;
+import java.util.List;
+
+/** Volumes by claim, without the generated names and ids that would overflow a screen. */
+public final class CompactVolumeView implements View<Volume> {
+  @Override
+  public List<String> columns() {
+    return List.of("VOLUME", "SIZE", "USED", "STORED", "STATE", "IN SYNC", "NODE", "PODS");
+  }
+
+  @Override
+  public List<String> row(Volume volume) {
+    return List.of(
+        VolumeView.displayName(volume),
+        Sizes.text(volume.sizeBytes()),
+        Sizes.text(volume.usedBytes()),
+        Sizes.text(volume.storedBytes()),
+        volume.state().text(),
+        ReplicaCounts.of(volume).ratio(),
+        volume.node().orElse("-"),
+        VolumeView.pods(volume));
+  }
+}

@@ -1,0 +1,26 @@
+package io.ashlar.cli.internal.view;
+
+import io.ashlar.cli.internal.client.binding.ApiObject;
+import io.ashlar.cli.internal.client.binding.Document;
+import java.util.function.Supplier;
+
+/** How results are printed; the names are the values of {@code --output}. */
+public enum Format {
+  table,
+  wide,
+  json,
+  yaml;
+
+  public boolean isText() {
+    return this == table || this == wide;
+  }
+
+  /** JSON and YAML show the object as the controller sent it. Ends with a newline. */
+  public String render(ApiObject object, Supplier<String> text) {
+    return switch (this) {
+      case table, wide -> text.get();
+      case json -> Document.of(object).toJson();
+      case yaml -> Document.of(object).toYaml();
+    };
+  }
+}

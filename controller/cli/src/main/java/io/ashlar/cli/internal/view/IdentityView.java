@@ -1,0 +1,12 @@
+package io.ashlar.cli.internal.view;
+
+import io.ashlar.cli.internal.client.generated.Identity;
+
+/** The caller as text. */
+public final class IdentityView {
+  private IdentityView() {}
+
+  public static String text(Identity caller) {
+    return new Details().add("User", caller.user()).add("Role", caller.role()).text();
+  }
+}

@@ -1,0 +1,103 @@
+package io.ashlar.cli.internal.view;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+
+/** Shows progress: redrawn in place on a terminal, and as occasional lines elsewhere. */
+public final class ProgressLine implements AutoCloseable {
+  private static final int BAR_CHARACTERS = 30;
+  private static final Duration LOG_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration REDRAW_INTERVAL = Duration.ofMillis(100);
+
+  private final PrintWriter out;
+  private final boolean terminal = Terminal.console().isPresent();
+  private String shown = "";
+  private String latest = "";
+  private long shownAtNanos;
+  private long startNanos;
+  private long startDone = -1;
+
+  public ProgressLine(PrintWriter out) {
+    this.out = out;
+  }
+
+  static String bar(double fraction) {
+    int filled = (int) (BAR_CHARACTERS * Math.clamp(fraction, 0, 1));
+    return "[" + "#".repeat(filled) + ".".repeat(BAR_CHARACTERS - filled) + "]";
+  }
+
+  static String time(long seconds) {
+    if (seconds < 120) {
+      return seconds + " s";
+    }
+    return seconds < 3600
+        ? seconds / 60 + " min"
+        : "%d h %d min".formatted(seconds / 3600, seconds / 60 % 60);
+  }
+
+  /** Progress in bytes, with the mean rate since the first call and the time left. */
+  public void transfer(String label, long doneBytes, long totalBytes) {
+    double rate = rate(doneBytes);
+    String line =
+        "%s %s %s of %s"
+            .formatted(
+                bar((double) doneBytes / Math.max(1, totalBytes)),
+                label,
+                Sizes.text(doneBytes),
+                Sizes.text(totalBytes));
+    show(
+        line
+            + (rate > 0 ? ", " + Sizes.text((long) rate) + "/s" : "")
+            + eta(totalBytes - doneBytes, rate));
+  }
+
+  /** Progress in items, with the time left. */
+  public void count(String label, long done, long total) {
+    show(
+        "%s %d of %d %s%s"
+            .formatted(
+                bar((double) done / Math.max(1, total)),
+                done,
+                total,
+                label,
+                eta(total - done, rate(done))));
+  }
+
+  private double rate(long done) {
+    if (startDone < 0 || done < startDone) {
+      startDone = done;
+      startNanos = System.nanoTime();
+    }
+    return (done - startDone) * 1e9 / Math.max(1, System.nanoTime() - startNanos);
+  }
+
+  private static String eta(long left, double rate) {
+    return left > 0 && rate > 0 ? ", about " + time((long) Math.ceil(left / rate)) + " left" : "";
+  }
+
+  public void show(String line) {
+    latest = Terminal.printable(line);
+    if (shown.isEmpty()
+        || System.nanoTime() - shownAtNanos
+            > (terminal ? REDRAW_INTERVAL : LOG_INTERVAL).toNanos()) {
+      draw();
+    }
+  }
+
+  private void draw() {
+    if (!latest.equals(shown)) {
+      out.print(terminal ? Terminal.overwriteLine(latest) : latest + "\n");
+      out.flush();
+      shown = latest;
+      shownAtNanos = System.nanoTime();
+    }
+  }
+
+  @Override
+  public void close() {
+    draw();
+    if (terminal && !shown.isEmpty()) {
+      out.println();
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.ashlar.cli.internal.view;
+
+import io.ashlar.cli.internal.client.generated.Copy;
+import io.ashlar.cli.internal.client.generated.CopyResync;
+import io.ashlar.cli.internal.client.generated.CopyState;
+import io.ashlar.cli.internal.client.generated.Volume;
+
+/** The progress line of a volume whose replicas are being resynced. */
+public final class ResyncProgress {
+  private ResyncProgress() {}
+
+  /** Each replica has an equal share of the bar, which its resync fills. */
+  public static String line(Volume volume) {
+    ReplicaCounts replicas = ReplicaCounts.of(volume);
+    double done = replicas.inSync();
+    long leftBytes = 0;
+    long secondsLeft = 0;
+    long rate = 0;
+    for (Copy replica : volume.copies()) {
+      if (replica.resync().isEmpty()) {
+        continue;
+      }
+      CopyResync resync = replica.resync().get();
+      long totalBytes = resync.leftBytes() + resync.doneBytes();
+      if (totalBytes > 0 && !replica.state().is(CopyState.IN_SYNC)) {
+        done += (double) resync.doneBytes() / totalBytes;
+      }
+      leftBytes += resync.leftBytes();
+      rate += resync.bytesPerSecond();
+      secondsLeft = Math.max(secondsLeft, resync.secondsLeft());
+    }
+    String line =
+        "%s %d of %d replicas in sync"
+            .formatted(
+                ProgressLine.bar(done / replicas.desired()), replicas.inSync(), replicas.desired());
+    if (leftBytes == 0) {
+      return line;
+    }
+    line += ", " + Sizes.text(leftBytes) + " left";
+    return rate == 0
+        ? line
+        : line + ", about %s at %s/s".formatted(ProgressLine.time(secondsLeft), Sizes.text(rate));
+  }
+}

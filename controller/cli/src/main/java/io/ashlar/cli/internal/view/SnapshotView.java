@@ -1,0 +1,38 @@
+package io.ashlar.cli.internal.view;
+
+import io.ashlar.cli.internal.client.generated.Snapshot;
+import java.util.List;
+
+/** Snapshots as text. */
+public final class SnapshotView implements View<Snapshot> {
+  @Override
+  public List<String> columns() {
+    return List.of("NAME", "ID", "VOLUME", "SIZE", "CREATED", "CLAIM");
+  }
+
+  @Override
+  public List<String> row(Snapshot snapshot) {
+    return List.of(
+        snapshot.name(),
+        snapshot.id(),
+        volume(snapshot),
+        Sizes.text(snapshot.sizeBytes()),
+        snapshot.created(),
+        Claims.nameOr(snapshot.claim(), "-"));
+  }
+
+  private static String volume(Snapshot snapshot) {
+    return snapshot.volumeName() + (snapshot.volumeDeleted() ? " (deleted)" : "");
+  }
+
+  @Override
+  public String details(Snapshot snapshot) {
+    return new Details()
+        .add("Name", snapshot.name())
+        .add("Id", snapshot.id())
+        .add("Volume", volume(snapshot))
+        .add("Size", Sizes.text(snapshot.sizeBytes()))
+        .add("Created", snapshot.created())
+        .text();
+  }
+}

@@ -1,0 +1,68 @@
+package io.ashlar.cli.internal.view;
+
+import io.ashlar.cli.internal.Program;
+import io.ashlar.cli.internal.client.generated.Capacity;
+import io.ashlar.cli.internal.client.generated.Finding;
+import io.ashlar.cli.internal.client.generated.FindingVolume;
+import io.ashlar.cli.internal.client.generated.NodeCounts;
+import io.ashlar.cli.internal.client.generated.Status;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The cluster's health and findings as text. */
+public final class StatusView {
+  private static final int FINDINGS_SHOWN = 6;
+  private static final int VOLUMES_SHOWN = 4;
+
+  private StatusView() {}
+
+  public static String text(Status status, boolean allFindings) {
+    List<Finding> findings = status.findings();
+    int shown = allFindings ? findings.size() : FINDINGS_SHOWN;
+    String text =
+        overview(status)
+            + findings.stream().limit(shown).map(StatusView::finding).collect(Collectors.joining());
+    return findings.size() > shown
+        ? text + "\n%d more; -o wide shows all.\n".formatted(findings.size() - shown)
+        : text;
+  }
+
+  private static String overview(Status status) {
+    String states =
+        status.volumes().byState().entrySet().stream()
+            .map(it -> it.getValue() + " " + it.getKey())
+            .collect(Collectors.joining(", "));
+    NodeCounts nodes = status.nodes();
+    Capacity capacity = status.capacity();
+    return "%s  %s\n\n".formatted(Terminal.severity(status.health().text()), status.summary())
+        + new Details()
+            .add("Volumes", states.isEmpty() ? "none" : states)
+            .add("Nodes", nodes.reachable() + " of " + nodes.total() + " reachable")
+            .add(
+                "Capacity",
+                "%s free of %s, %s provisioned"
+                    .formatted(
+                        Sizes.text(capacity.freeBytes()),
+                        Sizes.text(capacity.totalBytes()),
+                        Sizes.text(capacity.provisionedBytes())))
+            .text();
+  }
+
+  private static String finding(Finding finding) {
+    String volumes =
+        finding.volumes().stream()
+            .limit(VOLUMES_SHOWN)
+            .map(FindingVolume::name)
+            .collect(Collectors.joining(", "));
+    long more = finding.volumeCount() - VOLUMES_SHOWN;
+    return Stream.of(
+            finding.message(),
+            more > 0 ? volumes + " and " + more + " more" : volumes,
+            finding.remedy(),
+            "$ " + finding.command().replaceFirst("^ashlar", Program.name()))
+        .filter(line -> !line.isEmpty())
+        .map(line -> "  " + Terminal.printable(line) + "\n")
+        .collect(Collectors.joining("", "\n" + Terminal.severity(finding.severity().text()), ""));
+  }
+}

@@ -1,0 +1,101 @@
+package io.ashlar.cli.internal.view;
+
+import io.ashlar.cli.internal.client.generated.Copy;
+import io.ashlar.cli.internal.client.generated.Volume;
+import io.ashlar.cli.internal.client.generated.VolumeShare;
+import java.util.List;
+import java.util.Map;
+
+/** Volumes as text. */
+public final class VolumeView implements View<Volume> {
+  @Override
+  public List<String> columns() {
+    return List.of("NAME", "ID", "SIZE", "STATE", "IN SYNC", "NODE", "CLAIM", "USED", "STORED");
+  }
+
+  @Override
+  public List<String> row(Volume volume) {
+    return List.of(
+        volume.name(),
+        volume.id(),
+        Sizes.text(volume.sizeBytes()),
+        volume.state().text(),
+        ReplicaCounts.of(volume).ratio(),
+        volume.node().orElse("-"),
+        Claims.nameOr(volume.claim(), "-"),
+        Sizes.text(volume.usedBytes()),
+        Sizes.text(volume.storedBytes()));
+  }
+
+  /** NAMESPACE/CLAIM if the volume has a claim, else its name. */
+  public static String displayName(Volume volume) {
+    return Claims.nameOr(volume.claim(), volume.name());
+  }
+
+  static String pods(Volume volume) {
+    return Tables.orDash(String.join(",", volume.pods().orElse(List.of())));
+  }
+
+  @Override
+  public String details(Volume volume) {
+    Details lines =
+        new Details()
+            .add("Name", volume.name())
+            .add("Id", volume.id())
+            .add("Size", Sizes.text(volume.sizeBytes()));
+    addUsage(volume, lines);
+    lines.add("State", volume.state() + " (" + volume.message() + ")");
+    volume.faults().forEach(fault -> lines.add("Fault", fault.kind() + ": " + fault.detail()));
+    lines.add("Attached to", volume.node().orElse("no node"));
+    volume.share().ifPresent(share -> addShare(share, lines));
+    volume.rollbackTo().ifPresent(snapshot -> lines.add("Goes back to", snapshot));
+    addSettings(volume, lines);
+    String label = "Copies";
+    for (Copy replica : volume.copies()) {
+      lines.add(label, replica.node() + " " + state(replica));
+      label = "";
+    }
+    return lines.text();
+  }
+
+  private static void addUsage(Volume volume, Details lines) {
+    volume.claim().ifPresent(claim -> lines.add("Claim", Claims.name(claim)));
+    if (volume.pods().isPresent()) {
+      lines.add("Pods", pods(volume));
+    }
+    if (volume.usedBytes().isPresent()) {
+      lines.add("Used", Sizes.text(volume.usedBytes()));
+      lines.add("Stored", Sizes.text(volume.storedBytes()) + " per replica");
+      lines.add("In snapshots", Sizes.text(volume.snapshotBytes()));
+    }
+  }
+
+  private static void addShare(VolumeShare share, Details lines) {
+    lines.add("NFS server", share.serving() ? "running" : "not running");
+    lines.add("NFS clients", Tables.orDash(String.join(",", share.clients())));
+  }
+
+  private static void addSettings(Volume volume, Details lines) {
+    lines.add("File system", volume.fileSystem());
+    lines.add(
+        "Replicas",
+        "%d in total (parameter replicas=%d excludes the first)"
+            .formatted(ReplicaCounts.of(volume).desired(), volume.replicas()));
+    lines.add("Failure mode", volume.failureMode());
+    lines.add("Compression", volume.compression());
+    volume.encrypted().ifPresent(encrypted -> lines.add("Encrypted", encrypted));
+    volume
+        .settings()
+        .orElse(Map.of())
+        .forEach((key, value) -> lines.add("Setting", key + "=" + value));
+    volume.warnings().orElse(List.of()).forEach(warning -> lines.add("Warning", warning));
+  }
+
+  private static String state(Copy replica) {
+    return replica.state()
+        + (ReplicaCounts.isReachable(replica) ? "" : ", unreachable")
+        + replica.problem().map(problem -> ", " + problem).orElse("")
+        + (replica.leaving().orElse(false) ? ", leaving" : "")
+        + replica.resync().map(it -> ", " + Sizes.text(it.leftBytes()) + " left").orElse("");
+  }
+}
