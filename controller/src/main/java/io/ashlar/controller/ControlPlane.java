@@ -183,7 +183,8 @@ final class ControlPlane {
     Periodic periodic = parts.add(new Periodic(platform));
     periodic.every(TICK, "caches", metadata::reloadStaleCaches);
     periodic.every(TICK.multipliedBy(2), "feature-level", negotiation::step);
-    tasks.observe(periodic);
+    periodic.every(Duration.ofMinutes(1), "node-levels", () -> features.retainNodes(node -> cluster.nodes().find(node).isPresent()));
+ tasks.observe(periodic);
   }
 
   private Supplier<List<String>> startPresence() {
@@ -208,13 +209,16 @@ final class ControlPlane {
   }
 
   private LeaderRole leaderRole() {
-    VolumeReconciler reconciler =
-        new VolumeReconciler(
-            cluster, platform, config.times().repairDelay(), config.times().replaceGrace());
-    Fencer fencer = new Fencer(cluster, platform, metrics);
+    // Each term has new reconcilers: what they remember is outdated once another controller has led.
     LeaderRole role =
         new LeaderRole(
-            () -> new LeaderTerm(cluster, reconciler, fencer, tasks, metrics::showVolumes));
+            () ->
+                new LeaderTerm(
+                    cluster,
+                    new VolumeReconciler(cluster, platform, config.times().repairDelay(), config.times().replaceGrace()),
+                    new Fencer(cluster, platform, metrics),
+                    tasks,
+                    metrics::showVolumes));
     metrics.showLeadership(role::leads);
     cluster.nodes().onReturn(_ -> role.sweepSoon());
     return role;

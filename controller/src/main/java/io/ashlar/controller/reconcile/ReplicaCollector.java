@@ -1,5 +1,7 @@
 package io.ashlar.controller.reconcile;
 
+import io.ashlar.controller.internal.space.GoodReplicas;
+
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents.Replica;
 import io.ashlar.controller.state.Grave;
@@ -19,25 +21,28 @@ import org.slf4j.LoggerFactory;
 /**
  * Garbage-collects replicas that have a tombstone, and orphans: replicas that their volume's
  * record, read after the node listed them, does not name. A replica with neither record nor
- * tombstone is never deleted, because the metadata store may have lost the record. Runs on sweeper
+ * tombstone is never deleted, because the metadata store may have lost the record; the status reports it. Runs on sweeper
  * threads.
  */
 public final class ReplicaCollector {
   private static final Logger log = LoggerFactory.getLogger(ReplicaCollector.class);
 
   private final Cluster cluster;
-  private final Set<String> reportedUnknown = ConcurrentHashMap.newKeySet();
+  
 
   public ReplicaCollector(Cluster cluster) {
     this.cluster = cluster;
   }
 
-  /** Deletes the tombstoned replicas of reachable nodes. */
+  /** Deletes the tombstoned replicas of reachable nodes, and the tombstones of deleted nodes. */
   public void emptyGraves() {
     for (Versioned<Grave> grave : cluster.graves().cached().all()) {
       if (cluster.nodes().isReachable(grave.value().node())) {
         // Read again: the cache may predate a restore of the store.
         skippingUnreadable(() -> cluster.graves().get(grave.key()).ifPresent(this::empty));
+      } else if (cluster.nodes().find(grave.value().node()).isEmpty()) {
+        // Its node was deleted. If the disks return, they are collected or reported like any others.
+        cluster.graves().delete(grave);
       }
     }
   }
@@ -51,7 +56,8 @@ public final class ReplicaCollector {
                 it ->
                     !cluster.isSure(it)
                         || it.holds(grave.replica(), grave.incarnation())
-                        || cluster.cloneSources().isSource(it.id(), grave.node()))
+                        || cluster.cloneSources().isSource(it.id(), grave.node())
+ || (it.exists() && !isSafeWithout(it, grave.node())))
             .isPresent();
     if (mayBeNeeded) {
       return;
@@ -78,9 +84,7 @@ public final class ReplicaCollector {
   private void collectIfOrphan(NodeId node, Replica replica) {
 
     Optional<VolumeRecord> record = record(replica.volume());
-    if (record.isEmpty()) {
-      reportUnknown(node, replica);
-    } else if (isOrphan(record.get(), node, replica)) {
+    if (record.isPresent() && isOrphan(record.get(), node, replica)) {
       delete(node, replica.volume(), replica.replica(), replica.incarnation());
     }
   }
@@ -98,31 +102,21 @@ public final class ReplicaCollector {
     boolean reconciled =
         replica.lineage() == record.membership().lineage()
             && replica.promisedEpoch() <= record.membership().epoch();
-    boolean completeCopyElsewhere =
-        record.membership().members().stream()
-            .anyMatch(member -> isCompleteElsewhere(member, node));
+    
     return !record.holds(replica.replica(), replica.incarnation())
         && cluster.isSure(record)
         && record.exists()
         && reconciled
-        && completeCopyElsewhere
+        && isSafeWithout(record, node)
         && !cluster.cloneSources().isSource(record.id(), node);
   }
 
-  private boolean isCompleteElsewhere(Member member, NodeId node) {
-    return !member.node().equals(node) && cluster.health().isIntact(member);
+  /** The replicas that replaced this one may have been lost while its node was away. */
+  private boolean isSafeWithout(VolumeRecord record, NodeId node) {
+    return GoodReplicas.anyConfirmed(cluster, record, member -> !member.node().equals(node));
   }
 
-  private void reportUnknown(NodeId node, Replica replica) {
-    Grave asGrave = new Grave(replica.volume(), replica.replica(), replica.incarnation(), node);
-    if (cluster.graves().get(asGrave.key()).isEmpty() && reportedUnknown.add(asGrave.key())) {
-      log.warn(
-          "replica of an unknown volume left alone node={} volume={} replica={}",
-          node,
-          replica.volume(),
-          Long.toHexString(replica.replica()));
-    }
-  }
+  
 
   private Optional<VolumeRecord> record(VolumeId volume) {
     return cluster.volume(volume).map(Versioned::value);

@@ -1,5 +1,8 @@
 package io.ashlar.controller.store;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+
 import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.store.ClusterStore.Collection;
@@ -27,6 +30,8 @@ public final class Records<T> {
   /** Lost races in a row before a caller is told to come again; each loss is another's progress. */
   private static final int RACES_MAX = 100;
 
+ private static final int RECENT_LENGTH_MAX = 16 << 10;
+
   /**
    * A record and the revision it was read at.
    *
@@ -41,6 +46,7 @@ public final class Records<T> {
   private final ClusterStore store;
   private final Collection collection;
   private final RecordCodec<T> codec;
+ private final Cache<String, RecordCodec.Decoded<T>> recent = CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(64).build();
   private final IntPredicate levelReached;
   private final CachedRecords<T> cached = new CachedRecords<>(this);
   private final Map<String, UnreadableRecord> unreadable = new ConcurrentSkipListMap<>();
@@ -125,7 +131,7 @@ public final class Records<T> {
 
   private Optional<Versioned<T>> decode(Entry entry, Predicate<UnreadableRecord> fatal) {
     try {
-      RecordCodec.Decoded<T> decoded = codec.decode(entry.value());
+      RecordCodec.Decoded<T> decoded = decode(entry.value());
       unreadable.remove(entry.key());
       return Optional.of(
           new Versioned<>(entry.key(), decoded.value(), entry.revision(), decoded.original()));
@@ -139,6 +145,19 @@ public final class Records<T> {
       }
       return Optional.empty();
     }
+  }
+
+  /** A change is decoded for its watch event, and again by each step that it triggers. */
+  private RecordCodec.Decoded<T> decode(String text) {
+    if (text.length() > RECENT_LENGTH_MAX) {
+      return codec.decode(text);
+    }
+    RecordCodec.Decoded<T> decoded = recent.getIfPresent(text);
+    if (decoded == null) {
+      decoded = codec.decode(text);
+      recent.put(text, decoded);
+    }
+    return decoded;
   }
 
   /** Empty if the key is taken. */

@@ -1,5 +1,7 @@
 package io.ashlar.controller.upgrade;
 
+import java.util.function.Predicate;
+
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.controller.state.FeatureRecord;
@@ -69,6 +71,11 @@ public final class FeatureGate {
           level());
     }
     nodes.put(node, new Support(instance, supported));
+  }
+
+  /** Forgets the nodes that no longer exist. */
+  public void retainNodes(Predicate<NodeId> exists) {
+    nodes.keySet().removeIf(exists.negate());
   }
 
   /** Empty if this process of the node has not registered with this controller. */

@@ -1,5 +1,8 @@
 package io.ashlar.controller.internal.attachment;
 
+import com.google.common.util.concurrent.Striped;
+import java.util.concurrent.locks.Lock;
+
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Reconciliation;
@@ -43,7 +46,7 @@ public final class AttachmentService {
   private final SharedAttachments shared;
 
   /** Makes checking a node's attach limit and attaching atomic within this controller. */
-  private final Map<NodeId, ReentrantLock> nodeLocks = new ConcurrentHashMap<>();
+  private final Striped<Lock> nodeLocks = Striped.lazyWeakLock(1024);
 
   /** The cause of an IN_PROGRESS refusal that waits for a fence. */
   public static final class FencePending extends Exception {
@@ -170,7 +173,7 @@ public final class AttachmentService {
 
   private Optional<VolumeRecord> attachDetached(
       Versioned<VolumeRecord> volume, NodeStatus node, AttachRequest request) {
-    ReentrantLock lock = nodeLocks.computeIfAbsent(node.id(), _ -> new ReentrantLock());
+    Lock lock = nodeLocks.get(node.id());
     lock.lock();
     try {
       requireBelowLimit(node);

@@ -29,12 +29,18 @@ import org.slf4j.LoggerFactory;
 public final class DetachedRepair {
   private static final Logger log = LoggerFactory.getLogger(DetachedRepair.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+ private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
   private final Cluster cluster;
   private final Clock clock;
   private final Duration delay;
 
   private final Map<VolumeId, Long> detachedSinceNanos = new ConcurrentHashMap<>();
+
+  /** The coordinator that each volume's node was last asked to close. */
+  private final Map<VolumeId, Closing> closing = new ConcurrentHashMap<>();
+
+  private record Closing(CoordinatorRef coordinator, long sinceNanos) {}
 
   /**
    * @deprecated the scanner is not used
@@ -55,8 +61,8 @@ public final class DetachedRepair {
   public boolean wanted(VolumeRecord record) {
     boolean detached = record.exists() && record.membership().attachment().isEmpty();
     if (!detached || record.operations().fencing().isPresent()) {
-      detachedSinceNanos.remove(record.id());
-      return false;
+      forget(record.id());
+ return false;
     }
     detachedSinceNanos.putIfAbsent(record.id(), clock.nanos());
     return needsCoordinator(record) || record.membership().coordinator().isPresent();
@@ -65,6 +71,7 @@ public final class DetachedRepair {
   /** The volume is being deleted. */
   public void forget(VolumeId volume) {
     detachedSinceNanos.remove(volume);
+ closing.remove(volume);
   }
 
   private boolean needsCoordinator(VolumeRecord record) {
@@ -90,7 +97,7 @@ public final class DetachedRepair {
       return Step.after(left, "detached a moment ago");
     }
     try {
-      if (!needsCoordinator(record)) {
+      if (!needsCoordinator(record) && !hasVanishedCoordinator(record)) {
         close(record);
         return Step.after(POLL_INTERVAL, "closing the coordinator that is not needed any more");
       }
@@ -98,6 +105,26 @@ public final class DetachedRepair {
     } catch (AgentException failed) {
       return Step.after(POLL_INTERVAL, "%s", failed.getMessage());
     }
+  }
+
+  /**
+   * A coordinator that ended with its daemon stays in the record, and cannot be closed. A new one
+   * replaces it, unless that would evict a replica.
+   */
+  private boolean hasVanishedCoordinator(VolumeRecord record) {
+    Optional<CoordinatorRef> recorded = record.membership().coordinator();
+    if (recorded.isEmpty()) {
+      return false;
+    }
+    Closing asked =
+        closing.compute(record.id(), (_, old) -> old != null && old.coordinator.equals(recorded.get()) ? old : new Closing(recorded.get(), clock.nanos()));
+    boolean vanished =
+        clock.nanos() - asked.sinceNanos > CLOSE_TIMEOUT.toNanos()
+            && record.membership().members().stream().filter(Member::inSync).allMatch(cluster.health()::isIntact);
+    if (vanished) {
+      closing.remove(record.id());
+    }
+    return vanished;
   }
 
   private Step open(VolumeRecord record) throws AgentException {

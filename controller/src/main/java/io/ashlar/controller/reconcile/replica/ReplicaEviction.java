@@ -118,7 +118,7 @@ public final class ReplicaEviction {
             .find(member.node())
             .flatMap(PlacementRules.of(record.spec())::violation)
             .isPresent();
-    return (member.inSync() ? 8 : 0)
+    return (member.inSync() && !cluster.health().isDefective(member) ? 8 : 0)
         + (cluster.nodes().isReachable(member.node()) && !cluster.nodes().isCordoned(member.node())
             ? 4
             : 0)

@@ -98,9 +98,7 @@ public final class ReplicaReplacement {
     return record.membership().members().stream()
         .anyMatch(
             member ->
-                member.inSync()
-                    && member.replica() != lost.replica()
-                    && cluster.nodes().isHeard(member.node()));
+                member.replica() != lost.replica() && cluster.health().isIntact(member));
   }
 
   private static boolean blocksWrites(VolumeRecord record) {
@@ -146,7 +144,9 @@ public final class ReplicaReplacement {
 
   public Step step(Versioned<VolumeRecord> volume, Member lost) {
     VolumeRecord record = volume.value();
-    if (ReplicaAddition.plan(cluster, record, Set.of()).chosen().isEmpty()) {
+    // A replica that was leaving can take the place of the lost one, and needs no other node.
+    boolean hasSuccessor = record.membership().members().stream().anyMatch(it -> it.leaving() && mayStay(it));
+    if (!hasSuccessor && ReplicaAddition.plan(cluster, record, Set.of()).chosen().isEmpty()) {
       return Step.DONE;
     }
     if (hasBeenInSync(lost)) {

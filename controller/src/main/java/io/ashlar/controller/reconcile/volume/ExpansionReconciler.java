@@ -1,5 +1,7 @@
 package io.ashlar.controller.reconcile.volume;
 
+import java.util.Set;
+
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
@@ -60,7 +62,10 @@ public final class ExpansionReconciler {
         return Step.after(RETRY, "%s", failure.get().getMessage());
       }
     }
-    cluster.volumes().swap(volume, record.expandingStill(left));
+    // Every write triggers another step, so an unchanged record would be rewritten without a pause.
+    if (left.isEmpty() || !Set.copyOf(left).equals(Set.copyOf(noted))) {
+      cluster.volumes().swap(volume, record.expandingStill(left));
+    }
     return left.isEmpty() ? Step.AGAIN : Step.after(RETRY, "%s", problem);
   }
 

@@ -17,7 +17,7 @@ public interface Cron {
 
   static Cron parse(String text, String zone) {
     require(
-        ZoneId.getAvailableZoneIds().contains(zone),
+        zone.equals("UTC") || ZoneId.getAvailableZoneIds().contains(zone),
         "unknown time zone '%s'. Example: Europe/Berlin",
         zone);
     String lower = text.strip().toLowerCase(Locale.ROOT);
