@@ -183,8 +183,11 @@ final class ControlPlane {
     Periodic periodic = parts.add(new Periodic(platform));
     periodic.every(TICK, "caches", metadata::reloadStaleCaches);
     periodic.every(TICK.multipliedBy(2), "feature-level", negotiation::step);
-    periodic.every(Duration.ofMinutes(1), "node-levels", () -> features.retainNodes(node -> cluster.nodes().find(node).isPresent()));
- tasks.observe(periodic);
+    periodic.every(
+        Duration.ofMinutes(1),
+        "node-levels",
+        () -> features.retainNodes(node -> cluster.nodes().find(node).isPresent()));
+    tasks.observe(periodic);
   }
 
   private Supplier<List<String>> startPresence() {
@@ -209,13 +212,18 @@ final class ControlPlane {
   }
 
   private LeaderRole leaderRole() {
-    // Each term has new reconcilers: what they remember is outdated once another controller has led.
+    // Each term has new reconcilers: what they remember is outdated once another controller has
+    // led.
     LeaderRole role =
         new LeaderRole(
             () ->
                 new LeaderTerm(
                     cluster,
-                    new VolumeReconciler(cluster, platform, config.times().repairDelay(), config.times().replaceGrace()),
+                    new VolumeReconciler(
+                        cluster,
+                        platform,
+                        config.times().repairDelay(),
+                        config.times().replaceGrace()),
                     new Fencer(cluster, platform, metrics),
                     tasks,
                     metrics::showVolumes));

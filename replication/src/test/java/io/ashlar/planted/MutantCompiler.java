@@ -15,7 +15,7 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * Compiles changed sources and loads them over a fresh copy of the project's classes. The compiler,
+ * Compiles changed sources and loads them over a fresh copy of the module's classes. The compiler,
  * the JDK and the libraries are shared between mutants, so they are loaded and JIT-compiled once.
  */
 final class MutantCompiler implements Closeable {
@@ -62,7 +62,8 @@ final class MutantCompiler implements Closeable {
     @Override
     protected synchronized Class<?> loadClass(String name, boolean resolve)
         throws ClassNotFoundException {
-      if (!name.startsWith("io.ashlar.")) {
+      if (!name.startsWith("io.ashlar.")
+          || findResource(name.replace('.', '/') + ".class") == null) {
         return super.loadClass(name, resolve);
       }
       Class<?> loaded = findLoadedClass(name);

@@ -17,9 +17,14 @@ import org.junit.jupiter.api.TestFactory;
 final class PlantedBugsTest {
   @TestFactory
   Stream<DynamicTest> everyBugAppliesAndNamesAnExistingTest() throws IOException {
+    return applyAll(Path.of("../sanity-tests/planted"));
+  }
+
+  /** To the module in the working directory. */
+  static Stream<DynamicTest> applyAll(Path directory) throws IOException {
     SourceTree sources = new SourceTree(Path.of("src/main/java"));
     SourceTree tests = new SourceTree(Path.of("src/test/java"));
-    Map<String, Path> files = PlantedBug.files(Path.of("../sanity-tests/planted"));
+    Map<String, Path> files = PlantedBug.files(directory);
     assertThat(files).isNotEmpty();
     return DynamicTest.stream(
         files.values().stream(),
@@ -28,7 +33,7 @@ final class PlantedBugsTest {
           try {
             PlantedBug bug = PlantedBug.parse(Files.readString(file));
             assertThat(bug.applyTo(sources)).isNotEmpty();
-            bug.detector().resolve(tests, getClass().getClassLoader());
+            bug.detector().resolve(tests, PlantedBugsTest.class.getClassLoader());
           } catch (IllegalArgumentException | ReflectiveOperationException e) {
             throw new AssertionError("Update " + file + " to match the source: " + e, e);
           }

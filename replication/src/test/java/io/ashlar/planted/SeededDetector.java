@@ -17,7 +17,8 @@ record SeededDetector(Workload workload, long seed) implements Detector {
     STORE("StoreMain", "one", 10),
     POOLS("StoreMain", "onePool", 4),
     SNAPSHOTS("StoreMain", "oneWithSnapshots", 10),
-    CIPHER("CipherRun", "run", 10);
+    CIPHER("CipherRun", "run", 10),
+    CLUSTER("ClusterSimMain", "runSeed", 5);
 
     private final String className;
     private final String method;

@@ -1,34 +1,30 @@
 package io.ashlar.controller.reconcile;
 
 import io.ashlar.controller.internal.space.GoodReplicas;
-
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents.Replica;
 import io.ashlar.controller.state.Grave;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.UnreadableRecordException;
-import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Garbage-collects replicas that have a tombstone, and orphans: replicas that their volume's
  * record, read after the node listed them, does not name. A replica with neither record nor
- * tombstone is never deleted, because the metadata store may have lost the record; the status reports it. Runs on sweeper
- * threads.
+ * tombstone is never deleted, because the metadata store may have lost the record; the status
+ * reports it. Runs on sweeper threads.
  */
 public final class ReplicaCollector {
   private static final Logger log = LoggerFactory.getLogger(ReplicaCollector.class);
 
   private final Cluster cluster;
-  
 
   public ReplicaCollector(Cluster cluster) {
     this.cluster = cluster;
@@ -41,7 +37,8 @@ public final class ReplicaCollector {
         // Read again: the cache may predate a restore of the store.
         skippingUnreadable(() -> cluster.graves().get(grave.key()).ifPresent(this::empty));
       } else if (cluster.nodes().find(grave.value().node()).isEmpty()) {
-        // Its node was deleted. If the disks return, they are collected or reported like any others.
+        // Its node was deleted. If the disks return, they are collected or reported like any
+        // others.
         cluster.graves().delete(grave);
       }
     }
@@ -57,7 +54,7 @@ public final class ReplicaCollector {
                     !cluster.isSure(it)
                         || it.holds(grave.replica(), grave.incarnation())
                         || cluster.cloneSources().isSource(it.id(), grave.node())
- || (it.exists() && !isSafeWithout(it, grave.node())))
+                        || (it.exists() && !isSafeWithout(it, grave.node())))
             .isPresent();
     if (mayBeNeeded) {
       return;
@@ -102,7 +99,7 @@ public final class ReplicaCollector {
     boolean reconciled =
         replica.lineage() == record.membership().lineage()
             && replica.promisedEpoch() <= record.membership().epoch();
-    
+
     return !record.holds(replica.replica(), replica.incarnation())
         && cluster.isSure(record)
         && record.exists()
@@ -115,8 +112,6 @@ public final class ReplicaCollector {
   private boolean isSafeWithout(VolumeRecord record, NodeId node) {
     return GoodReplicas.anyConfirmed(cluster, record, member -> !member.node().equals(node));
   }
-
-  
 
   private Optional<VolumeRecord> record(VolumeId volume) {
     return cluster.volume(volume).map(Versioned::value);

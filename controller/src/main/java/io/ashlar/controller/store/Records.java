@@ -2,7 +2,6 @@ package io.ashlar.controller.store;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-
 import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.store.ClusterStore.Collection;
@@ -30,7 +29,7 @@ public final class Records<T> {
   /** Lost races in a row before a caller is told to come again; each loss is another's progress. */
   private static final int RACES_MAX = 100;
 
- private static final int RECENT_LENGTH_MAX = 16 << 10;
+  private static final int RECENT_LENGTH_MAX = 16 << 10;
 
   /**
    * A record and the revision it was read at.
@@ -46,7 +45,8 @@ public final class Records<T> {
   private final ClusterStore store;
   private final Collection collection;
   private final RecordCodec<T> codec;
- private final Cache<String, RecordCodec.Decoded<T>> recent = CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(64).build();
+  private final Cache<String, RecordCodec.Decoded<T>> recent =
+      CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(64).build();
   private final IntPredicate levelReached;
   private final CachedRecords<T> cached = new CachedRecords<>(this);
   private final Map<String, UnreadableRecord> unreadable = new ConcurrentSkipListMap<>();

@@ -1,7 +1,5 @@
 package io.ashlar.controller.upgrade;
 
-import java.util.function.Predicate;
-
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.controller.state.FeatureRecord;
@@ -16,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

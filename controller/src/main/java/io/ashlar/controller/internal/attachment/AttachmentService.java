@@ -1,8 +1,6 @@
 package io.ashlar.controller.internal.attachment;
 
 import com.google.common.util.concurrent.Striped;
-import java.util.concurrent.locks.Lock;
-
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Reconciliation;
@@ -23,10 +21,8 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.Lock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

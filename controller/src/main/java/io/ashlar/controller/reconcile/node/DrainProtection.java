@@ -73,7 +73,9 @@ public final class DrainProtection {
     Set<NodeId> guarded = guards.nodes();
     Set<NodeId> nodes = new TreeSet<>(guarded);
     cluster.nodes().all().forEach(node -> nodes.add(node.id()));
-    reported.keySet().removeIf(node -> !cluster.nodes().isCordoned(node) || !guarded.contains(node));
+    reported
+        .keySet()
+        .removeIf(node -> !cluster.nodes().isCordoned(node) || !guarded.contains(node));
     hosted.keySet().removeIf(node -> !cluster.nodes().isCordoned(node) || !guarded.contains(node));
     boolean drainWaits = guarded.stream().anyMatch(cluster.nodes()::isCordoned);
     for (NodeId node : nodes) {

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class DetachedRepair {
   private static final Logger log = LoggerFactory.getLogger(DetachedRepair.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
- private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
   private final Cluster cluster;
   private final Clock clock;
@@ -62,7 +62,7 @@ public final class DetachedRepair {
     boolean detached = record.exists() && record.membership().attachment().isEmpty();
     if (!detached || record.operations().fencing().isPresent()) {
       forget(record.id());
- return false;
+      return false;
     }
     detachedSinceNanos.putIfAbsent(record.id(), clock.nanos());
     return needsCoordinator(record) || record.membership().coordinator().isPresent();
@@ -71,7 +71,7 @@ public final class DetachedRepair {
   /** The volume is being deleted. */
   public void forget(VolumeId volume) {
     detachedSinceNanos.remove(volume);
- closing.remove(volume);
+    closing.remove(volume);
   }
 
   private boolean needsCoordinator(VolumeRecord record) {
@@ -117,10 +117,17 @@ public final class DetachedRepair {
       return false;
     }
     Closing asked =
-        closing.compute(record.id(), (_, old) -> old != null && old.coordinator.equals(recorded.get()) ? old : new Closing(recorded.get(), clock.nanos()));
+        closing.compute(
+            record.id(),
+            (_, old) ->
+                old != null && old.coordinator.equals(recorded.get())
+                    ? old
+                    : new Closing(recorded.get(), clock.nanos()));
     boolean vanished =
         clock.nanos() - asked.sinceNanos > CLOSE_TIMEOUT.toNanos()
-            && record.membership().members().stream().filter(Member::inSync).allMatch(cluster.health()::isIntact);
+            && record.membership().members().stream()
+                .filter(Member::inSync)
+                .allMatch(cluster.health()::isIntact);
     if (vanished) {
       closing.remove(record.id());
     }

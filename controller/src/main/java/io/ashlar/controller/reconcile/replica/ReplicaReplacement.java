@@ -97,8 +97,7 @@ public final class ReplicaReplacement {
   private boolean hasSource(VolumeRecord record, Member lost) {
     return record.membership().members().stream()
         .anyMatch(
-            member ->
-                member.replica() != lost.replica() && cluster.health().isIntact(member));
+            member -> member.replica() != lost.replica() && cluster.health().isIntact(member));
   }
 
   private static boolean blocksWrites(VolumeRecord record) {
@@ -145,7 +144,8 @@ public final class ReplicaReplacement {
   public Step step(Versioned<VolumeRecord> volume, Member lost) {
     VolumeRecord record = volume.value();
     // A replica that was leaving can take the place of the lost one, and needs no other node.
-    boolean hasSuccessor = record.membership().members().stream().anyMatch(it -> it.leaving() && mayStay(it));
+    boolean hasSuccessor =
+        record.membership().members().stream().anyMatch(it -> it.leaving() && mayStay(it));
     if (!hasSuccessor && ReplicaAddition.plan(cluster, record, Set.of()).chosen().isEmpty()) {
       return Step.DONE;
     }

@@ -1,7 +1,5 @@
 package io.ashlar.controller.reconcile.volume;
 
-import java.util.Set;
-
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
@@ -15,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Propagates a changed size or spec to the replicas and then to the attached node, so the device

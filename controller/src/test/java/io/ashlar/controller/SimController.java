@@ -1,0 +1,95 @@
+package io.ashlar.controller;
+
+import io.ashlar.control.HostPort;
+import io.ashlar.controller.internal.ports.Platform;
+import io.ashlar.controller.internal.volume.ClaimSource;
+import io.ashlar.controller.nodes.NodeAgents;
+import io.ashlar.controller.nodes.NodesService;
+import io.ashlar.controller.nodes.Trust;
+import io.ashlar.controller.nodes.VolumesService;
+import io.ashlar.controller.orchestrator.Orchestrator;
+import io.ashlar.controller.placement.SpacePolicy;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.sim.SimClient;
+import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.controller.store.LeaderElection;
+import io.ashlar.csi.server.CsiEndpoint;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The production {@link ControlPlane} with its default settings, on the simulator's ports. */
+public final class SimController {
+  private final ControlPlane plane;
+  private final Parts parts = new Parts();
+  private final SimClient client;
+
+  public SimController(
+      String name,
+      Platform platform,
+      ClusterStore store,
+      LeaderElection election,
+      Orchestrator orchestrator,
+      NodeAgents agents) {
+    Backend backend = new SimBackend(store, election, Optional.of(orchestrator));
+    plane =
+        new ControlPlane(
+            config(name),
+            backend,
+            platform,
+            _ -> new ControlPlane.NodeLinks(agents, _ -> Optional.empty()),
+            parts);
+    client = new SimClient(plane.services, plane.backups, plane.status);
+  }
+
+  /** A request that would wait fails at once instead, and the model repeats it. */
+  private static ControllerConfig config(String name) {
+    return new ControllerConfig(
+        CsiEndpoint.parse("unix:///unused.sock"),
+        HostPort.parse(name + ":1"),
+        HostPort.parse(name + ":2"),
+        new ControllerConfig.BackendConfig.Kubernetes("ashlar", name, Optional.empty(), ""),
+        new ControllerConfig.Times(
+            Duration.ofSeconds(5),
+            Duration.ofSeconds(5),
+            Duration.ofSeconds(10),
+            Duration.ofMinutes(10),
+            Duration.ofNanos(1)),
+        SpacePolicy.DEFAULT,
+        new ControllerConfig.ApiConfig(Path.of("unused.sock"), Optional.empty()),
+        Optional.empty());
+  }
+
+  private record SimBackend(
+      ClusterStore store, LeaderElection election, Optional<Orchestrator> orchestrator)
+      implements Backend {
+    @Override
+    public ClaimSource claims() {
+      return ClaimSource.NONE;
+    }
+
+    @Override
+    public Optional<Trust> trust() {
+      return Optional.empty();
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  public Cluster cluster() {
+    return plane.cluster;
+  }
+
+  public NodesService nodes() {
+    return plane.nodesService;
+  }
+
+  public VolumesService volumes() {
+    return plane.volumesService;
+  }
+
+  public SimClient client() {
+    return client;
+  }
+}

@@ -1,0 +1,111 @@
+package io.ashlar.controller.sim;
+
+import io.ashlar.controller.SimController;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.Member;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Once faults have ended, each volume is repaired, or it cannot be and a finding says so. */
+final class ConvergenceChecks {
+  /** Space beyond the controller's margin, so that the check does not repeat its arithmetic. */
+  private static final double AMPLE_FREE_SHARE = 0.12;
+
+  private static final Set<String> CANNOT_REPAIR = Set.of("DataLost", "RecordUnverified");
+  private static final Set<String> CANNOT_PLACE =
+      Set.of("RebuildNeedsSpace", "RebuildNeedsNode", "ResyncNeedsSpace", "DataLost");
+
+  private static final Set<String> NO_NODE = Set.of("ReplicasMissing", "VolumeBlocked", "DataLost");
+
+  private final World world;
+
+  ConvergenceChecks(World world) {
+    this.world = world;
+  }
+
+  void check(SimController controller) {
+    Map<String, Set<String>> findings = controller.client().findingsByVolume();
+    for (ModelClaim claim : world.claims) {
+      Violation.require(claim.volume != null, "claim %s is not provisioned", claim.name);
+      Optional<VolumeRecord> record = world.record(claim.name);
+      Violation.require(
+          record.isPresent() && !claim.deleted,
+          "claim %s has no record, or is not deleted",
+          claim.name);
+      check(
+          record.get(),
+          claim,
+          controller.cluster().isSure(record.get()),
+          findings.getOrDefault(claim.volume.id.value(), Set.of()));
+    }
+  }
+
+  private void check(
+      VolumeRecord record, ModelClaim claim, boolean verified, Set<String> findings) {
+    Truth truth = claim.volume;
+    List<Member> members = record.membership().members();
+    List<ModelReplica> good =
+        truth
+            .good()
+            .filter(
+                it ->
+                    members.stream()
+                        .anyMatch(
+                            member -> member.inSync() && member.incarnation() == it.incarnation))
+            .toList();
+    Supplier<String> state =
+        () ->
+            "%s; findings %s; nodes %s; %s; %s"
+                .formatted(
+                    truth,
+                    findings,
+                    world.nodes.values(),
+                    record.membership(),
+                    record.operations());
+    if (good.isEmpty() || !verified) {
+      require(
+          !Collections.disjoint(findings, CANNOT_REPAIR), "no finding explains the loss", state);
+    } else if (good.size() < record.spec().copies()) {
+      require(
+          world.nodes.values().stream().noneMatch(node -> couldTake(node, good)),
+          "a replica is not rebuilt",
+          state);
+      require(
+          !Collections.disjoint(
+              findings, good.size() == world.nodes.size() ? NO_NODE : CANNOT_PLACE),
+          "no finding explains the missing replica",
+          state);
+    } else {
+      require(
+          members.size() == record.spec().copies() && truth.replicas.size() == members.size(),
+          "a surplus replica stays",
+          state);
+      require(record.operations().none(), "an operation does not end", state);
+      require(
+          good.stream().map(it -> it.corrupt).distinct().count() == 1,
+          "corruption is not repaired",
+          state);
+      require(
+          claim.wantsPod == record.membership().coordinator().isPresent(),
+          "the coordinator does not match the pod",
+          state);
+    }
+  }
+
+  private boolean couldTake(ModelNode node, List<ModelReplica> good) {
+    long bytes = good.stream().mapToLong(ModelReplica::bytes).max().orElseThrow();
+    return good.stream().noneMatch(it -> it.node == node)
+        && world.kubernetes.isSchedulable(node)
+        && node.usedBytes() + bytes < (1 - AMPLE_FREE_SHARE) * node.capacityBytes;
+  }
+
+  private static void require(boolean holds, String problem, Supplier<String> state) {
+    if (!holds) {
+      throw new Violation("%s: %s", problem, state.get());
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package io.ashlar.controller.sim;
+
+import java.time.Duration;
+import java.util.List;
+
+/** Starts faults and maintenance. Each returns what ends it. */
+final class Faults {
+  private static final Runnable NOTHING = () -> {};
+
+  private final World world;
+  private final Timeline timeline;
+  private long corruptBlocks;
+
+  Faults(World world, Timeline timeline) {
+    this.world = world;
+    this.timeline = timeline;
+  }
+
+  Runnable start() {
+    List<ModelNode> up =
+        world.nodes.values().stream().filter(world.kubernetes::isSchedulable).toList();
+    if (up.isEmpty()) {
+      return NOTHING;
+    }
+    ModelNode node = world.pick(up);
+    return switch (world.random.nextInt(14)) {
+      case 0, 1 -> stop("node_outages", List.of(node));
+      case 2 -> stop("zone_outages", up.stream().filter(it -> it.zone.equals(node.zone)).toList());
+      case 3 -> wipe(node, false);
+      case 4 -> wipe(node, true);
+      case 5 -> replace(node, "nodes_lost");
+      case 6, 7 -> drain(node);
+      case 8 -> apiOutage();
+      case 9 -> flakyApi();
+      case 10 -> killControllers();
+      case 11 -> expireLease();
+      case 12 -> corrupt(node);
+      default -> loseShards(node);
+    };
+  }
+
+  private Runnable stop(String what, List<ModelNode> nodes) {
+    timeline.note(what, nodes);
+    nodes.forEach(ModelNode::stop);
+    return () -> nodes.forEach(ModelNode::start);
+  }
+
+  /** The node returns under its name, with blank disks and state. */
+  private Runnable wipe(ModelNode node, boolean atOnce) {
+    timeline.note("blank_nodes", node);
+    node.stop();
+    node.wipe();
+    if (atOnce) {
+      node.start();
+    }
+    return atOnce ? NOTHING : node::start;
+  }
+
+  /** The node pool deletes the machine, and later adds one with another name. */
+  private Runnable replace(ModelNode node, String what) {
+    timeline.note(what, node);
+    world.deleteNode(node);
+    return () -> world.addNode(node.zone, node.capacityBytes);
+  }
+
+  /** As kubectl drain, followed by a reboot or a replacement if the guard lets it finish. */
+  private Runnable drain(ModelNode node) {
+    timeline.note("drains", node);
+    world.kubernetes.cordoned.add(node.id);
+    world.claims.stream()
+        .filter(claim -> claim.podNode == node)
+        .forEach(claim -> claim.podNode = null);
+    boolean drained =
+        timeline.runUntil(
+            Duration.ofMinutes(world.random.nextInt(1, 60)),
+            () -> !world.kubernetes.guards.contains(node.id));
+    if (drained && world.random.nextBoolean()) {
+      return replace(node, "nodes_replaced");
+    }
+    Runnable boot = drained ? stop("reboots", List.of(node)) : NOTHING;
+    return () -> {
+      boot.run();
+      world.kubernetes.cordoned.remove(node.id);
+    };
+  }
+
+  private Runnable apiOutage() {
+    timeline.note("api_outages", "");
+    world.store.down = true;
+    return () -> world.store.down = false;
+  }
+
+  private Runnable flakyApi() {
+    timeline.note("flaky_api", "");
+    world.store.failureRate = 0.1;
+    return () -> world.store.failureRate = 0;
+  }
+
+  private Runnable killControllers() {
+    timeline.note("controller_crashes", "");
+    if (world.random.nextInt(3) == 0) {
+      world.controllers.killAll();
+    } else {
+      world.controllers.kill(world.random.nextInt(2));
+    }
+    return world.controllers::startAll;
+  }
+
+  private Runnable expireLease() {
+    timeline.note("leader_changes", "");
+    world.controllers.expireLease();
+    return NOTHING;
+  }
+
+  /** A scrub finds a block of each replica corrupt. */
+  private Runnable corrupt(ModelNode node) {
+    timeline.note("corruption", node);
+    for (ModelReplica replica : node.replicas.values()) {
+      if (replica.corrupt.size() < 8) {
+        replica.corrupt.add(++corruptBlocks);
+        node.changed(replica);
+      }
+    }
+    return NOTHING;
+  }
+
+  /** One of its disks fails for good. */
+  private Runnable loseShards(ModelNode node) {
+    timeline.note("failed_disks", node);
+    for (ModelReplica replica : node.replicas.values()) {
+      if (world.random.nextBoolean()) {
+        replica.shardMissing = true;
+        replica.writes = -1;
+        replica.storedBytes /= 2;
+        node.changed(replica);
+      }
+    }
+    return NOTHING;
+  }
+}

@@ -1,0 +1,245 @@
+package io.ashlar.controller.sim;
+
+import io.ashlar.control.v1.CatalogEntry;
+import io.ashlar.control.v1.ListBlocksReply;
+import io.ashlar.controller.internal.health.Inventory;
+import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.nodes.NodeAgents;
+import io.ashlar.controller.nodes.NodeAgents.Promise;
+import io.ashlar.controller.nodes.NodeAgents.Replica;
+import io.ashlar.controller.nodes.NodeAgents.Resync;
+import io.ashlar.controller.nodes.NodeAgents.Testimony;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.model.CloneSource;
+import io.ashlar.model.CoordinatorRef;
+import io.ashlar.model.Member;
+import io.ashlar.model.Membership;
+import io.ashlar.model.MembershipRecovery.Copy;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.View;
+import io.ashlar.model.VolumeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+
+/** The node agents' port, served by the model nodes. */
+final class ModelAgents implements NodeAgents {
+  private final World world;
+
+  ModelAgents(World world) {
+    this.world = world;
+  }
+
+  private ModelNode reach(NodeId id) throws AgentException {
+    world.mayInterleave();
+    ModelNode node = world.nodes.get(id);
+    if (node == null || !node.up) {
+      throw new AgentException(
+          AgentException.Kind.UNREACHABLE, id, "the call", "no response", null);
+    }
+    return node;
+  }
+
+  private static AgentException refused(NodeId node, String why) {
+    return new AgentException(AgentException.Kind.REFUSED, node, "the call", why, null);
+  }
+
+  @Override
+  public void createReplica(
+      Member member, VolumeId volume, long sizeBytes, View view, Optional<CloneSource> source)
+      throws AgentException {
+    ModelNode node = reach(member.node());
+    if (!node.replicas.containsKey(volume)) {
+      node.add(new ModelReplica(node, world.truth(volume), member, sizeBytes, view));
+      world.replicaIds.add(member.replica());
+      world.count("replicas_created");
+    } else if (node.find(volume, member).isEmpty()) {
+      throw refused(node.id, "another incarnation is here");
+    }
+  }
+
+  @Override
+  public void deleteReplica(NodeId id, VolumeId volume, long replica, long incarnation)
+      throws AgentException {
+    ModelNode node = reach(id);
+    ModelReplica found = node.replicas.get(volume);
+    if (found != null && found.incarnation == incarnation) {
+      SafetyChecks.beforeDeleting(found);
+      node.remove(found);
+    }
+  }
+
+  @Override
+  public List<Replica> listReplicas(NodeId node) throws AgentException {
+    return reach(node).replicas.values().stream()
+        .map(
+            it ->
+                new Replica(
+                    it.volume.id,
+                    it.replica,
+                    it.incarnation,
+                    it.promise.epoch(),
+                    it.promise.lineage(),
+                    false,
+                    it.isWhole()))
+        .toList();
+  }
+
+  @Override
+  public Inventory inventory(NodeId node, long changedSince) throws AgentException {
+    return reach(node).inventory(changedSince);
+  }
+
+  @Override
+  public List<Long> verifyBlocks(NodeId node, VolumeId volume, List<Long> blocks)
+      throws AgentException {
+    ModelReplica replica = reach(node).replicas.get(volume);
+    if (replica == null || !replica.isWhole()) {
+      throw refused(node, "no complete replica is here");
+    }
+    return blocks.stream().filter(replica.corrupt::contains).toList();
+  }
+
+  @Override
+  public boolean leaseExpired(Member member) throws AgentException {
+    ModelReplica replica =
+        reach(member.node()).replicas.values().stream()
+            .filter(it -> it.incarnation == member.incarnation())
+            .findFirst()
+            .orElse(null);
+    return replica != null
+        && world.nodes.values().stream()
+            .noneMatch(node -> node.coordinators.containsKey(replica.volume.id));
+  }
+
+  @Override
+  public Testimony testimony(NodeId id) throws AgentException {
+    ModelNode node = reach(id);
+    Map<VolumeId, List<Copy>> copies = new TreeMap<>();
+    node.replicas.forEach(
+        (volume, it) ->
+            copies.put(
+                volume,
+                List.of(
+                    new Copy(
+                        id,
+                        it.replica,
+                        it.incarnation,
+                        it.promise.epoch(),
+                        it.sizeBytes,
+                        it.storedBytes,
+                        it.isWhole(),
+                        it.promise,
+                        List.copyOf(it.snapshots.keySet())))));
+    Map<VolumeId, Membership> coordinators = new TreeMap<>();
+    node.coordinators.forEach(
+        (volume, it) -> it.membership().ifPresent(held -> coordinators.put(volume, held)));
+    return new Testimony(copies, coordinators);
+  }
+
+  @Override
+  public void putCatalog(NodeId id, List<CatalogEntry> entries) throws AgentException {
+    ModelNode node = reach(id);
+    entries.stream()
+        .filter(it -> node.replicas.containsKey(new VolumeId(it.getVolumeId())))
+        .forEach(it -> node.catalog.put(it.getVolumeId(), it));
+  }
+
+  @Override
+  public List<CatalogEntry> catalog(NodeId node) throws AgentException {
+    return List.copyOf(reach(node).catalog.values());
+  }
+
+  @Override
+  public Promise fence(Member member, VolumeId volume, View view) throws AgentException {
+    ModelReplica replica =
+        reach(member.node())
+            .find(volume, member)
+            .orElseThrow(() -> refused(member.node(), "the replica is not here"));
+    replica.promise(view);
+    world.count("fences");
+    return new Promise(
+        replica.promise.epoch() == view.epoch(), Duration.ZERO, replica.promise.epoch());
+  }
+
+  @Override
+  public void resize(NodeId id, VolumeId volume, long sizeBytes) throws AgentException {
+    ModelNode node = reach(id);
+    Optional.ofNullable(node.replicas.get(volume))
+        .ifPresent(it -> it.sizeBytes = Math.max(it.sizeBytes, sizeBytes));
+    Optional.ofNullable(node.coordinators.get(volume))
+        .ifPresent(ModelCoordinator::recordMayHaveChanged);
+  }
+
+  @Override
+  public void openCoordinator(NodeId id, VolumeId volume) throws AgentException {
+    ModelNode node = reach(id);
+    node.coordinators
+        .computeIfAbsent(
+            volume,
+            _ -> new ModelCoordinator(world, node, world.truth(volume), OptionalLong.empty()))
+        .recordMayHaveChanged();
+  }
+
+  @Override
+  public void closeCoordinator(NodeId node, VolumeId volume) throws AgentException {
+    Optional.ofNullable(reach(node).coordinators.get(volume))
+        .filter(it -> it.generation.isEmpty())
+        .ifPresent(it -> world.exclusively(it::close));
+  }
+
+  @Override
+  public boolean takeSnapshot(CoordinatorRef ref, VolumeId volume, int number)
+      throws AgentException {
+    ModelCoordinator coordinator = reach(ref.node()).coordinators.get(volume);
+    AtomicReference<Optional<Boolean>> taken = new AtomicReference<>(Optional.empty());
+    if (coordinator != null && coordinator.self.equals(ref)) {
+      try {
+        world.exclusively(() -> taken.set(coordinator.takeSnapshot(number)));
+      } catch (RefusedException | ClusterStore.StoreException failed) {
+        world.count("snapshots_interrupted");
+      }
+    }
+    return taken
+        .get()
+        .orElseThrow(
+            () ->
+                new AgentException(
+                    AgentException.Kind.FAILED,
+                    ref.node(),
+                    "the snapshot",
+                    "the coordinator does not serve",
+                    null));
+  }
+
+  @Override
+  public List<Resync> resyncs(NodeId node, VolumeId volume) throws AgentException {
+    return Stream.ofNullable(reach(node).coordinators.get(volume))
+        .flatMap(it -> it.progress().entrySet().stream())
+        .map(it -> new Resync(it.getKey(), it.getValue(), 0, 0, 0))
+        .toList();
+  }
+
+  @Override
+  public ListBlocksReply listBlocks(
+      NodeId node, VolumeId volume, int snapshot, int base, long fromBlock) throws AgentException {
+    throw refused(node, "model nodes hold no blocks");
+  }
+
+  @Override
+  public void holdAnswers(CoordinatorRef coordinator, VolumeId volume, long token, Duration longest)
+      throws AgentException {
+    throw refused(coordinator.node(), "group snapshots are not modelled");
+  }
+
+  @Override
+  public boolean releaseAnswers(CoordinatorRef coordinator, VolumeId volume, long token) {
+    return false;
+  }
+}

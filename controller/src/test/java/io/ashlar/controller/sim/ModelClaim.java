@@ -1,0 +1,131 @@
+package io.ashlar.controller.sim;
+
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.store.ClusterStore;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A claim and its pod, driven as the provisioner, attacher and kubelet do: by repeating requests.
+ */
+final class ModelClaim {
+  final String name;
+  long sizeBytes;
+
+  /** Copies besides the first. */
+  int replicas;
+
+  boolean wantsPod;
+  boolean deleted;
+
+  /** Null until it is provisioned. */
+  Truth volume;
+
+  ModelNode podNode;
+
+  /** The names of the snapshots that its user has taken and wants to keep. */
+  final Set<String> snapshots = new TreeSet<>();
+
+  private final World world;
+  private final String failureMode;
+  private ModelNode publishedOn;
+  private boolean changed;
+
+  ModelClaim(World world, String name, long sizeBytes, int replicas, String failureMode) {
+    this.world = world;
+    this.name = name;
+    this.sizeBytes = sizeBytes;
+    this.replicas = replicas;
+    this.failureMode = failureMode;
+  }
+
+  /** Its size or replica count has changed, or the record may have forgotten them. */
+  void changed() {
+    changed = true;
+  }
+
+  void step() {
+    try {
+      if (volume == null) {
+        provision();
+      } else {
+        stepPod();
+        if (deleted && publishedOn == null) {
+          delete();
+        } else if (changed) {
+          change();
+        }
+      }
+    } catch (RefusedException | ClusterStore.StoreException later) {
+      world.count("requests_repeated");
+    }
+  }
+
+  private void provision() {
+    try {
+      volume =
+          world.truth(
+              world.controllers.any().client().create(name, sizeBytes, replicas, failureMode));
+      volume.growthBytes = (long) (sizeBytes * world.random.nextDouble());
+      world.count("claims");
+    } catch (RefusedException refused) {
+      boolean permanent =
+          refused.kind() == RefusedException.Kind.EXHAUSTED
+              || refused.kind() == RefusedException.Kind.SIZE;
+      if (!permanent || world.record(name).isPresent()) {
+        throw refused;
+      }
+      world.claims.remove(this);
+    }
+  }
+
+  private void change() {
+    try {
+      world.controllers.any().client().change(volume.id, sizeBytes, replicas);
+    } catch (RefusedException refused) {
+      if (refused.kind() == RefusedException.Kind.IN_PROGRESS
+          || refused.kind() == RefusedException.Kind.UNREACHABLE) {
+        throw refused;
+      }
+    }
+    changed = false;
+  }
+
+  private void stepPod() {
+    if (!wantsPod || deleted) {
+      podNode = null;
+    } else if (podNode == null) {
+      List<ModelNode> schedulable =
+          world.nodes.values().stream().filter(world.kubernetes::isSchedulable).toList();
+      podNode = schedulable.isEmpty() ? null : world.pick(schedulable);
+    }
+    if (publishedOn != null && publishedOn != podNode) {
+      Optional.ofNullable(publishedOn.coordinators.get(volume.id))
+          .filter(it -> it.generation.isPresent())
+          .ifPresent(it -> world.exclusively(it::close));
+      world.controllers.any().client().unpublish(volume.id, publishedOn.id);
+      publishedOn = null;
+    }
+    if (podNode != null && podNode.up && !isStaged()) {
+      publishedOn = podNode;
+      long generation = world.controllers.any().client().publish(volume.id, podNode.id);
+      podNode.coordinators.put(
+          volume.id, new ModelCoordinator(world, podNode, volume, OptionalLong.of(generation)));
+    }
+  }
+
+  private boolean isStaged() {
+    ModelCoordinator coordinator = podNode.coordinators.get(volume.id);
+    return coordinator != null && coordinator.generation.isPresent();
+  }
+
+  /** Its user deletes the snapshots too, which would otherwise keep the replicas. */
+  private void delete() {
+    volume.wanted = false;
+    world.controllers.any().client().deleteWithSnapshots(volume.id);
+    world.claims.remove(this);
+  }
+}

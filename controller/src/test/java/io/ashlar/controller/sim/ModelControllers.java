@@ -1,0 +1,130 @@
+package io.ashlar.controller.sim;
+
+import io.ashlar.controller.SimController;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.controller.store.LeaderElection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** The controller processes and their election, in which a deposed leader may go on for a while. */
+final class ModelControllers {
+  private final World world;
+  private final List<Slot> slots = new ArrayList<>();
+  private Slot leader;
+
+  private static final class Slot {
+    final String name;
+    boolean wanted = true;
+    EventLoop.ProcessPlatform process;
+    SimController controller;
+    LeaderElection.Candidate candidate;
+
+    /**
+     * Rounds until it notices that it has lost its lease; 0 if it does not believe that it leads.
+     */
+    int leadsFor;
+
+    Slot(String name) {
+      this.name = name;
+    }
+  }
+
+  ModelControllers(World world, int count) {
+    this.world = world;
+    for (int number = 1; number <= count; number++) {
+      slots.add(new Slot("controller" + number));
+    }
+  }
+
+  List<SimController> running() {
+    return slots.stream().map(slot -> slot.controller).filter(Objects::nonNull).toList();
+  }
+
+  /** One that would serve a request without waiting for first heartbeats. */
+  SimController any() {
+    List<SimController> ready =
+        running().stream().filter(it -> it.cluster().nodes().haveSpoken()).toList();
+    if (ready.isEmpty()) {
+      throw new RefusedException(RefusedException.Kind.UNREACHABLE, "no controller responds");
+    }
+    return world.pick(ready);
+  }
+
+  Optional<SimController> leader() {
+    return Optional.ofNullable(leader).map(slot -> slot.controller);
+  }
+
+  /** Starts the controllers that should run, and elects one if none leads. */
+  void elect() {
+    slots.stream().filter(slot -> slot.wanted && slot.controller == null).forEach(this::start);
+    for (Slot slot : slots) {
+      if (slot != leader && slot.leadsFor > 0 && --slot.leadsFor == 0) {
+        slot.candidate.deposed();
+      }
+    }
+    if (world.store.down) {
+      expireLease();
+    }
+    List<Slot> candidates =
+        slots.stream().filter(slot -> slot.controller != null && slot.leadsFor == 0).toList();
+    if (leader == null && !world.store.down && !candidates.isEmpty()) {
+      leader = world.pick(candidates);
+      leader.leadsFor = 1;
+      leader.candidate.elected();
+      world.count("elections");
+    }
+  }
+
+  private void start(Slot slot) {
+    slot.process = world.loop.new ProcessPlatform();
+    LeaderElection election =
+        candidate -> {
+          slot.candidate = candidate;
+          return () -> {};
+        };
+    try {
+      slot.controller =
+          new SimController(
+              slot.name,
+              slot.process,
+              world.store.connect(slot.process),
+              election,
+              world.kubernetes.ports(),
+              new ModelAgents(world));
+    } catch (ClusterStore.StoreException failed) {
+      slot.process.alive = false;
+    }
+  }
+
+  void expireLease() {
+    if (leader != null) {
+      leader.leadsFor = 1 + world.random.nextInt(4);
+      leader = null;
+    }
+  }
+
+  /** Kills a process without any cleanup. */
+  void kill(int index) {
+    Slot slot = slots.get(index);
+    slot.wanted = false;
+    if (slot.controller != null) {
+      slot.process.alive = false;
+      slot.controller = null;
+      slot.candidate = null;
+      slot.leadsFor = 0;
+      leader = leader == slot ? null : leader;
+    }
+  }
+
+  void killAll() {
+    IntStream.range(0, slots.size()).forEach(this::kill);
+  }
+
+  void startAll() {
+    slots.forEach(slot -> slot.wanted = true);
+  }
+}

@@ -1,0 +1,344 @@
+package io.ashlar.controller.sim;
+
+import io.ashlar.control.MembershipMapping;
+import io.ashlar.control.v1.CompareAndSetReply;
+import io.ashlar.control.v1.CompareAndSetRequest;
+import io.ashlar.control.v1.VolumeView;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.model.CoordinatorRef;
+import io.ashlar.model.FailureMode;
+import io.ashlar.model.Member;
+import io.ashlar.model.Membership;
+import io.ashlar.model.MembershipRules;
+import io.ashlar.model.ReplicaState;
+import io.ashlar.model.Snapshot;
+import io.ashlar.model.Version;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * A coordinator as the controller sees it: it evicts, resyncs, repairs and takes snapshots by
+ * compare-and-sets that production code judges. Like the real one, it reloads its record only when
+ * it is told to, loses a race or finds a higher promise.
+ */
+final class ModelCoordinator {
+  /**
+   * Applications stop adding data at this share of a pool, so that any ENOSPC is the controller's.
+   */
+  static final double APPLICATION_LIMIT = 0.85;
+
+  final CoordinatorRef self;
+
+  /** Of its attachment; empty if it was opened for repair. */
+  final OptionalLong generation;
+
+  private final World world;
+  private final ModelNode node;
+  private final Truth volume;
+  private VolumeView view;
+  private Membership membership;
+  private boolean reload = true;
+  private boolean opened;
+  private boolean closing;
+  private boolean serving;
+  private long settled;
+
+  ModelCoordinator(World world, ModelNode node, Truth volume, OptionalLong generation) {
+    this.world = world;
+    this.node = node;
+    this.volume = volume;
+    this.generation = generation;
+    this.self = new CoordinatorRef(node.id, node.stateDirId, world.random.nextLong());
+  }
+
+  void recordMayHaveChanged() {
+    reload = true;
+  }
+
+  void close() {
+    closing = true;
+    step();
+  }
+
+  Optional<Membership> membership() {
+    return Optional.ofNullable(membership).filter(it -> it.names(self.instance()));
+  }
+
+  void step() {
+    serving = false;
+    try {
+      if (reload) {
+        load(world.getVolume(node, volume.id));
+      }
+      if (isReplaced() || (closing && !membership.names(self.instance()))) {
+        end();
+      } else if (closing) {
+        if (swap(membership.withCoordinator(Optional.empty()))) {
+          end();
+        }
+      } else if (opened || open()) {
+        serve();
+      }
+    } catch (RefusedException refused) {
+      Violation.require(
+          refused.kind() != RefusedException.Kind.WRONG_STATE
+              || refused.getMessage().matches(".*(no coordinator may|is attached to|registered).*"),
+          "the model broke the protocol: %s",
+          refused.getMessage());
+      reload = true;
+      if (refused.kind() != RefusedException.Kind.UNREACHABLE || closing) {
+        end();
+      }
+    } catch (ClusterStore.StoreException unknown) {
+      reload = true;
+      if (closing) {
+        end();
+      }
+    }
+  }
+
+  private void load(VolumeView next) {
+    view = next;
+    membership = MembershipMapping.membership(next.getMembership());
+    settled = Math.max(settled, membership.settled());
+    opened |= membership.names(self.instance());
+    reload = false;
+  }
+
+  private boolean isReplaced() {
+    boolean revoked =
+        generation.isPresent()
+            ? generation.getAsLong() != membership.generation()
+            : membership.attachment().isPresent();
+    return revoked || (opened && !membership.names(self.instance()));
+  }
+
+  private void end() {
+    node.coordinators.remove(volume.id, this);
+  }
+
+  private boolean open() {
+    return propose(membership.withCoordinator(Optional.of(self)).withEpoch(membership.epoch() + 1));
+  }
+
+  /** A change under a new epoch. */
+  private boolean swap(Membership next) {
+    return propose(next.withEpoch(membership.epoch() + 1).withSettled(settled));
+  }
+
+  private boolean propose(Membership next) {
+    CompareAndSetReply reply =
+        world.compareAndSet(
+            CompareAndSetRequest.newBuilder()
+                .setVolumeId(volume.id.value())
+                .setExpectedRevision(view.getRevision())
+                .setCaller(MembershipMapping.message(self))
+                .setMembership(MembershipMapping.message(next))
+                .build());
+    load(reply.getVolume());
+    return reply.getSwapped();
+  }
+
+  private Optional<ModelReplica> reach(Member member) {
+    return Optional.ofNullable(world.nodes.get(member.node()))
+        .filter(it -> it.up)
+        .flatMap(it -> it.find(volume.id, member));
+  }
+
+  private List<Member> inSync() {
+    return membership.members().stream().filter(Member::inSync).toList();
+  }
+
+  private List<ModelReplica> inSyncReplicas() {
+    return inSync().stream().flatMap(member -> reach(member).stream()).toList();
+  }
+
+  private void serve() {
+    if (inSyncReplicas().stream().anyMatch(it -> it.promise.epoch() > membership.epoch())) {
+      reload = true;
+      return;
+    }
+    List<Member> faulty =
+        inSync().stream()
+            .filter(it -> reach(it).filter(replica -> !replica.shardMissing).isEmpty())
+            .toList();
+    if (faulty.size() == inSync().size() || (!faulty.isEmpty() && !evict(faulty))) {
+      return;
+    }
+    seal();
+    List<Member> leaving = inSync().stream().filter(Member::leaving).toList();
+    if (!leaving.isEmpty() && canDropLeaving()) {
+      if (!evict(leaving)) {
+        return;
+      }
+      seal();
+    }
+    repairCorruption();
+    serving = true;
+    if (generation.isPresent() && inSync().size() >= copiesToWrite()) {
+      write();
+    }
+    resync();
+  }
+
+  private int copiesToWrite() {
+    FailureMode.Kind kind =
+        FailureMode.Kind.valueOf(view.getFailureMode().toUpperCase(Locale.ROOT));
+    return new FailureMode(kind, 0).copiesToWrite(view.getReplicas());
+  }
+
+  private boolean canDropLeaving() {
+    return membership.stayingCount() > view.getReplicas();
+  }
+
+  private boolean evict(List<Member> members) {
+    Membership next = membership;
+    for (Member member : members) {
+      next =
+          next.withMember(
+              member.replica(), it -> it.withState(ReplicaState.OUTDATED).withLastInSync(settled));
+    }
+    return swap(next);
+  }
+
+  private void seal() {
+    for (ModelReplica replica : inSyncReplicas()) {
+      replica.resyncing = false; // a join whose response was lost
+      Violation.require(
+          replica.promise.epoch() > membership.epoch() || !volume.wanted || volume.isGood(replica),
+          "a stale replica on %s is served: %s",
+          replica.node.id,
+          volume);
+      replica.promise(MembershipRules.view(membership));
+      if (replica.snapshots.keySet().retainAll(membership.snapshots())) {
+        replica.node.changed(replica);
+      }
+    }
+    settled = Math.max(settled, Version.of(membership.epoch(), 0));
+  }
+
+  /** Read repair; a block that no replica has intact stays corrupt. */
+  private void repairCorruption() {
+    List<ModelReplica> replicas = inSyncReplicas();
+    for (ModelReplica replica : replicas) {
+      if (replica.corrupt.removeIf(
+          block -> replicas.stream().anyMatch(it -> !it.corrupt.contains(block)))) {
+        replica.node.changed(replica);
+      }
+    }
+  }
+
+  private void write() {
+    List<ModelReplica> replicas = inSyncReplicas();
+    long bytes = Math.min(volume.growthBytes, node.capacityBytes / 10);
+    boolean fits =
+        replicas.stream()
+            .allMatch(
+                it -> it.node.usedBytes() + bytes <= APPLICATION_LIMIT * it.node.capacityBytes);
+    volume.growthBytes = fits ? volume.growthBytes - bytes : 0;
+    volume.writes++;
+    settled++;
+    for (ModelReplica replica : replicas) {
+      replica.writes = volume.writes;
+      if (fits && bytes > 0) {
+        long added = Math.min(bytes, replica.sizeBytes - replica.storedBytes);
+        replica.storedBytes += added;
+        if (!replica.snapshots.isEmpty()) { // the rest overwrites blocks, which a snapshot keeps
+          replica.snapshots.merge(replica.snapshots.lastEntry().getKey(), bytes - added, Long::sum);
+        }
+        replica.node.changed(replica);
+        world.activity++;
+      }
+    }
+  }
+
+  private void resync() {
+    for (Member member : membership.members()) {
+      Optional<ModelReplica> target = reach(member);
+      if (member.state() == ReplicaState.SYNCING && target.isEmpty()) {
+        propose(membership.withMember(member.replica(), it -> it.withState(ReplicaState.OUTDATED)));
+        return;
+      }
+      if (target.isPresent()
+          && !member.inSync()
+          && member.state() != ReplicaState.FAILED
+          && !(member.leaving() && canDropLeaving())) {
+        copyTo(member, target.get());
+        return;
+      }
+    }
+  }
+
+  private void copyTo(Member member, ModelReplica target) {
+    long attempt = world.random.nextLong() | 1;
+    if (member.state() != ReplicaState.SYNCING
+        && !propose(
+            membership.withMember(
+                member.replica(),
+                it -> it.withState(ReplicaState.SYNCING).withJoinAttempt(attempt)))) {
+      return;
+    }
+    ModelReplica source = inSyncReplicas().getFirst();
+    long bytes = Math.min(source.bytes() - target.bytes(), target.node.resyncBudgetBytes);
+    target.node.resyncBudgetBytes -= Math.max(0, bytes);
+    target.storedBytes = target.bytes() + bytes;
+    target.snapshots.clear();
+    target.resyncing = true;
+    target.writes = -1;
+    target.shardMissing = false;
+    target.promise(MembershipRules.view(membership));
+    target.node.changed(target);
+    world.activity++;
+    Violation.require(
+        bytes <= 0 || target.node.usedBytes() < 0.99 * target.node.capacityBytes,
+        "a copy fills the pool of %s: %s",
+        target.node,
+        volume);
+    if (target.bytes() == source.bytes()) {
+      target.storedBytes = source.storedBytes;
+      target.snapshots.putAll(source.snapshots);
+      target.writes = source.writes;
+      target.sizeBytes = source.sizeBytes;
+      target.corrupt.clear();
+      target.corrupt.addAll(source.corrupt);
+      if (swap(membership.withMember(member.replica(), it -> it.withState(ReplicaState.IN_SYNC)))) {
+        target.resyncing = false;
+        serve();
+      }
+    }
+  }
+
+  /** Whether the record names the snapshot now; empty if this coordinator does not serve. */
+  Optional<Boolean> takeSnapshot(int number) {
+    reload = true;
+    step();
+    if (!serving || inSyncReplicas().size() < inSync().size()) {
+      return Optional.empty();
+    }
+    if (membership.snapshots().stream().anyMatch(it -> it.number() >= number)) {
+      return Optional.of(membership.snapshot(number).isPresent());
+    }
+    long newest = membership.snapshots().stream().mapToLong(Snapshot::version).max().orElse(0);
+    Snapshot snapshot = new Snapshot(number, Math.max(settled, newest));
+    inSyncReplicas().forEach(replica -> replica.snapshots.put(snapshot, 0L));
+    reload = true; // in case the response is lost
+    return Optional.of(propose(membership.withSnapshot(snapshot)));
+  }
+
+  /** The bytes that each running resync has copied, by replica. */
+  Map<Long, Long> progress() {
+    Map<Long, Long> done = new TreeMap<>();
+    membership().stream()
+        .flatMap(it -> it.members().stream())
+        .filter(member -> member.state() == ReplicaState.SYNCING)
+        .forEach(
+            member ->
+                reach(member).ifPresent(replica -> done.put(member.replica(), replica.bytes())));
+    return done;
+  }
+}

@@ -1,0 +1,167 @@
+package io.ashlar.controller.sim;
+
+import io.ashlar.controller.orchestrator.Claims;
+import io.ashlar.controller.orchestrator.DrainGuards;
+import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.orchestrator.Machine;
+import io.ashlar.controller.orchestrator.Machines;
+import io.ashlar.controller.orchestrator.Orchestrator;
+import io.ashlar.controller.orchestrator.Workload;
+import io.ashlar.controller.orchestrator.Workloads;
+import io.ashlar.controller.placement.PlacementRequest;
+import io.ashlar.controller.state.ClaimState;
+import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Nodes, pods and drain guards. It shares its API server, and so its outages, with the store. */
+final class ModelKubernetes implements Machines, Workloads, DrainGuards, Events.Sink, Claims {
+  final Set<NodeId> cordoned = new TreeSet<>();
+  final Set<NodeId> quarantined = new TreeSet<>();
+  final Set<NodeId> guards = new TreeSet<>();
+  private final World world;
+
+  ModelKubernetes(World world) {
+    this.world = world;
+  }
+
+  Orchestrator ports() {
+    return new Orchestrator(this, this, Optional.of(this), this, this);
+  }
+
+  boolean isSchedulable(ModelNode node) {
+    return node.up && !cordoned.contains(node.id) && !quarantined.contains(node.id);
+  }
+
+  private void request() {
+    if (world.store.down) {
+      throw new ClusterStore.StoreException("the API server does not respond", null);
+    }
+  }
+
+  @Override
+  public Optional<Machine> cached(NodeId id) {
+    return Optional.ofNullable(world.nodes.get(id))
+        .map(
+            node ->
+                new Machine(
+                    node.up,
+                    cordoned.contains(id),
+                    true,
+                    quarantined.contains(id),
+                    Map.of(PlacementRequest.ZONE, node.zone)));
+  }
+
+  @Override
+  public Optional<Machine> read(NodeId node) {
+    request();
+    return cached(node);
+  }
+
+  @Override
+  public Optional<NodeLease> lease(NodeId node) {
+    return read(node)
+        .map(
+            it ->
+                new NodeLease(
+                    it.ready() ? Long.toString(world.loop.now()) : "", Duration.ofSeconds(40)));
+  }
+
+  @Override
+  public void quarantine(NodeId node, boolean wanted) {
+    request();
+    var _ = wanted ? quarantined.add(node) : quarantined.remove(node);
+  }
+
+  @Override
+  public List<Workload> on(NodeId node) {
+    request();
+    return world.claims.stream()
+        .filter(claim -> claim.podNode != null && claim.podNode.id.equals(node))
+        .map(
+            claim ->
+                new Workload(
+                    "sim",
+                    claim.name,
+                    claim.name,
+                    Set.of(claim.volume.id),
+                    true,
+                    false,
+                    Workload.Fencing.DEFAULT,
+                    false))
+        .toList();
+  }
+
+  @Override
+  public void restart(Workload pod) {
+    forceDelete(pod);
+  }
+
+  @Override
+  public void forceDelete(Workload pod) {
+    request();
+    world.claims.stream()
+        .filter(claim -> claim.name.equals(pod.name()))
+        .forEach(claim -> claim.podNode = null);
+  }
+
+  @Override
+  public Set<VolumeId> attachedTo(NodeId node) {
+    return Set.of();
+  }
+
+  /** The model's attacher unpublishes as soon as the pod is gone. */
+  @Override
+  public void forceDetach(NodeId node, Set<VolumeId> volumes) {}
+
+  @Override
+  public Set<NodeId> nodes() {
+    return new TreeSet<>(guards);
+  }
+
+  @Override
+  public boolean isRunning(NodeId node) {
+    return guards.contains(node) && cached(node).filter(Machine::ready).isPresent();
+  }
+
+  @Override
+  public void ensure(NodeId node, boolean mayReplace) {
+    request();
+    guards.add(node);
+  }
+
+  @Override
+  public void remove(NodeId node) {
+    request();
+    if (guards.remove(node) && cordoned.contains(node) && world.nodes.containsKey(node)) {
+      SafetyChecks.beforeReleasing(world, world.nodes.get(node));
+      world.count("drains_released");
+    }
+  }
+
+  @Override
+  public void volume(VolumeId volume, Events.Notice notice) {
+    world.count(notice.reason());
+  }
+
+  @Override
+  public void node(NodeId node, Events.Notice notice) {
+    world.count(notice.reason());
+  }
+
+  @Override
+  public Map<VolumeId, ClaimState> bound() {
+    return Map.of();
+  }
+
+  @Override
+  public Optional<ClaimState> reread(VolumeId volume, ClaimState claim) {
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,91 @@
+package io.ashlar.controller.sim;
+
+import io.ashlar.controller.internal.health.Corruption;
+import io.ashlar.controller.internal.health.ObservedReplica;
+import io.ashlar.model.Member;
+import io.ashlar.model.Snapshot;
+import io.ashlar.model.View;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** A replica that counts bytes and holds no blocks. */
+final class ModelReplica {
+  final ModelNode node;
+  final Truth volume;
+  final long replica;
+  final long incarnation;
+  long sizeBytes;
+  View promise;
+
+  /** As {@link Truth#writes}; -1 if it holds no consistent state. */
+  long writes;
+
+  long storedBytes;
+  boolean resyncing;
+  boolean shardMissing;
+  final Set<Long> corrupt = new TreeSet<>();
+
+  /** With the bytes that only each one holds, oldest first. */
+  final SequencedMap<Snapshot, Long> snapshots = new LinkedHashMap<>();
+
+  ModelReplica(ModelNode node, Truth volume, Member member, long sizeBytes, View promise) {
+    this.node = node;
+    this.volume = volume;
+    this.replica = member.replica();
+    this.incarnation = member.incarnation();
+    this.sizeBytes = sizeBytes;
+    this.promise = promise;
+  }
+
+  boolean isWhole() {
+    return !resyncing && !shardMissing;
+  }
+
+  long snapshotBytes() {
+    long bytes = 0;
+    for (long held : snapshots.values()) {
+      bytes += held;
+    }
+    return bytes;
+  }
+
+  long bytes() {
+    return storedBytes + snapshotBytes();
+  }
+
+  void promise(View view) {
+    if (view.epoch() > promise.epoch()) {
+      promise = view;
+      node.changed(this);
+    }
+  }
+
+  ObservedReplica observed() {
+    return new ObservedReplica(
+        volume.id,
+        incarnation,
+        promise.epoch(),
+        !isWhole(),
+        shardMissing,
+        storedBytes,
+        storedBytes,
+        snapshotBytes(),
+        new Corruption(corrupt.size(), List.copyOf(corrupt)));
+  }
+
+  @Override
+  public String toString() {
+    return "%s%s(writes=%d %dM%s%s%s)"
+        .formatted(
+            node.id,
+            node.up ? "" : " down",
+            writes,
+            bytes() >> 20,
+            resyncing ? " resyncing" : "",
+            shardMissing ? " shard missing" : "",
+            corrupt.isEmpty() ? "" : " corrupt " + corrupt);
+  }
+}

@@ -1,0 +1,88 @@
+package io.ashlar.controller.sim;
+
+import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSnapshot;
+import io.ashlar.model.VolumeId;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Retention expires the oldest snapshots of its own schedule, and nothing else. */
+final class RetentionChecks {
+  static final String SCHEDULE = "auto";
+
+  private final World world;
+  private final int keep;
+
+  /** By volume: the scheduled snapshots that were there after the last round, oldest first. */
+  private final Map<VolumeId, List<String>> scheduled = new HashMap<>();
+
+  RetentionChecks(World world, int keep) {
+    this.world = world;
+    this.keep = keep;
+  }
+
+  /** A promotion or a restored store may drop snapshots. */
+  void forget(ModelClaim claim) {
+    claim.snapshots.clear();
+    scheduled.remove(claim.volume.id);
+  }
+
+  static List<String> taken(VolumeRecord record) {
+    return record.snapshots().all().stream()
+        .filter(it -> !it.hidden() && SnapshotChanges.isTaken(record, it))
+        .sorted(Comparator.comparingInt(VolumeSnapshot::number))
+        .map(VolumeSnapshot::name)
+        .toList();
+  }
+
+  private static List<String> ofSchedule(List<String> names) {
+    return names.stream().filter(it -> it.matches(SCHEDULE + "-\\d{8}-\\d{6}.*")).toList();
+  }
+
+  void check() {
+    for (ModelClaim claim : world.claims) {
+      if (claim.volume != null && claim.volume.wanted) {
+        world.record(claim.name).ifPresent(record -> check(claim, taken(record)));
+      }
+    }
+  }
+
+  private void check(ModelClaim claim, List<String> names) {
+    Violation.require(
+        names.containsAll(claim.snapshots),
+        "a user's snapshot of %s is gone: %s, not %s",
+        claim.name,
+        names,
+        claim.snapshots);
+    List<String> now = ofSchedule(names);
+    List<String> before =
+        Objects.requireNonNullElse(scheduled.put(claim.volume.id, now), List.of());
+    List<String> all = Stream.concat(before.stream(), now.stream()).distinct().toList();
+    Violation.require(
+        now.containsAll(all.subList(Math.max(0, all.size() - keep), all.size())),
+        "retention has deleted one of the newest %d snapshots of %s: %s, was %s",
+        keep,
+        claim.name,
+        now,
+        before);
+    world.counters.merge("snapshots_expired", (long) all.size() - now.size(), Long::sum);
+  }
+
+  /** Once the cluster is calm. */
+  void checkBounded(VolumeRecord record) {
+    long pending =
+        record.snapshots().all().stream()
+            .filter(
+                it -> it.name().startsWith(SCHEDULE + "-2") && !SnapshotChanges.isTaken(record, it))
+            .count();
+    Violation.require(
+        ofSchedule(taken(record)).size() <= keep && pending <= 1,
+        "scheduled snapshots pile up: %s",
+        record.snapshots());
+  }
+}

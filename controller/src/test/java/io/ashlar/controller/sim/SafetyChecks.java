@@ -1,0 +1,34 @@
+package io.ashlar.controller.sim;
+
+/** Checked at the moment at which automation gives something up. */
+final class SafetyChecks {
+  private SafetyChecks() {}
+
+  /** Neither the last good replica nor, if none is left, the last one that could be promoted. */
+  static void beforeDeleting(ModelReplica replica) {
+    Truth volume = replica.volume;
+    if (!volume.wanted || replica.writes <= 0) {
+      return;
+    }
+    boolean another =
+        volume.replicas.stream().anyMatch(it -> it != replica && it.writes >= replica.writes);
+    Violation.require(another, "the best replica, on %s, is deleted: %s", replica.node.id, volume);
+  }
+
+  /** The machine may be deleted as soon as its drain guard is gone. */
+  static void beforeReleasing(World world, ModelNode node) {
+    for (ModelReplica replica : node.replicas.values()) {
+      Truth volume = replica.volume;
+      Violation.require(
+          !volume.wanted
+              || !volume.isGood(replica)
+              || volume.writes == 0
+              || volume
+                  .good()
+                  .anyMatch(it -> it.node.up && !world.kubernetes.cordoned.contains(it.node.id)),
+          "the drain of %s is released with the last good replica: %s",
+          node.id,
+          volume);
+    }
+  }
+}

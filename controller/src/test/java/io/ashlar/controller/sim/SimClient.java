@@ -1,0 +1,135 @@
+package io.ashlar.controller.sim;
+
+import io.ashlar.controller.backup.BackupContext;
+import io.ashlar.controller.backup.Schedules;
+import io.ashlar.controller.internal.attachment.AttachRequest;
+import io.ashlar.controller.internal.service.Services;
+import io.ashlar.controller.internal.status.Finding;
+import io.ashlar.controller.internal.status.StatusService;
+import io.ashlar.controller.internal.volume.ParameterUpdate;
+import io.ashlar.controller.internal.volume.SizeRange;
+import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.internal.volume.VolumeUpdate;
+import io.ashlar.controller.recovery.ClusterRecovery;
+import io.ashlar.controller.state.SnapshotIds;
+import io.ashlar.controller.state.VolumeUse;
+import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The requests of users and of Kubernetes, as calls of one controller's services. */
+public final class SimClient {
+  static final VolumeUse USE = new VolumeUse(true, "", "SINGLE_NODE_WRITER");
+  private static final OptionalLong ANY_REVISION = OptionalLong.empty();
+
+  private final Services services;
+  private final BackupContext backups;
+  private final StatusService status;
+
+  public SimClient(Services services, BackupContext backups, StatusService status) {
+    this.status = status;
+    this.services = services;
+    this.backups = backups;
+  }
+
+  VolumeId create(String name, long sizeBytes, int replicas, String failureMode) {
+    Map<String, String> parameters =
+        Map.of("ashlar.io/replicas", "" + replicas, "ashlar.io/failure-mode", failureMode);
+    return services
+        .volumes()
+        .create(
+            VolumeRequest.of(name, SizeRange.atLeast(sizeBytes), USE, parameters),
+            services.deadline())
+        .id();
+  }
+
+  void change(VolumeId volume, long sizeBytes, int replicas) {
+    VolumeUpdate update =
+        new VolumeUpdate(
+            Optional.of(SizeRange.atLeast(sizeBytes)),
+            ParameterUpdate.parse(Map.of("ashlar.io/replicas", "" + replicas)));
+    services.volumes().update(volume.value(), update, ANY_REVISION, services.deadline());
+  }
+
+  /** Returns the attachment's generation. */
+  long publish(VolumeId volume, NodeId node) {
+    return services
+        .attachments()
+        .attach(new AttachRequest(volume.value(), node.value(), USE, false), services.deadline())
+        .membership()
+        .generation();
+  }
+
+  void unpublish(VolumeId volume, NodeId node) {
+    services.attachments().detach(volume.value(), node.value(), services.deadline());
+  }
+
+  void snapshot(VolumeId volume, String name) {
+    services.snapshots().create(volume.value(), name, services.deadline());
+  }
+
+  void deleteWithSnapshots(VolumeId volume) {
+    services.volumes().delete(volume.value(), ANY_REVISION, services.deadline());
+    services.cluster().volume(volume).stream()
+        .flatMap(it -> it.value().snapshots().all().stream())
+        .forEach(
+            snapshot -> services.snapshots().delete(SnapshotIds.of(volume, snapshot.number())));
+  }
+
+  void deleteUnverified(VolumeId volume) {
+    services.volumes().deleteEvenIfStale(volume.value(), ANY_REVISION, services.deadline());
+  }
+
+  void promote(VolumeId volume, NodeId node) {
+    services.volumes().promote(volume.value(), node, true, ANY_REVISION);
+  }
+
+  void acknowledgeLoss(VolumeId volume) {
+    services.volumes().acknowledgeLoss(volume.value(), ANY_REVISION);
+  }
+
+  void schedule(String name, String cron, int keep) {
+    new Schedules(backups)
+        .put(name, new ScheduleSpec(cron, "", "", "", "", List.of("*"), false, keep, false));
+  }
+
+  void unschedule(String name) {
+    new Schedules(backups).delete(name);
+  }
+
+  /** As {@code cluster recover --yes}, giving up these nodes. */
+  void recover(Set<NodeId> lostNodes) {
+    recovery().apply(new ClusterRecovery.Scope(lostNodes, Set.of()));
+  }
+
+  void discardUnrecorded() {
+    recovery()
+        .plan(new ClusterRecovery.Scope(Set.of(), Set.of()))
+        .volumes()
+        .forEach(it -> recovery().discard(Set.of(it.id())));
+  }
+
+  private ClusterRecovery recovery() {
+    return new ClusterRecovery(services.cluster(), Optional.empty());
+  }
+
+  /** The codes of the status findings that name each volume, by its id. */
+  Map<String, Set<String>> findingsByVolume() {
+    Map<String, Set<String>> codes = new TreeMap<>();
+    for (Finding finding : status.report().findings()) {
+      finding
+          .volumes()
+          .forEach(
+              volume ->
+                  codes.computeIfAbsent(volume.id(), _ -> new TreeSet<>()).add(finding.code()));
+    }
+    return codes;
+  }
+}

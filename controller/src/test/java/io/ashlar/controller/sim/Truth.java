@@ -1,0 +1,40 @@
+package io.ashlar.controller.sim;
+
+import io.ashlar.model.VolumeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What really happened to a volume, whatever the records say. */
+final class Truth {
+  final VolumeId id;
+
+  /** Counts acknowledged writes; a replica has all data if its count is the same. */
+  long writes;
+
+  /** Whether its user still wants the data. */
+  boolean wanted = true;
+
+  /** Bytes that the application has yet to add. */
+  long growthBytes;
+
+  final List<ModelReplica> replicas = new ArrayList<>();
+
+  Truth(VolumeId id) {
+    this.id = id;
+  }
+
+  /** Also on nodes that are down. */
+  Stream<ModelReplica> good() {
+    return replicas.stream().filter(this::isGood);
+  }
+
+  boolean isGood(ModelReplica replica) {
+    return replica.writes == writes;
+  }
+
+  @Override
+  public String toString() {
+    return "%s writes=%d %s".formatted(id, writes, replicas);
+  }
+}

@@ -1,0 +1,94 @@
+package io.ashlar.controller.sim;
+
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.store.ClusterStore;
+import java.time.Duration;
+import java.util.List;
+
+/** Claims that come, grow, change and go. */
+final class Users {
+  private static final int CLAIMS_MAX = 10;
+
+  private final World world;
+  private final Timeline timeline;
+  private final long volumeBytesMax;
+  private int count;
+
+  /**
+   * @param volumeBytesMax decides how tight space becomes
+   */
+  Users(World world, Timeline timeline, long volumeBytesMax) {
+    this.world = world;
+    this.timeline = timeline;
+    this.volumeBytesMax = volumeBytesMax;
+  }
+
+  void create() {
+    long sizeBytes = world.random.nextLong(1, volumeBytesMax >> 30) << 30;
+    ModelClaim claim =
+        new ModelClaim(
+            world,
+            "claim" + ++count,
+            sizeBytes,
+            world.pick(List.of(0, 1, 1, 1, 2)),
+            world.pick(List.of("soft", "soft", "hard", "alwayson")));
+    claim.wantsPod = true;
+    world.claims.add(claim);
+    timeline.note("user_creates", claim.name);
+  }
+
+  void act() {
+    List<ModelClaim> bound =
+        world.claims.stream().filter(it -> it.volume != null && !it.deleted).toList();
+    if (bound.isEmpty() || (world.claims.size() < CLAIMS_MAX && world.random.nextInt(5) == 0)) {
+      create();
+      return;
+    }
+    ModelClaim claim = world.pick(bound);
+    switch (world.random.nextInt(8)) {
+      case 0 -> {
+        timeline.note("user_deletes", claim.name);
+        claim.deleted = true;
+      }
+      case 1 -> {
+        timeline.note("user_expands", claim.name);
+        claim.sizeBytes += 1L << 30;
+        claim.changed();
+      }
+      case 2 -> {
+        claim.replicas = world.random.nextInt(3);
+        timeline.note("user_sets_replicas", claim.name + " " + claim.replicas);
+        claim.changed();
+      }
+      case 3, 4 -> {
+        timeline.note("user_writes", claim.name);
+        claim.volume.growthBytes += claim.sizeBytes / 2;
+      }
+      case 5 -> snapshot(claim);
+      default -> {
+        timeline.note(claim.wantsPod ? "user_stops_pod" : "user_starts_pod", claim.name);
+        claim.wantsPod = !claim.wantsPod;
+      }
+    }
+  }
+
+  /** Its name begins like those of the schedule. */
+  private void snapshot(ModelClaim claim) {
+    String name = RetentionChecks.SCHEDULE + "-mine-" + ++count;
+    timeline.note("user_takes_snapshot", claim.name);
+    boolean taken =
+        timeline.runUntil(
+            Duration.ofSeconds(40),
+            () -> {
+              try {
+                world.controllers.any().client().snapshot(claim.volume.id, name);
+                return true;
+              } catch (RefusedException | ClusterStore.StoreException later) {
+                return false;
+              }
+            });
+    if (taken) {
+      claim.snapshots.add(name);
+    }
+  }
+}
