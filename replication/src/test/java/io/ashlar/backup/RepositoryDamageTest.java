@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Objects that vanish or change in the target. */
-final class DamageTest {
+final class RepositoryDamageTest {
   private final MemoryStore store = new MemoryStore();
   private final Repository repository = Repository.openOrCreate(store);
   private final ModelVolume volume = new ModelVolume();
