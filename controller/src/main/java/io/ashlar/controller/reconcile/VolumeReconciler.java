@@ -153,6 +153,11 @@ public final class VolumeReconciler {
     return repair.wanted(record) ? repair.step(record) : Step.DONE;
   }
 
+  /** The record with this key is gone, perhaps by another controller's work. */
+  void forget(String key) {
+    repair.forgetKey(key);
+  }
+
   /** Reconciles records that were restored from a backup. */
   void recoverRecords() {
     recovery.sweep();

@@ -81,16 +81,29 @@ final class ClusterRun {
     world.controllers.any().client().schedule(RetentionChecks.SCHEDULE, "0 3 1,15 * *", keep);
     IntStream.range(0, world.random.nextInt(3, 9)).forEach(_ -> users.create());
     timeline.runUntilCalm();
+    if (world.random.nextInt(3) == 0) {
+      users.fill();
+      timeline.runUntilCalm();
+    }
     world.claims.forEach(claim -> claim.wantsPod = world.random.nextBoolean());
     timeline.note("pods_stopped", "");
     timeline.runUntilCalm();
   }
 
   private void disturb() {
+    if (world.claims.isEmpty()) {
+      users.create();
+      return;
+    }
+    ModelClaim focus = world.pick(world.claims);
     List<Runnable> endings = new ArrayList<>();
-    for (int count = world.random.nextInt(1, 4); count > 0; count--) {
+    boolean cascade = world.random.nextInt(8) == 0;
+    if (cascade) {
+      endings.add(faults.cascade(focus, () -> users.expand(focus)));
+    }
+    for (int count = cascade ? 0 : world.random.nextInt(1, 4); count > 0; count--) {
       IntStream.range(0, world.random.nextInt(3)).forEach(_ -> users.act());
-      endings.add(faults.start());
+      endings.add(faults.start(focus));
       timeline.run(world.pick(FAULT_LENGTHS));
     }
     Collections.shuffle(endings, world.random);

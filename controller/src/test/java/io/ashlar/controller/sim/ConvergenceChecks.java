@@ -33,8 +33,7 @@ final class ConvergenceChecks {
       Violation.require(claim.volume != null, "claim %s is not provisioned", claim.name);
       Optional<VolumeRecord> record = world.record(claim.name);
       Violation.require(
-          record.isPresent() && !claim.deleted,
-          "claim %s has no record, or is not deleted",
+          record.isPresent(), "claim %s has no record",
           claim.name);
       check(
           record.get(),
@@ -66,7 +65,9 @@ final class ConvergenceChecks {
                     world.nodes.values(),
                     record.membership(),
                     record.operations());
-    if (good.isEmpty() || !verified) {
+    // With no replica left to confirm a fence, only an operator can release the volume.
+ require(!claim.deleted || good.isEmpty() || !verified, "a deleted claim keeps its volume", state);
+ if (good.isEmpty() || !verified) {
       require(
           !Collections.disjoint(findings, CANNOT_REPAIR), "no finding explains the loss", state);
     } else if (good.size() < record.spec().copies()) {

@@ -1,5 +1,7 @@
 package io.ashlar.controller.sim;
 
+import java.util.function.Supplier;
+
 import java.time.Duration;
 import java.util.List;
 
@@ -16,13 +18,17 @@ final class Faults {
     this.timeline = timeline;
   }
 
-  Runnable start() {
+  /**
+   * @param focus half of the faults hit a node of this claim's volume, so that they add up
+   */
+  Runnable start(ModelClaim focus) {
     List<ModelNode> up =
         world.nodes.values().stream().filter(world.kubernetes::isSchedulable).toList();
     if (up.isEmpty()) {
       return NOTHING;
     }
-    ModelNode node = world.pick(up);
+    List<ModelNode> holders = up.stream().filter(it -> it.replicas.containsKey(focus.volume.id)).toList();
+    ModelNode node = world.pick(holders.isEmpty() || world.random.nextBoolean() ? up : holders);
     return switch (world.random.nextInt(14)) {
       case 0, 1 -> stop("node_outages", List.of(node));
       case 2 -> stop("zone_outages", up.stream().filter(it -> it.zone.equals(node.zone)).toList());
@@ -37,6 +43,23 @@ final class Faults {
       case 12 -> corrupt(node);
       default -> loseShards(node);
     };
+  }
+
+  /** The volume's replicas fail one after the other, and the first one returns. */
+  Runnable cascade(ModelClaim focus, Runnable meanwhile) {
+    Supplier<List<ModelNode>> holders = () -> focus.volume.good().map(it -> it.node).filter(it -> it.up).toList();
+    if (holders.get().isEmpty()) {
+      return NOTHING;
+    }
+    Runnable first = stop("cascades", List.of(holders.get().getLast()));
+    meanwhile.run();
+    timeline.run(Duration.ofMinutes(world.pick(List.of(2, 2, 40))));
+    List<ModelNode> rest = holders.get();
+    rest.forEach(node -> wipe(node, true));
+    timeline.run(Duration.ofHours(1));
+    Runnable second = stop("node_outages", rest);
+    timeline.run(Duration.ofHours(1));
+    return () -> List.of(first, second).forEach(Runnable::run);
   }
 
   private Runnable stop(String what, List<ModelNode> nodes) {

@@ -33,6 +33,7 @@ final class ModelClaim {
   private final String failureMode;
   private ModelNode publishedOn;
   private boolean changed;
+ private boolean restored;
 
   ModelClaim(World world, String name, long sizeBytes, int replicas, String failureMode) {
     this.world = world;
@@ -42,9 +43,23 @@ final class ModelClaim {
     this.failureMode = failureMode;
   }
 
-  /** Its size or replica count has changed, or the record may have forgotten them. */
+  /** Its size or replica count has changed. */
   void changed() {
     changed = true;
+  }
+
+  /** The record may have an older size, replica count and attachment. */
+  void restored() {
+    changed = true;
+    restored = true;
+  }
+
+  private void detachRestoredAttachment() {
+    world.record(name)
+        .flatMap(record -> record.membership().attachment())
+        .filter(at -> publishedOn == null || !publishedOn.id.equals(at.node()))
+        .ifPresent(at -> world.controllers.any().client().unpublish(volume.id, at.node()));
+    restored = false;
   }
 
   void step() {
@@ -95,7 +110,10 @@ final class ModelClaim {
   }
 
   private void stepPod() {
-    if (!wantsPod || deleted) {
+    if (restored) {
+ detachRestoredAttachment();
+ }
+ if (!wantsPod || deleted) {
       podNode = null;
     } else if (podNode == null) {
       List<ModelNode> schedulable =

@@ -82,7 +82,7 @@ final class Operator {
         claim.volume.wanted = false;
         world.claims.remove(claim);
       }
-      claim.changed();
+      claim.restored();
     }
     for (VolumeRecord record : world.records()) {
       if (world.claims.stream().noneMatch(claim -> claim.volume.id.equals(record.id()))) {

@@ -44,17 +44,16 @@ final class Users {
       create();
       return;
     }
-    ModelClaim claim = world.pick(bound);
+    act(world.pick(bound));
+ }
+
+ private void act(ModelClaim claim) {
     switch (world.random.nextInt(8)) {
       case 0 -> {
         timeline.note("user_deletes", claim.name);
         claim.deleted = true;
       }
-      case 1 -> {
-        timeline.note("user_expands", claim.name);
-        claim.sizeBytes += 1L << 30;
-        claim.changed();
-      }
+      case 1 -> expand(claim);
       case 2 -> {
         claim.replicas = world.random.nextInt(3);
         timeline.note("user_sets_replicas", claim.name + " " + claim.replicas);
@@ -70,6 +69,18 @@ final class Users {
         claim.wantsPod = !claim.wantsPod;
       }
     }
+  }
+
+  void expand(ModelClaim claim) {
+    timeline.note("user_expands", claim.name);
+    claim.sizeBytes += 1L << 30;
+    claim.changed();
+  }
+
+  /** Has the applications write until the pools are nearly as full as they allow. */
+  void fill() {
+    timeline.note("pools_filled", "");
+    world.claims.forEach(claim -> claim.volume.growthBytes = claim.sizeBytes);
   }
 
   /** Its name begins like those of the schedule. */

@@ -1,5 +1,7 @@
 package io.ashlar.controller.reconcile.replica;
 
+import io.ashlar.controller.state.VolumeKeys;
+
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
@@ -35,10 +37,10 @@ public final class DetachedRepair {
   private final Clock clock;
   private final Duration delay;
 
-  private final Map<VolumeId, Long> detachedSinceNanos = new ConcurrentHashMap<>();
+  private final Map<String, Long> detachedSinceNanos = new ConcurrentHashMap<>();
 
   /** The coordinator that each volume's node was last asked to close. */
-  private final Map<VolumeId, Closing> closing = new ConcurrentHashMap<>();
+  private final Map<String, Closing> closing = new ConcurrentHashMap<>();
 
   private record Closing(CoordinatorRef coordinator, long sinceNanos) {}
 
@@ -64,14 +66,23 @@ public final class DetachedRepair {
       forget(record.id());
       return false;
     }
-    detachedSinceNanos.putIfAbsent(record.id(), clock.nanos());
+    detachedSinceNanos.putIfAbsent(key(record.id()), clock.nanos());
     return needsCoordinator(record) || record.membership().coordinator().isPresent();
   }
 
   /** The volume is being deleted. */
   public void forget(VolumeId volume) {
-    detachedSinceNanos.remove(volume);
-    closing.remove(volume);
+    forgetKey(key(volume));
+  }
+
+  /** The record with this key is gone. */
+  public void forgetKey(String key) {
+    detachedSinceNanos.remove(key);
+    closing.remove(key);
+  }
+
+  private static String key(VolumeId volume) {
+    return VolumeKeys.ofId(volume.value()).orElse(volume.value());
   }
 
   private boolean needsCoordinator(VolumeRecord record) {
@@ -88,7 +99,7 @@ public final class DetachedRepair {
   }
 
   public Step step(VolumeRecord record) {
-    long sinceNanos = detachedSinceNanos.getOrDefault(record.id(), clock.nanos());
+    long sinceNanos = detachedSinceNanos.getOrDefault(key(record.id()), clock.nanos());
     Duration left = delay.minusNanos(clock.nanos() - sinceNanos);
     boolean urgent =
         SnapshotChanges.next(record).isPresent()
@@ -117,21 +128,14 @@ public final class DetachedRepair {
       return false;
     }
     Closing asked =
-        closing.compute(
-            record.id(),
+        closing.compute(key(record.id()),
             (_, old) ->
                 old != null && old.coordinator.equals(recorded.get())
                     ? old
                     : new Closing(recorded.get(), clock.nanos()));
-    boolean vanished =
-        clock.nanos() - asked.sinceNanos > CLOSE_TIMEOUT.toNanos()
-            && record.membership().members().stream()
-                .filter(Member::inSync)
-                .allMatch(cluster.health()::isIntact);
-    if (vanished) {
-      closing.remove(record.id());
-    }
-    return vanished;
+    // Closing and opening take turns, in case it is there after all.
+    boolean opening = (clock.nanos() - asked.sinceNanos) / CLOSE_TIMEOUT.toNanos() % 2 == 1;
+    return opening && record.membership().members().stream().filter(Member::inSync).allMatch(cluster.health()::isIntact);
   }
 
   private Step open(VolumeRecord record) throws AgentException {
