@@ -30,7 +30,7 @@ function fakeVolume(index: number): Volume {
       state: "syncing",
       resync: { doneBytes: 2 * GIB, leftBytes: GIB, bytesPerSecond: 9e7, secondsLeft: 12 },
     });
-  return { ...result, state: "Degraded", message: `not all copies are in sync; unreachable: ${DOWN}` };
+  return { ...result, state: "Degraded", message: `not all replicas are in sync; unreachable: ${DOWN}` };
 }
 
 function fakeNode(index: number): Node {

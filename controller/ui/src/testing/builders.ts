@@ -31,7 +31,7 @@ export function volume(name: string, nodes: string[], changes: Partial<Volume> =
     name,
     revision: "1",
     state: "Healthy",
-    message: "all copies are in sync",
+    message: "all replicas are in sync",
     sizeBytes: 10 * GIB,
     storedBytes: GIB,
     fileSystem: "ext4",

@@ -79,7 +79,9 @@ public final class Sweeper implements AutoCloseable {
   private synchronized void sweepVolumes() {
     sweepRequested.set(false);
     cluster.nodes().readScheduling();
-    changes.forEach((key, record) -> record.ifPresentOrElse(it -> sweep(key, it), () -> reconciler.forget(key)));
+    changes.forEach(
+        (key, record) ->
+            record.ifPresentOrElse(it -> sweep(key, it), () -> reconciler.forget(key)));
     observer.accept(
         closed ? List.of() : Lists.transform(cluster.volumes().cached().all(), Versioned::value));
   }

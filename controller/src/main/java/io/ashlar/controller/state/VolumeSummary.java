@@ -19,9 +19,9 @@ public record VolumeSummary(State state, int inSync, int copies, Optional<NodeId
     DELETING("Deleting", "its copies are being deleted"),
     DELETED("Deleted", "its copies are there for its snapshots only"),
     FENCING("Fencing", "a node that may still write is being cut off"),
-    BLOCKED("Blocked", "fewer copies are in sync than its failure mode needs for writing"),
-    DEGRADED("Degraded", "not all copies are in sync"),
-    HEALTHY("Healthy", "all copies are in sync");
+    BLOCKED("Blocked", "fewer replicas are in sync than its failure mode needs for writing"),
+    DEGRADED("Degraded", "not all replicas are in sync"),
+    HEALTHY("Healthy", "all replicas are in sync");
 
     private final String text;
     private final String meaning;

@@ -32,9 +32,7 @@ final class ConvergenceChecks {
     for (ModelClaim claim : world.claims) {
       Violation.require(claim.volume != null, "claim %s is not provisioned", claim.name);
       Optional<VolumeRecord> record = world.record(claim.name);
-      Violation.require(
-          record.isPresent(), "claim %s has no record",
-          claim.name);
+      Violation.require(record.isPresent(), "claim %s has no record", claim.name);
       check(
           record.get(),
           claim,
@@ -66,8 +64,9 @@ final class ConvergenceChecks {
                     record.membership(),
                     record.operations());
     // With no replica left to confirm a fence, only an operator can release the volume.
- require(!claim.deleted || good.isEmpty() || !verified, "a deleted claim keeps its volume", state);
- if (good.isEmpty() || !verified) {
+    require(
+        !claim.deleted || good.isEmpty() || !verified, "a deleted claim keeps its volume", state);
+    if (good.isEmpty() || !verified) {
       require(
           !Collections.disjoint(findings, CANNOT_REPAIR), "no finding explains the loss", state);
     } else if (good.size() < record.spec().copies()) {

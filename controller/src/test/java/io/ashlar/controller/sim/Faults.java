@@ -1,9 +1,8 @@
 package io.ashlar.controller.sim;
 
-import java.util.function.Supplier;
-
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Starts faults and maintenance. Each returns what ends it. */
 final class Faults {
@@ -27,7 +26,8 @@ final class Faults {
     if (up.isEmpty()) {
       return NOTHING;
     }
-    List<ModelNode> holders = up.stream().filter(it -> it.replicas.containsKey(focus.volume.id)).toList();
+    List<ModelNode> holders =
+        up.stream().filter(it -> it.replicas.containsKey(focus.volume.id)).toList();
     ModelNode node = world.pick(holders.isEmpty() || world.random.nextBoolean() ? up : holders);
     return switch (world.random.nextInt(14)) {
       case 0, 1 -> stop("node_outages", List.of(node));
@@ -47,7 +47,8 @@ final class Faults {
 
   /** The volume's replicas fail one after the other, and the first one returns. */
   Runnable cascade(ModelClaim focus, Runnable meanwhile) {
-    Supplier<List<ModelNode>> holders = () -> focus.volume.good().map(it -> it.node).filter(it -> it.up).toList();
+    Supplier<List<ModelNode>> holders =
+        () -> focus.volume.good().map(it -> it.node).filter(it -> it.up).toList();
     if (holders.get().isEmpty()) {
       return NOTHING;
     }

@@ -33,7 +33,7 @@ final class ModelClaim {
   private final String failureMode;
   private ModelNode publishedOn;
   private boolean changed;
- private boolean restored;
+  private boolean restored;
 
   ModelClaim(World world, String name, long sizeBytes, int replicas, String failureMode) {
     this.world = world;
@@ -55,7 +55,8 @@ final class ModelClaim {
   }
 
   private void detachRestoredAttachment() {
-    world.record(name)
+    world
+        .record(name)
         .flatMap(record -> record.membership().attachment())
         .filter(at -> publishedOn == null || !publishedOn.id.equals(at.node()))
         .ifPresent(at -> world.controllers.any().client().unpublish(volume.id, at.node()));
@@ -111,9 +112,9 @@ final class ModelClaim {
 
   private void stepPod() {
     if (restored) {
- detachRestoredAttachment();
- }
- if (!wantsPod || deleted) {
+      detachRestoredAttachment();
+    }
+    if (!wantsPod || deleted) {
       podNode = null;
     } else if (podNode == null) {
       List<ModelNode> schedulable =

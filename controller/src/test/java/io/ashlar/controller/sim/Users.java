@@ -45,9 +45,9 @@ final class Users {
       return;
     }
     act(world.pick(bound));
- }
+  }
 
- private void act(ModelClaim claim) {
+  private void act(ModelClaim claim) {
     switch (world.random.nextInt(8)) {
       case 0 -> {
         timeline.note("user_deletes", claim.name);

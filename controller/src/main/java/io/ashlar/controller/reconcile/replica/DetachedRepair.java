@@ -1,12 +1,11 @@
 package io.ashlar.controller.reconcile.replica;
 
-import io.ashlar.controller.state.VolumeKeys;
-
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeFault;
+import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.env.Clock;
 import io.ashlar.model.CoordinatorRef;
@@ -128,14 +127,18 @@ public final class DetachedRepair {
       return false;
     }
     Closing asked =
-        closing.compute(key(record.id()),
+        closing.compute(
+            key(record.id()),
             (_, old) ->
                 old != null && old.coordinator.equals(recorded.get())
                     ? old
                     : new Closing(recorded.get(), clock.nanos()));
     // Closing and opening take turns, in case it is there after all.
     boolean opening = (clock.nanos() - asked.sinceNanos) / CLOSE_TIMEOUT.toNanos() % 2 == 1;
-    return opening && record.membership().members().stream().filter(Member::inSync).allMatch(cluster.health()::isIntact);
+    return opening
+        && record.membership().members().stream()
+            .filter(Member::inSync)
+            .allMatch(cluster.health()::isIntact);
   }
 
   private Step open(VolumeRecord record) throws AgentException {

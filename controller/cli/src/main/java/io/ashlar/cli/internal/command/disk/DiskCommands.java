@@ -157,7 +157,7 @@ public final class DiskCommands {
   @Command(
       name = "remove",
       mixinStandardHelpOptions = true,
-      description = "Removes a drained or failed disk from the pool.")
+      description = "Removes a drained, failed or missing disk from the pool.")
   static final class Remove extends Change {
     @Parameters(index = "0", paramLabel = "ID", description = "From 'disk list'.")
     private String id;

@@ -120,7 +120,8 @@ final class VolumeImport extends VolumeVerb {
       throw new Failure(
           ExitCodes.FAILED,
           failed.getMessage(),
-          "The incomplete volume cannot be attached. Delete it, and import again.");
+          "The incomplete volume cannot be attached. Delete it if it is still listed, and import"
+              + " again.");
     }
     api.send(Operations.finishImport(id));
     return api.call(Operations.getVolume(id));
