@@ -54,7 +54,7 @@ final class World {
   int interleaving;
 
   private final Map<VolumeId, Truth> volumes = new HashMap<>();
-  private final Map<String, Map.Entry<String, VolumeRecord>> decoded = new HashMap<>();
+  private final Map<String, Decoded> decoded = new HashMap<>();
   private boolean inModel;
   private int nodeCount;
 
@@ -97,15 +97,24 @@ final class World {
     return store.entries(Collection.VOLUMES).values().stream().map(this::decode).toList();
   }
 
+  /**
+   * @param rewrites how often it was found rewritten with the same text
+   */
+  private record Decoded(ClusterStore.Entry entry, VolumeRecord record, int rewrites) {}
+
   private VolumeRecord decode(ClusterStore.Entry entry) {
-    return decoded
-        .compute(
-            entry.key(),
-            (_, old) ->
-                old != null && old.getKey().equals(entry.value())
-                    ? old
-                    : Map.entry(entry.value(), CODEC.read(entry.value())))
-        .getValue();
+    Decoded old = decoded.get(entry.key());
+    Decoded now =
+        old != null && old.entry.value().equals(entry.value())
+            ? new Decoded(
+                entry,
+                old.record,
+                old.rewrites + (old.entry.revision() == entry.revision() ? 0 : 1))
+            : new Decoded(entry, CODEC.read(entry.value()), 0);
+    Violation.require(
+        now.rewrites < 10, "a record is rewritten unchanged, again and again: %s", now.record);
+    decoded.put(entry.key(), now);
+    return now.record;
   }
 
   void count(String what) {

@@ -1,6 +1,7 @@
 package io.ashlar.controller.internal.space;
 
 import io.ashlar.control.v1.ListBlocksReply;
+import io.ashlar.controller.internal.observe.ReplicaSurvey;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents;
@@ -272,6 +273,7 @@ public final class SpaceBench implements AutoCloseable {
             }
           }
         });
+    nodes.all().forEach(node -> new ReplicaSurvey(cluster).survey(node.id()));
   }
 
   /** Time in which the controller and the resyncs do nothing. */

@@ -298,6 +298,7 @@ final class SpaceReconcilersTest {
     assertThat(bench.placed("v")).contains(2);
 
     bench.disk(1).replicas.put(id, good);
+    bench.report();
     bench.run(1);
     assertThat(bench.placed("v")).doesNotContain(2);
   }
