@@ -33,6 +33,21 @@ final class ArchitectureTest {
     "..controller.internal.node"
   };
 
+  private static final String[] RECONCILERS =
+      Stream.of(
+              "reconcile",
+              "failover",
+              "recovery",
+              "share",
+              "health",
+              "backup",
+              "placement",
+              "internal.observe",
+              "internal.health",
+              "internal.space")
+          .map(name -> "io.ashlar.controller." + name + "..")
+          .toArray(String[]::new);
+
   private static void neverKnows(String from, String... to) {
     noClasses()
         .that()
@@ -93,10 +108,14 @@ final class ArchitectureTest {
   }
 
   @Test
-  void servicesTakeTimeAndThreadsFromThePlatform() {
+  void servicesAndReconcilersTakeTimeAndThreadsFromThePlatform() {
     noClasses()
-        .that()
-        .resideInAnyPackage(SERVICES)
+        .that(
+            JavaClass.Predicates.resideInAnyPackage(SERVICES)
+                .or(JavaClass.Predicates.resideInAnyPackage(RECONCILERS)))
+        .and() // released constructors default to the system's platform, and an export streams on a
+        // thread
+        .haveNameNotMatching(".*\\.(Cluster|ReconcileLoop|Images)")
         .should()
         .accessTargetWhere(
             describe(

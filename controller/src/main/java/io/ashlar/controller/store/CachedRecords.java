@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Reads of a collection that may lag behind other controllers' writes. They serve scans and
@@ -37,9 +38,23 @@ public final class CachedRecords<T> implements AutoCloseable {
     RecordCache<T> cache = new RecordCache<>(CachedRecords::terms, clock);
     Subscription watch = records.mirror(new Feed(cache));
     cache.filled();
-    loaded.ifPresent(old -> old.watch().close());
+    Optional<Loaded<T>> before = loaded;
+    before.ifPresent(old -> old.watch().close());
     loaded = Optional.of(new Loaded<>(cache, watch, clock, clock.nanos()));
+    before.ifPresent(old -> reportDifferences(old.cache(), cache));
     return this;
+  }
+
+  /** During the reload, listeners still read the old cache, and heard of no deletion. */
+  private void reportDifferences(RecordCache<T> old, RecordCache<T> now) {
+    Stream.concat(old.all().stream(), now.all().stream())
+        .map(Versioned::key)
+        .filter(
+            key ->
+                !old.get(key)
+                    .map(Versioned::revision)
+                    .equals(now.get(key).map(Versioned::revision)))
+        .forEach(key -> listeners.forEach(listener -> listener.accept(key)));
   }
 
   /** Whether {@link #onChange} reports changes. */

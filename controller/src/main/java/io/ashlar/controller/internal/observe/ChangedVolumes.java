@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * periodic task pay for changes instead of for all volumes. Use it from one thread.
  */
 public final class ChangedVolumes implements AutoCloseable {
-  /** A safety net, for a deletion that a reload of the cache has hidden. */
+  /** A safety net for inputs that are not compared. */
   private static final Duration FULL_PASS_INTERVAL = Duration.ofMinutes(10);
 
   private record NodeState(

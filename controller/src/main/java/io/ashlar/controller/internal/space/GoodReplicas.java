@@ -1,10 +1,14 @@
 package io.ashlar.controller.internal.space;
 
 import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.nodes.NodeAgents;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Confirms with the nodes that a volume is safe without its out-of-sync replicas. */
 public final class GoodReplicas {
@@ -22,10 +26,17 @@ public final class GoodReplicas {
         .anyMatch(member -> cluster.nodes().isHeard(member.node()) && isComplete(cluster, member));
   }
 
+  /** The incarnations of the complete replicas on a node. Blocks. */
+  public static Set<Long> completeOn(Cluster cluster, NodeId node) throws AgentException {
+    return cluster.agents().listReplicas(node).stream()
+        .filter(NodeAgents.Replica::whole)
+        .map(NodeAgents.Replica::incarnation)
+        .collect(Collectors.toSet());
+  }
+
   private static boolean isComplete(Cluster cluster, Member member) {
     try {
-      return cluster.agents().listReplicas(member.node()).stream()
-          .anyMatch(replica -> replica.incarnation() == member.incarnation() && replica.whole());
+      return completeOn(cluster, member.node()).contains(member.incarnation());
     } catch (AgentException unknown) {
       return false;
     }

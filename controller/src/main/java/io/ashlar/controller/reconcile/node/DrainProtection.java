@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile.node;
 
+import io.ashlar.controller.internal.space.GoodReplicas;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.orchestrator.DrainGuards;
 import io.ashlar.controller.orchestrator.Events;
@@ -9,7 +10,6 @@ import io.ashlar.controller.orchestrator.Machines;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.replica.DrainPolicy;
-import io.ashlar.controller.reconcile.replica.MissingReplicaScanner;
 import io.ashlar.controller.reconcile.replica.ReplicaAddition;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
@@ -133,7 +133,7 @@ public final class DrainProtection {
       return Set.of();
     }
     try {
-      return MissingReplicaScanner.completeReplicas(cluster, node);
+      return GoodReplicas.completeOn(cluster, node);
     } catch (AgentException unknown) {
       return Set.of();
     }

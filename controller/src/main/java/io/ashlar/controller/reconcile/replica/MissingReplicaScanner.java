@@ -1,19 +1,21 @@
 package io.ashlar.controller.reconcile.replica;
 
 import io.ashlar.controller.internal.observe.ReplicaSurvey;
+import io.ashlar.controller.internal.space.GoodReplicas;
 import io.ashlar.controller.nodes.AgentException;
-import io.ashlar.controller.nodes.NodeAgents.Replica;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * A view of the replicas that are recorded as in sync but missing from their nodes. Thread-safe.
+ *
+ * @deprecated use {@link Cluster#health}
  */
+@Deprecated
 public final class MissingReplicaScanner {
   private final Cluster cluster;
 
@@ -36,10 +38,7 @@ public final class MissingReplicaScanner {
 
   /** Their incarnations. */
   public static Set<Long> completeReplicas(Cluster cluster, NodeId node) throws AgentException {
-    return cluster.agents().listReplicas(node).stream()
-        .filter(Replica::whole)
-        .map(Replica::incarnation)
-        .collect(Collectors.toSet());
+    return GoodReplicas.completeOn(cluster, node);
   }
 
   public boolean foundAny() {
