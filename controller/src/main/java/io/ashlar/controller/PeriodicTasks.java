@@ -75,6 +75,7 @@ final class PeriodicTasks {
   /** The work of every controller. */
   void observe(Periodic periodic) {
     periodic.every(TICK, "node-records", cluster.nodes()::readScheduling);
+    periodic.every(TICK, "space-ledger", cluster.space()::trim);
     ReconcileLoop surveys =
         new ReconcileLoop("replica-survey", new ReplicaSurvey(cluster)::step, cluster.platform());
     cluster.nodes().observations().onDue(node -> surveys.kick(node.value()));

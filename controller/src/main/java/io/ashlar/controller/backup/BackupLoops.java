@@ -15,11 +15,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Runs the reconcilers of this package while this controller leads. */
 public final class BackupLoops implements AutoCloseable {
   private static final int FEATURE_LEVEL = 2;
   private static final Duration SNAPSHOT_WAIT = Duration.ofSeconds(10);
+
+  private static final Predicate<VolumeRecord> MAY_NEED_STEP =
+      it -> RestoreChanges.active(it).isPresent() || !it.snapshots().all().isEmpty();
 
   private final BackupContext context;
   private final BooleanSupplier leads;
@@ -96,7 +100,7 @@ public final class BackupLoops implements AutoCloseable {
     catalog.backups.cached().all().stream()
         .filter(it -> backups.wanted(it.value()))
         .forEach(it -> backupLoop.kick(it.key()));
-    context.cluster().volumes().cached().all().stream()
+    context.cluster().volumes().cached().where(MAY_NEED_STEP).stream()
         .filter(it -> restores.wanted(it.value()) || !snapshots.unneeded(it.value()).isEmpty())
         .forEach(it -> volumeLoop.kick(it.key()));
   }

@@ -1,12 +1,12 @@
 package io.ashlar.controller.health;
 
+import io.ashlar.controller.internal.observe.OutOfSync;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
@@ -41,6 +41,7 @@ public final class RolloutGate {
   private final Clock clock;
 
   // Confined to the thread that calls step().
+  private final OutOfSync outOfSync;
   private final Map<Long, Long> instanceSinceNanos = new HashMap<>();
   private final Map<NodeId, Long> progressAtNanos = new HashMap<>();
   private Map<Long, Wait> waits = Map.of();
@@ -63,6 +64,7 @@ public final class RolloutGate {
   public RolloutGate(Cluster cluster, Clock clock) {
     this.cluster = cluster;
     this.clock = clock;
+    this.outOfSync = new OutOfSync(cluster);
   }
 
   /** Empty if the node is ready. Any thread; does not block. */
@@ -83,10 +85,8 @@ public final class RolloutGate {
     Map<NodeId, String> reasons = new HashMap<>();
     Set<VolumeId> stalled = new HashSet<>();
     String forAll = null;
-    for (Versioned<VolumeRecord> volume : cluster.volumes().cached().all()) {
-      VolumeRecord record = volume.value();
-      if (record.membership().inSyncCount() == record.membership().members().size()
-          || !canResync(record)) {
+    for (VolumeRecord record : outOfSync.on(cluster.nodes()::isReachable)) {
+      if (!canResync(record)) {
         continue;
       }
       HealthReport health = cluster.health().of(record);

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -65,6 +66,18 @@ public final class MovePlanner {
       }
     }
     return Optional.empty();
+  }
+
+  /** Whether two replicas are in one failure domain. Only then can a move spread them. */
+  public boolean sharesDomain(VolumeRecord volume) {
+    PlacementRules rules = PlacementRules.of(volume.spec());
+    List<String> domains =
+        volume.replicas().stream()
+            .map(it -> nodes.get(it.node()))
+            .filter(Objects::nonNull)
+            .map(it -> rules.domain(it.node()))
+            .toList();
+    return Set.copyOf(domains).size() < domains.size();
   }
 
   /** Whether a replica should follow the attachment, and has not yet. */

@@ -10,6 +10,7 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.controller.store.internal.ChangeFeed;
 import io.ashlar.model.Member;
 import io.ashlar.model.MembershipRecovery;
 import io.ashlar.model.MembershipRecovery.Copy;
@@ -38,10 +39,13 @@ public final class RecordRecovery {
   private static final Logger log = LoggerFactory.getLogger(RecordRecovery.class);
 
   private final Cluster cluster;
+  private final ChangeFeed<VolumeRecord> changes;
+  private int verifiedEra = -1;
   private final Map<VolumeId, String> problems = new ConcurrentHashMap<>();
 
   public RecordRecovery(Cluster cluster) {
     this.cluster = cluster;
+    this.changes = cluster.volumes().cached().changeFeed();
   }
 
   /** What a volume still waits for. */
@@ -57,7 +61,7 @@ public final class RecordRecovery {
   void sweep() {
     int era = cluster.clock().age().era();
     List<Versioned<VolumeRecord>> unsure =
-        cluster.volumes().cached().all().stream().allMatch(it -> cluster.isOfThisEra(it.value()))
+        isCacheOf(era)
             ? List.of()
             : cluster.volumes().list().stream()
                 .filter(it -> !cluster.isOfThisEra(it.value()))
@@ -69,6 +73,19 @@ public final class RecordRecovery {
     Map<NodeId, Testimony> heard = ask();
     SavedSnapshots saved = new SavedSnapshots(cluster.agents()::catalog);
     unsure.forEach(volume -> recover(volume, heard, saved, era));
+  }
+
+  /** Once all cached records were of this era, only those that change are looked at. */
+  private boolean isCacheOf(int era) {
+    boolean verified =
+        changes
+            .poll()
+            .filter(_ -> verifiedEra == era)
+            .map(all -> all.stream().flatMap(it -> it.after().stream()))
+            .orElseGet(() -> cluster.volumes().cached().values().stream())
+            .allMatch(cluster::isOfThisEra);
+    verifiedEra = verified ? era : -1;
+    return verified;
   }
 
   private Map<NodeId, Testimony> ask() {

@@ -7,6 +7,7 @@ import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.controller.store.internal.ChangeFeed;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Sends changed volume records to the catalogs of their replicas' nodes. One thread of the leader.
@@ -27,6 +29,7 @@ public final class CatalogPublisher {
 
   private final Cluster cluster;
   private final Events events;
+  private final ChangeFeed<VolumeRecord> changes;
   private final Map<NodeId, Progress> progress = new HashMap<>();
 
   /** What one daemon process has acknowledged. */
@@ -34,8 +37,8 @@ public final class CatalogPublisher {
     final long instance;
     final Map<VolumeId, Versioned<VolumeRecord>> sent = new HashMap<>();
 
-    /** The cache's list when nothing was left to send. An unchanged cache returns the same list. */
-    List<Versioned<VolumeRecord>> completeAt = List.of();
+    /** Nothing was left to send, and none of its volumes has changed since. */
+    boolean complete;
 
     int failures;
 
@@ -47,13 +50,14 @@ public final class CatalogPublisher {
   public CatalogPublisher(Cluster cluster, Events events) {
     this.cluster = cluster;
     this.events = events;
+    this.changes = cluster.volumes().cached().changeFeed();
   }
 
   public void step() {
     if (!cluster.volumes().allowsLevel(FEATURE_LEVEL) || !cluster.nodes().haveSpoken()) {
       return;
     }
-    List<Versioned<VolumeRecord>> all = cluster.volumes().cached().all();
+    noteChanges();
     progress.keySet().removeIf(node -> !cluster.nodes().isHeard(node));
     List<NodeId> due = new ArrayList<>();
     for (NodeStatus node : cluster.nodes().all()) {
@@ -62,16 +66,29 @@ public final class CatalogPublisher {
           progress.compute(
               node.id(),
               (_, old) -> old != null && old.instance == instance ? old : new Progress(instance));
-      if (cluster.nodes().isHeard(node.id()) && known.completeAt != all) {
+      if (cluster.nodes().isHeard(node.id()) && !known.complete) {
         due.add(node.id());
       }
     }
     cluster
-        .toAll(due, node -> publish(node, all))
+        .toAll(due, this::publish)
         .forEach((node, failure) -> failure.ifPresent(it -> failed(node, it)));
   }
 
-  private void publish(NodeId node, List<Versioned<VolumeRecord>> all) throws AgentException {
+  private void noteChanges() {
+    changes
+        .poll()
+        .map(
+            all ->
+                all.stream()
+                    .flatMap(it -> Stream.concat(it.before().stream(), it.after().stream()))
+                    .flatMap(it -> it.replicas().stream())
+                    .flatMap(it -> Stream.ofNullable(progress.get(it.node()))))
+        .orElseGet(() -> progress.values().stream())
+        .forEach(it -> it.complete = false);
+  }
+
+  private void publish(NodeId node) throws AgentException {
     Progress known = progress.get(node);
     // An unverified record, from a restored backup, must not replace a newer entry.
     List<Versioned<VolumeRecord>> volumes =
@@ -91,9 +108,7 @@ public final class CatalogPublisher {
     }
     changed.subList(0, batch.size()).forEach(it -> known.sent.put(it.value().id(), it));
     known.failures = 0;
-    if (batch.size() == changed.size()) {
-      known.completeAt = all;
-    }
+    known.complete = batch.size() == changed.size();
   }
 
   private static List<CatalogEntry> batch(List<Versioned<VolumeRecord>> volumes) {

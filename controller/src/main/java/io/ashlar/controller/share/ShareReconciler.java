@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,8 @@ public final class ShareReconciler {
 
   /** A server that fails for this long is moved, and one that does not stop is fenced. */
   private static final Duration GIVE_UP_AFTER = Duration.ofSeconds(60);
+
+  private static final Predicate<VolumeRecord> ACTIVE = ShareReconciler::isActive;
 
   private final Cluster cluster;
   private final ServerLoss loss;
@@ -79,8 +82,7 @@ public final class ShareReconciler {
   /** The keys of the volumes that need steps. */
   public Set<String> active() {
     Set<String> keys =
-        cluster.volumes().cached().all().stream()
-            .filter(it -> isActive(it.value()))
+        cluster.volumes().cached().where(ACTIVE).stream()
             .map(Versioned::key)
             .collect(Collectors.toSet());
     observed.keySet().retainAll(keys);

@@ -4,6 +4,7 @@ import io.ashlar.controller.state.Indexed;
 import io.ashlar.controller.store.ClusterStore.Entry;
 import io.ashlar.controller.store.ClusterStore.Subscription;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.controller.store.internal.ChangeFeed;
 import io.ashlar.env.Clock;
 import java.time.Duration;
 import java.util.HashSet;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -88,6 +90,32 @@ public final class CachedRecords<T> implements AutoCloseable {
 
   public Optional<Versioned<T>> get(String key) {
     return cache().map(cache -> cache.get(key)).orElseGet(() -> records.get(key));
+  }
+
+  /**
+   * The records that meet a condition, in key order, at a cost that follows their number.
+   *
+   * @param condition a constant, since the cache keeps an index for each instance. It depends on
+   *     the record alone, and never throws.
+   */
+  public List<Versioned<T>> where(Predicate<T> condition) {
+    return cache()
+        .map(cache -> cache.where(condition))
+        .orElseGet(() -> all().stream().filter(it -> condition.test(it.value())).toList());
+  }
+
+  /** A new feed, which needs no closing. */
+  public ChangeFeed<T> changeFeed() {
+    return new ChangeFeed<>() {
+      private Optional<ChangeLog.Position> position = Optional.empty();
+
+      @Override
+      public Optional<List<ChangeFeed.Change<T>>> poll() {
+        Optional<ChangeLog.Read<T>> read = cache().map(it -> it.changesSince(position));
+        position = read.map(ChangeLog.Read::next);
+        return read.flatMap(ChangeLog.Read::changes);
+      }
+    };
   }
 
   /** The records that have this {@linkplain Indexed index term}. */

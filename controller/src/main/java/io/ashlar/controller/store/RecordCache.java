@@ -1,9 +1,12 @@
 package io.ashlar.controller.store;
 
+import com.google.common.hash.HashCode;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.controller.store.internal.ChangeFeed.Change;
 import io.ashlar.env.Clock;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * An indexed in-memory copy of a collection, fed by a watch. Results of this controller's own reads
@@ -22,14 +26,19 @@ final class RecordCache<T> {
 
   private final Function<T, Set<String>> indexTerms;
   private final Clock clock;
-  private final Map<String, Versioned<T>> records = new TreeMap<>();
-  private final Map<String, Map<String, Versioned<T>>> index = new HashMap<>();
+  private final Map<String, Versioned<T>> records = new HashMap<>();
+  private final Selection<T> everything = new Selection<>();
+  private final IdentityHashMap<Predicate<T>, Selection<T>> selections = new IdentityHashMap<>();
+  private final ChangeLog<T> changes = new ChangeLog<>();
+  private final Map<String, Selection<T>> index = new HashMap<>();
   private final Map<String, Long> unconfirmedSinceNanos = new HashMap<>();
+
+  /** The digests of the stored text that cached records are known to be decoded from. */
+  private final Map<String, HashCode> digests = new HashMap<>();
 
   /** Keep a slow read or a late watch event from resurrecting a deleted record. */
   private final Map<String, Tombstone> tombstones = new HashMap<>();
 
-  private Optional<List<Versioned<T>>> snapshot = Optional.empty();
   private boolean invalid;
   private long highestWatched;
 
@@ -37,6 +46,30 @@ final class RecordCache<T> {
   private OptionalLong relistedNanos = OptionalLong.empty();
 
   private record Tombstone(long revision, long atNanos) {}
+
+  /** Records in key order. The list is the same for as long as they are. */
+  private static final class Selection<T> {
+    private final Map<String, Versioned<T>> sorted = new TreeMap<>();
+    private Optional<List<Versioned<T>>> list = Optional.empty();
+
+    void put(Versioned<T> record) {
+      sorted.put(record.key(), record);
+      list = Optional.empty();
+    }
+
+    void remove(String key) {
+      if (sorted.remove(key) != null) {
+        list = Optional.empty();
+      }
+    }
+
+    List<Versioned<T>> list() {
+      if (list.isEmpty()) {
+        list = Optional.of(List.copyOf(sorted.values()));
+      }
+      return list.get();
+    }
+  }
 
   RecordCache(Function<T, Set<String>> indexTerms, Clock clock) {
     this.indexTerms = indexTerms;
@@ -89,43 +122,88 @@ final class RecordCache<T> {
   }
 
   private void put(Versioned<T> record) {
-    drop(record.key());
-    records.put(record.key(), record);
-    for (String term : indexTerms.apply(record.value())) {
-      index.computeIfAbsent(term, _ -> new TreeMap<>()).put(record.key(), record);
+    Optional<Versioned<T>> old = get(record.key());
+    if (old.filter(it -> it.revision() == record.revision() && it.equals(record)).isPresent()) {
+      return; // the watch confirms a write
     }
+    old.ifPresent(this::unindex);
+    records.put(record.key(), record);
+    changes.add(
+        new Change<>(old.map(Versioned::value), Optional.of(record.value())), clock.nanos());
+    everything.put(record);
+    for (String term : indexTerms.apply(record.value())) {
+      index.computeIfAbsent(term, _ -> new Selection<>()).put(record);
+    }
+    selections.forEach(
+        (condition, selection) -> {
+          if (condition.test(record.value())) {
+            selection.put(record);
+          } else {
+            selection.remove(record.key());
+          }
+        });
   }
 
   private void remove(String key, long revision) {
-    drop(key);
+    Versioned<T> old = records.remove(key);
+    if (old != null) {
+      changes.add(new Change<>(Optional.of(old.value()), Optional.empty()), clock.nanos());
+      unindex(old);
+      everything.remove(key);
+      selections.values().forEach(it -> it.remove(key));
+    }
     tombstones.put(key, new Tombstone(revision, clock.nanos()));
   }
 
-  private void drop(String key) {
-    snapshot = Optional.empty();
-    Versioned<T> old = records.remove(key);
-    if (old != null) {
-      for (String term : indexTerms.apply(old.value())) {
-        index.get(term).remove(key);
-        index.remove(term, Map.of());
+  private void unindex(Versioned<T> old) {
+    digests.remove(old.key());
+    for (String term : indexTerms.apply(old.value())) {
+      Selection<T> selection = index.get(term);
+      selection.remove(old.key());
+      if (selection.sorted.isEmpty()) {
+        index.remove(term);
       }
     }
   }
 
   /** In key order. */
   synchronized List<Versioned<T>> all() {
-    if (snapshot.isEmpty()) {
-      snapshot = Optional.of(List.copyOf(records.values()));
-    }
-    return snapshot.get();
+    return everything.list();
+  }
+
+  /** The first call with a condition reads all records; changes keep the result current. */
+  synchronized List<Versioned<T>> where(Predicate<T> condition) {
+    return selections.computeIfAbsent(condition, this::select).list();
+  }
+
+  private Selection<T> select(Predicate<T> condition) {
+    Selection<T> selection = new Selection<>();
+    all().stream().filter(it -> condition.test(it.value())).forEach(selection::put);
+    return selection;
+  }
+
+  synchronized ChangeLog.Read<T> changesSince(Optional<ChangeLog.Position> last) {
+    return changes.since(last);
   }
 
   synchronized Optional<Versioned<T>> get(String key) {
     return Optional.ofNullable(records.get(key));
   }
 
+  /** The cached record, if decoding this text at this revision would give it. */
+  synchronized Optional<Versioned<T>> decodedFrom(String key, long revision, HashCode digest) {
+    return get(key).filter(it -> it.revision() == revision && digest.equals(digests.get(key)));
+  }
+
+  synchronized void noteDecoded(Versioned<T> record, HashCode digest) {
+    if (record.equals(records.get(record.key()))) {
+      digests.put(record.key(), digest);
+    }
+  }
+
   synchronized List<Versioned<T>> withTerm(String term) {
-    return List.copyOf(index.getOrDefault(term, Map.of()).values());
+    Selection<T> selection = index.get(term);
+    return selection == null ? List.of() : selection.list();
   }
 
   /** The initial listing is complete; changes follow in the order of their revisions. */
@@ -153,6 +231,7 @@ final class RecordCache<T> {
   synchronized boolean checkStale() {
     long cutoffNanos = clock.nanos() - CONFIRMATION_TIMEOUT.toNanos();
     tombstones.values().removeIf(tombstone -> tombstone.atNanos() - cutoffNanos < 0);
+    changes.expire(cutoffNanos);
     return invalid || unconfirmedSinceNanos.values().stream().anyMatch(at -> at - cutoffNanos < 0);
   }
 }

@@ -2,12 +2,15 @@ package io.ashlar.controller.store;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
 import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.ClusterStore.Entry;
 import io.ashlar.controller.store.ClusterStore.Subscription;
 import io.ashlar.model.FeatureLevel;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +32,6 @@ public final class Records<T> {
   /** Lost races in a row before a caller is told to come again; each loss is another's progress. */
   private static final int RACES_MAX = 100;
 
-  private static final int RECENT_LENGTH_MAX = 16 << 10;
 
   /**
    * A record and the revision it was read at.
@@ -45,8 +47,6 @@ public final class Records<T> {
   private final ClusterStore store;
   private final Collection collection;
   private final RecordCodec<T> codec;
-  private final Cache<String, RecordCodec.Decoded<T>> recent =
-      CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(64).build();
   private final IntPredicate levelReached;
   private final CachedRecords<T> cached = new CachedRecords<>(this);
   private final Map<String, UnreadableRecord> unreadable = new ConcurrentSkipListMap<>();
@@ -131,10 +131,9 @@ public final class Records<T> {
 
   private Optional<Versioned<T>> decode(Entry entry, Predicate<UnreadableRecord> fatal) {
     try {
-      RecordCodec.Decoded<T> decoded = decode(entry.value());
+      Versioned<T> record = decode(entry);
       unreadable.remove(entry.key());
-      return Optional.of(
-          new Versioned<>(entry.key(), decoded.value(), entry.revision(), decoded.original()));
+      return Optional.of(record);
     } catch (IllegalStateException corrupt) {
       UnreadableRecord record = new UnreadableRecord(collection, entry, corrupt.getMessage());
       if (unreadable.put(entry.key(), record) == null) {
@@ -147,17 +146,24 @@ public final class Records<T> {
     }
   }
 
-  /** A change is decoded for its watch event, and again by each step that it triggers. */
-  private RecordCodec.Decoded<T> decode(String text) {
-    if (text.length() > RECENT_LENGTH_MAX) {
-      return codec.decode(text);
-    }
-    RecordCodec.Decoded<T> decoded = recent.getIfPresent(text);
-    if (decoded == null) {
-      decoded = codec.decode(text);
-      recent.put(text, decoded);
-    }
-    return decoded;
+  /**
+   * Most reads find what the cache has, which saves decoding. The text is compared too, because a
+   * restored store uses revisions again.
+   */
+  private Versioned<T> decode(Entry entry) {
+    Optional<RecordCache<T>> cache = cached.cache();
+    HashCode digest = Hashing.sha256().hashString(entry.value(), StandardCharsets.UTF_8);
+    return cache
+        .flatMap(it -> it.decodedFrom(entry.key(), entry.revision(), digest))
+        .orElseGet(
+            () -> {
+              RecordCodec.Decoded<T> decoded = codec.decode(entry.value());
+              Versioned<T> record =
+                  new Versioned<>(
+                      entry.key(), decoded.value(), entry.revision(), decoded.original());
+              cache.ifPresent(it -> it.noteDecoded(record, digest));
+              return record;
+            });
   }
 
   /** Empty if the key is taken. */

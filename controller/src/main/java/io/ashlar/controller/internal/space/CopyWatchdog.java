@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.space;
 
+import io.ashlar.controller.internal.observe.OutOfSync;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
@@ -14,7 +15,6 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -32,24 +32,25 @@ public final class CopyWatchdog {
   public static final Duration SETTLE = Duration.ofSeconds(10);
 
   private final Cluster cluster;
+  private final OutOfSync outOfSync;
   private final Events events;
   private final Clock clock;
   private final Map<NodeId, Long> shortSinceNanos = new HashMap<>();
   private final Map<NodeId, Freed> freed = new HashMap<>();
-  private List<Versioned<VolumeRecord>> scanned = List.of();
-  private List<Member> outOfSync = List.of();
 
   /** An abandonment that the pool's report may not show yet. */
   private record Freed(long atNanos, long freeBytesBefore, long bytes) {}
 
   public CopyWatchdog(Cluster cluster, Events events, Clock clock) {
     this.cluster = cluster;
+    this.outOfSync = new OutOfSync(cluster);
     this.events = events;
     this.clock = clock;
   }
 
   public void step() {
-    if (!isAnyCopying()) {
+    freed.values().removeIf(it -> clock.nanos() - it.atNanos() > SETTLE.toNanos());
+    if (!outOfSync.isAnyOn(cluster.nodes()::isHeard) || !cluster.space().isAnyOverdrawn()) {
       shortSinceNanos.clear();
       return;
     }
@@ -61,27 +62,11 @@ public final class CopyWatchdog {
     }
   }
 
-  /** Free while no record changes and all replicas are in sync. */
-  private boolean isAnyCopying() {
-    List<Versioned<VolumeRecord>> volumes = cluster.volumes().cached().all();
-    if (!volumes.equals(scanned)) {
-      outOfSync =
-          volumes.stream()
-              .flatMap(it -> it.value().replicas().stream())
-              .filter(it -> !it.inSync())
-              .toList();
-    }
-    scanned = volumes;
-    return outOfSync.stream().anyMatch(it -> cluster.nodes().isHeard(it.node()));
-  }
-
   /** Otherwise one shortage would cost a copy at every step, until the node reports again. */
   private Account withFreedSpace(Account account) {
     PoolState pool = account.pool();
     Freed last = freed.get(account.node().id());
-    if (last == null
-        || pool.freeBytes() != last.freeBytesBefore()
-        || clock.nanos() - last.atNanos() > SETTLE.toNanos()) {
+    if (last == null || pool.freeBytes() != last.freeBytesBefore()) {
       freed.remove(account.node().id());
       return account;
     }

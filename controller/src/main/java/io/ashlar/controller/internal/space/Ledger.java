@@ -2,7 +2,6 @@ package io.ashlar.controller.internal.space;
 
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.placement.Candidate;
-import io.ashlar.controller.placement.Candidates;
 import io.ashlar.controller.placement.PlacementRules;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.state.PoolState;
@@ -20,20 +19,49 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The space of every pool: what is free, and what copies under way will still take. It is derived
- * from records and node reports alone, so every controller computes the same. Immutable.
+ * from records and node reports alone, so every controller computes the same. Immutable, except for
+ * the one that {@link RunningLedger} keeps to itself.
  */
 public final class Ledger {
   private final SpacePolicy policy;
   private final ReplicaSizes sizes;
-  private final List<Candidate> candidates;
-  private final Map<NodeId, Candidate> nodes = new HashMap<>();
+  private final Map<VolumeId, Long> restoring;
+  private final Map<NodeId, Tally> nodes = new LinkedHashMap<>();
   private final Map<VolumeId, VolumeRecord> volumes = new LinkedHashMap<>();
+  private final Map<VolumeId, VolumeRecord> deleting = new HashMap<>();
+  private final Map<VolumeId, VolumeId> sourcesOfClones = new LinkedHashMap<>();
   private final Map<VolumeId, Footprint> footprints = new HashMap<>();
   private final Map<VolumeId, PlacementRules> rules = new ConcurrentHashMap<>();
   private final Map<NodeId, Account> accounts = new LinkedHashMap<>();
+
+  /** The running totals of one node. */
+  private static final class Tally {
+    final List<Claim> claims = new ArrayList<>();
+    NodeStatus status;
+    long usedBytes;
+    long provisionedBytes;
+    int copies;
+    long committedBytes;
+
+    Tally(NodeStatus status) {
+      report(status);
+    }
+
+    void report(NodeStatus now) {
+      status = now;
+      usedBytes =
+          candidate().pool().map(it -> it.totalBytes() - it.freeBytes()).orElse(Long.MAX_VALUE);
+    }
+
+    Candidate candidate() {
+      return new Candidate(status, provisionedBytes, copies);
+    }
+  }
 
   /**
    * @param restoring the bytes that running restores have yet to write, where known
@@ -46,30 +74,111 @@ public final class Ledger {
       Map<VolumeId, Long> restoring) {
     this.policy = policy;
     this.sizes = sizes;
-    candidates = Candidates.of(nodes, volumes);
-    candidates.forEach(node -> this.nodes.put(node.id(), node));
-    volumes.stream()
-        .filter(volume -> volume.operations().deleting().isEmpty())
-        .forEach(volume -> this.volumes.put(volume.id(), volume));
-    Map<NodeId, List<Claim>> claims = new HashMap<>();
-    Map<NodeId, Long> committed = new HashMap<>();
-    for (VolumeRecord volume : this.volumes.values()) {
-      Footprint footprint = measure(volume);
-      footprints.put(volume.id(), footprint);
-      for (Member member : volume.replicas()) {
-        if (member.state() != ReplicaState.FAILED) {
-          List<Claim> onNode = claims.computeIfAbsent(member.node(), _ -> new ArrayList<>());
-          copyClaim(volume, member, footprint).ifPresent(onNode::add);
-          fillClaim(volume, member, footprint, restoring).ifPresent(onNode::add);
-          committed.merge(member.node(), footprint.atLeastBytes(), Long::sum);
+    this.restoring = restoring;
+    nodes.forEach(node -> this.nodes.put(node.id(), new Tally(node)));
+    volumes.forEach(this::store);
+    volumes.forEach(this::enter);
+    this.nodes.values().forEach(this::settle);
+  }
+
+  /**
+   * Replaces the entries of some volumes.
+   *
+   * @param changed with no record if the volume is gone
+   * @param statuses for the nodes concerned. A replica's newer size lowers its claim, so it must
+   *     not meet a pool's older free space.
+   */
+  void post(
+      Map<VolumeId, Optional<VolumeRecord>> changed,
+      Function<NodeId, Optional<NodeStatus>> statuses) {
+    Map<VolumeId, Optional<VolumeRecord>> all = new LinkedHashMap<>(changed);
+    sourcesOfClones.forEach(
+        (clone, source) -> {
+          if (changed.containsKey(source)) {
+            all.putIfAbsent(clone, volume(clone));
+          }
+        });
+    List<VolumeRecord> before = all.keySet().stream().flatMap(id -> remove(id).stream()).toList();
+    List<VolumeRecord> after = all.values().stream().flatMap(Optional::stream).toList();
+    after.forEach(this::store);
+    after.forEach(this::enter);
+    Stream.concat(before.stream(), after.stream())
+        .flatMap(it -> it.replicas().stream())
+        .map(Member::node)
+        .distinct()
+        .filter(nodes::containsKey)
+        .forEach(
+            node -> {
+              statuses.apply(node).ifPresent(nodes.get(node)::report);
+              settle(nodes.get(node));
+            });
+  }
+
+  /** Precedes {@link #enter} of any volume, since a clone is measured by its source. */
+  private void store(VolumeRecord volume) {
+    if (volume.operations().deleting().isPresent()) {
+      deleting.put(volume.id(), volume);
+    } else {
+      volumes.put(volume.id(), volume);
+      if (volume.needsSource()) {
+        sourcesOfClones.put(volume.id(), volume.source().orElseThrow().volume());
+      }
+    }
+  }
+
+  /** A volume that is being deleted still counts as provisioned, but claims nothing. */
+  private void enter(VolumeRecord volume) {
+    Optional<Footprint> footprint =
+        volume.operations().deleting().isPresent()
+            ? Optional.empty()
+            : Optional.of(measure(volume));
+    footprint.ifPresent(it -> footprints.put(volume.id(), it));
+    for (Member member : volume.replicas()) {
+      Tally node = nodes.get(member.node());
+      if (node != null) {
+        node.provisionedBytes += volume.spec().sizeBytes();
+        node.copies++;
+        if (footprint.isPresent() && member.state() != ReplicaState.FAILED) {
+          copyClaim(volume, member, footprint.get()).ifPresent(node.claims::add);
+          fillClaim(volume, member, footprint.get(), restoring).ifPresent(node.claims::add);
+          node.committedBytes += footprint.get().atLeastBytes();
         }
       }
     }
-    for (Candidate node : candidates) {
-      List<Claim> onNode = claims.getOrDefault(node.id(), List.of());
-      long bytes = committed.getOrDefault(node.id(), 0L);
-      node.pool().ifPresent(it -> accounts.put(node.id(), new Account(node, it, onNode, bytes)));
+  }
+
+  /** Undoes {@link #store} and {@link #enter}. */
+  private Optional<VolumeRecord> remove(VolumeId id) {
+    VolumeRecord volume = volumes.containsKey(id) ? volumes.remove(id) : deleting.remove(id);
+    if (volume == null) {
+      return Optional.empty();
     }
+    Footprint footprint = footprints.remove(id);
+    sourcesOfClones.remove(id);
+    rules.remove(id);
+    for (Member member : volume.replicas()) {
+      Tally node = nodes.get(member.node());
+      if (node != null) {
+        node.provisionedBytes -= volume.spec().sizeBytes();
+        node.copies--;
+        if (footprint != null && member.state() != ReplicaState.FAILED) {
+          node.claims.removeIf(claim -> claim.volume().id().equals(id));
+          node.committedBytes -= footprint.atLeastBytes();
+        }
+      }
+    }
+    return Optional.of(volume);
+  }
+
+  private void settle(Tally tally) {
+    Candidate node = tally.candidate();
+    node.pool()
+        .ifPresentOrElse(
+            pool ->
+                accounts.put(
+                    node.id(),
+                    new Account(node, pool, List.copyOf(tally.claims), tally.committedBytes)),
+            () -> accounts.remove(node.id()));
   }
 
   private Footprint measure(VolumeRecord volume) {
@@ -83,10 +192,8 @@ public final class Ledger {
   }
 
   private long usedBytes(NodeId node) {
-    return Optional.ofNullable(nodes.get(node))
-        .flatMap(Candidate::pool)
-        .map(pool -> pool.totalBytes() - pool.freeBytes())
-        .orElse(Long.MAX_VALUE);
+    Tally tally = nodes.get(node);
+    return tally == null ? Long.MAX_VALUE : tally.usedBytes;
   }
 
   /**
@@ -143,13 +250,18 @@ public final class Ledger {
    * @param reserved further bytes to deduct, by node
    */
   List<Candidate> projected(Claim.Kind kind, Map<NodeId, Long> reserved) {
+    return projected(nodes.keySet(), kind, reserved);
+  }
+
+  /** The same for some of the ledger's nodes. */
+  List<Candidate> projected(Collection<NodeId> among, Claim.Kind kind, Map<NodeId, Long> reserved) {
     List<Candidate> all = new ArrayList<>();
-    for (Candidate node : candidates) {
-      Account account = accounts.get(node.id());
+    for (NodeId node : among) {
+      Account account = accounts.get(node);
       all.add(
           account == null
-              ? node
-              : withFree(account, account.freeAfter(kind) - reserved.getOrDefault(node.id(), 0L)));
+              ? nodes.get(node).candidate()
+              : withFree(account, account.freeAfter(kind) - reserved.getOrDefault(node, 0L)));
     }
     return all;
   }
@@ -196,6 +308,6 @@ public final class Ledger {
   }
 
   public Optional<NodeStatus> node(NodeId node) {
-    return Optional.ofNullable(nodes.get(node)).map(Candidate::node);
+    return Optional.ofNullable(nodes.get(node)).map(it -> it.status);
   }
 }

@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
 
 /**
  * Shares the available space among all missing replicas: least redundant volumes first, then the
@@ -44,19 +45,31 @@ public final class RebuildPlan {
   /** A node that takes replicas, with what the plan has left of it. */
   private static final class Target {
     final NodeStatus node;
+    final int position;
+
+    /** The sets that are sorted by its available space. */
+    final List<SortedSet<Target>> listedIn = new ArrayList<>();
+
     long availableBytes;
     long provisionableBytes;
 
-    Target(Account account, SpacePolicy policy) {
+    Target(Account account, SpacePolicy policy, int position) {
+      this.position = position;
       node = account.node().node();
       availableBytes = account.freeAfter(Claim.Kind.COPY) - policy.marginBytes(account.pool());
       provisionableBytes = policy.headroomBytes(account.node());
     }
   }
 
+  private static final Comparator<Target> ROOMIEST_FIRST =
+      (one, other) ->
+          one.availableBytes == other.availableBytes
+              ? Integer.compare(one.position, other.position)
+              : Long.compare(other.availableBytes, one.availableBytes);
+
   private final Ledger ledger;
   private final List<Target> targets = new ArrayList<>();
-  private final Map<PlacementRules, Map<String, List<Target>>> eligible = new HashMap<>();
+  private final Map<PlacementRules, Map<String, SortedSet<Target>>> eligible = new HashMap<>();
   private final List<Grant> grants = new ArrayList<>();
   private final Map<VolumeId, Outcome> outcomes = new LinkedHashMap<>();
   private final SortedMap<NodeId, Long> missingBytes = new TreeMap<>();
@@ -76,7 +89,7 @@ public final class RebuildPlan {
     this.ledger = ledger;
     for (Account account : ledger.accounts()) {
       if (account.node().node().inService() && !lost.contains(account.node().id())) {
-        targets.add(new Target(account, ledger.policy()));
+        targets.add(new Target(account, ledger.policy(), targets.size()));
       }
     }
     List<Demand> unplaced = new ArrayList<>();
@@ -125,13 +138,18 @@ public final class RebuildPlan {
             .toList();
     Target best = null;
     int bestCrowding = Integer.MAX_VALUE;
-    for (Map.Entry<String, List<Target>> domain :
+    for (Map.Entry<String, SortedSet<Target>> domain :
         eligible.computeIfAbsent(rules, this::allowedBy).entrySet()) {
       int crowding = Collections.frequency(domains, domain.getKey());
-      for (Target target : crowding <= bestCrowding ? domain.getValue() : List.<Target>of()) {
-        if ((crowding < bestCrowding || target.availableBytes > best.availableBytes)
-            && target.availableBytes >= availableMin
-            && target.provisionableBytes >= volume.spec().sizeBytes()
+      if (crowding > bestCrowding) {
+        continue;
+      }
+      for (Target target : domain.getValue()) {
+        if (target.availableBytes < availableMin
+            || (crowding == bestCrowding && target.availableBytes <= best.availableBytes)) {
+          break;
+        }
+        if (target.provisionableBytes >= volume.spec().sizeBytes()
             && !taken.contains(target.node.id())) {
           best = target;
           bestCrowding = crowding;
@@ -142,15 +160,23 @@ public final class RebuildPlan {
   }
 
   /** By failure domain. */
-  private Map<String, List<Target>> allowedBy(PlacementRules rules) {
-    return targets.stream()
-        .filter(it -> rules.violation(it.node).isEmpty())
-        .collect(
-            Collectors.groupingBy(it -> rules.domain(it.node), TreeMap::new, Collectors.toList()));
+  private Map<String, SortedSet<Target>> allowedBy(PlacementRules rules) {
+    Map<String, SortedSet<Target>> domains = new TreeMap<>();
+    for (Target target : targets) {
+      if (rules.violation(target.node).isEmpty()) {
+        SortedSet<Target> domain =
+            domains.computeIfAbsent(rules.domain(target.node), _ -> new TreeSet<>(ROOMIEST_FIRST));
+        domain.add(target);
+        target.listedIn.add(domain);
+      }
+    }
+    return domains;
   }
 
   private static void take(Demand demand, Target target) {
+    target.listedIn.forEach(it -> it.remove(target));
     target.availableBytes -= demand.bytes();
+    target.listedIn.forEach(it -> it.add(target));
     target.provisionableBytes -= demand.volume().spec().sizeBytes();
     demand.holders().add(target.node.id());
   }

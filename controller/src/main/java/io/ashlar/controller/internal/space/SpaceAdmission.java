@@ -1,6 +1,8 @@
 package io.ashlar.controller.internal.space;
 
+import io.ashlar.controller.internal.space.RunningLedger.Books;
 import io.ashlar.controller.nodes.NodeDirectory;
+import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.placement.Candidate;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.placement.PlacementRequest;
@@ -49,6 +51,7 @@ public final class SpaceAdmission {
   private final Placement placement;
   private final Clock clock;
   private final SpaceView view;
+  private final RunningLedger running;
   private final FillAdmission fills;
   private final ReentrantLock lock = new ReentrantLock();
   private final Map<Site, Abandoned> abandoned = new ConcurrentHashMap<>();
@@ -68,6 +71,7 @@ public final class SpaceAdmission {
     this.clock = clock;
     fills = new FillAdmission(this, clock);
     view = new SpaceView(volumes, nodes, placement.space(), sizes, fills::restoring, clock);
+    running = new RunningLedger(volumes.cached(), nodes, placement.space(), sizes, clock);
   }
 
   public SpaceView view() {
@@ -91,8 +95,21 @@ public final class SpaceAdmission {
 
   /** Where more replicas of a volume would fit. Claims nothing. */
   public Placement.Plan planReplicas(VolumeRecord volume, PlacementRequest request) {
-    nodes.readScheduling();
-    return place(view.ledger(), volume, request, Map.of());
+    return running.read(books -> place(books, volume, request, Map.of()));
+  }
+
+  /** Frees the memory that rebuilds no longer need. To be called periodically. */
+  public void trim() {
+    running.dropIfExpired();
+  }
+
+  /** Whether some pool may not take its copies. Never waits for an admission's write. */
+  boolean isAnyOverdrawn() {
+    return running.read(
+        books ->
+            books.ledger.accounts().stream()
+                .filter(it -> nodes.isHeard(it.node().id()))
+                .anyMatch(it -> !Overdraft.of(books.ledger, it, _ -> true).victims().isEmpty()));
   }
 
   /**
@@ -103,24 +120,30 @@ public final class SpaceAdmission {
    */
   public boolean admitReplica(
       VolumeRecord volume, PlacementRequest request, Consumer<Placement.Chosen> claim) {
-    return exclusively(
-        _ -> {
-          Optional<Placement.Chosen> chosen = choose(view.snapshot(), volume, request);
-          chosen.ifPresent(claim);
-          return chosen.isPresent();
-        });
+    lock.lock();
+    try {
+      Optional<Placement.Chosen> chosen =
+          running
+              .read(books -> choose(books, volume, request))
+              // The ledger may not know yet that the node was cordoned or lost.
+              .filter(it -> nodes.find(it.node()).filter(NodeStatus::inService).isPresent());
+      chosen.ifPresent(claim);
+      return chosen.isPresent();
+    } finally {
+      lock.unlock();
+    }
   }
 
   private Optional<Placement.Chosen> choose(
-      SpaceView.Snapshot now, VolumeRecord volume, PlacementRequest request) {
+      Books now, VolumeRecord volume, PlacementRequest request) {
     Redundancy redundancy = Redundancy.of(now.ledger, volume, Set.of());
-    List<Placement.Chosen> anywhere = place(now.ledger, volume, request, Map.of()).chosen();
+    List<Placement.Chosen> anywhere = place(now, volume, request, Map.of()).chosen();
     if (redundancy.inSync() == 0 || anywhere.isEmpty()) {
       return Optional.empty();
     }
     int rank = redundancy.rank();
     List<Placement.Chosen> inTurn =
-        rank == 1 ? anywhere : place(now.ledger, volume, request, now.reservedBelow(rank)).chosen();
+        rank == 1 ? anywhere : place(now, volume, request, now.reservedBelow(rank)).chosen();
     if (inTurn.isEmpty() && yields(volume.id(), rank)) {
       return Optional.empty();
     }
@@ -139,9 +162,22 @@ public final class SpaceAdmission {
         || admittedAtNanosByRank.headMap(rank).values().stream().anyMatch(at -> now - at < limit);
   }
 
+  /** A plan that chooses nothing has looked at every node. */
   private Placement.Plan place(
-      Ledger ledger, VolumeRecord volume, PlacementRequest request, Map<NodeId, Long> reserved) {
-    List<Candidate> candidates = ledger.projected(Claim.Kind.COPY, reserved);
+      Books books, VolumeRecord volume, PlacementRequest request, Map<NodeId, Long> reserved) {
+    Ledger ledger = books.ledger;
+    return books
+        .shortlist
+        .filter(_ -> request.copies() == 1)
+        .map(it -> ledger.projected(it.next(request), Claim.Kind.COPY, reserved))
+        .map(few -> place(ledger, volume, request, few))
+        .filter(plan -> !plan.chosen().isEmpty())
+        .orElseGet(
+            () -> place(ledger, volume, request, ledger.projected(Claim.Kind.COPY, reserved)));
+  }
+
+  private Placement.Plan place(
+      Ledger ledger, VolumeRecord volume, PlacementRequest request, List<Candidate> candidates) {
     Set<NodeId> excluded = new HashSet<>(request.excluded());
     candidates.stream()
         .filter(it -> isBackingOff(volume.id(), it))

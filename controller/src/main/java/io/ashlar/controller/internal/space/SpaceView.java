@@ -11,12 +11,10 @@ import io.ashlar.env.Clock;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
@@ -26,10 +24,10 @@ import java.util.function.Supplier;
  */
 public final class SpaceView {
   /** Replica sizes are not compared, so they are read again after this time. */
-  private static final Duration LEDGER_AGE_MAX = Duration.ofSeconds(1);
+  static final Duration LEDGER_AGE_MAX = Duration.ofSeconds(1);
 
   /** From here on free space is not compared either, or every heartbeat would cost a new ledger. */
-  private static final int MANY_VOLUMES = 500;
+  static final int MANY_VOLUMES = 500;
 
   /** Bounds the share of time that forecasts take, whatever the number of volumes. */
   private static final Duration FORECAST_AGE_PER_VOLUME = Duration.ofMillis(5);
@@ -43,30 +41,16 @@ public final class SpaceView {
       Map<VolumeId, Long> restoring) {}
 
   /** A ledger with its plan, which is computed when first needed. */
-  static final class Snapshot {
+  private static final class Snapshot {
     final Ledger ledger;
     private final Inputs inputs;
     private final long atNanos;
-    private final Map<Integer, Map<NodeId, Long>> reserved = new HashMap<>();
     private Optional<RebuildPlan> plan = Optional.empty();
 
     private Snapshot(Ledger ledger, Inputs inputs, long atNanos) {
       this.ledger = ledger;
       this.inputs = inputs;
       this.atNanos = atNanos;
-    }
-
-    /** Plans only the less redundant volumes, since each admission makes a new ledger. */
-    synchronized Map<NodeId, Long> reservedBelow(int rank) {
-      return reserved.computeIfAbsent(
-          rank,
-          _ -> {
-            List<VolumeRecord> ahead =
-                ledger.volumes().stream()
-                    .filter(it -> Redundancy.of(ledger, it, Set.of()).rank() < rank)
-                    .toList();
-            return new RebuildPlan(ledger, ahead, Set.of()).reservedBelow(rank);
-          });
     }
 
     synchronized RebuildPlan plan() {
@@ -160,7 +144,7 @@ public final class SpaceView {
         && (unchanged || ageNanos < FORECAST_AGE_PER_VOLUME.toNanos() * inputs.volumes().size());
   }
 
-  Snapshot snapshot() {
+  private Snapshot snapshot() {
     building.lock();
     try {
       Inputs inputs = inputs();
@@ -178,14 +162,16 @@ public final class SpaceView {
   /** A changed record always counts, since it may be a claim. */
   private boolean isFresh(Snapshot old, Inputs inputs) {
     long ageNanos = clock.nanos() - old.atNanos;
-    boolean sameNodes =
-        old.inputs.nodes().equals(inputs.nodes())
-            || (inputs.volumes().size() >= MANY_VOLUMES
-                && withoutPools(old.inputs.nodes()).equals(withoutPools(inputs.nodes())));
     return ageNanos < LEDGER_AGE_MAX.toNanos()
-        && sameNodes
+        && areAlike(old.inputs.nodes(), inputs.nodes(), inputs.volumes().size())
         && old.inputs.volumes().equals(inputs.volumes())
         && old.inputs.restoring().equals(inputs.restoring());
+  }
+
+  /** Whether a ledger of this many volumes outlasts the change of the nodes. */
+  static boolean areAlike(List<NodeStatus> before, List<NodeStatus> now, int volumes) {
+    return before.equals(now)
+        || (volumes >= MANY_VOLUMES && withoutPools(before).equals(withoutPools(now)));
   }
 
   private static List<NodeStatus> withoutPools(List<NodeStatus> nodes) {

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -43,6 +44,14 @@ public final class Rebalancer {
 
   private static final long BYTES_PER_SECOND_MIN = 5L << 20;
 
+  /** A search reads all volumes, so after one in vain a large cluster waits for the next. */
+  private static final int VOLUMES_PER_SECOND_OF_PAUSE = 200;
+
+  private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
+
+  private static final Predicate<VolumeRecord> REMOTE = MovePlanner::lacksLocalReplica;
+  private static final Predicate<VolumeRecord> MOVING = it -> it.operations().moving().isPresent();
+
   private final Cluster cluster;
   private final Events events;
   private final Clock clock;
@@ -52,6 +61,7 @@ public final class Rebalancer {
   private final Map<String, Running> running = new HashMap<>();
   private final Map<VolumeId, Long> failedAtNanos = new HashMap<>();
   private final Set<VolumeId> reportedMisplaced = new HashSet<>();
+  private long nextSearchNanos;
 
   private record NodeState(long instance, Map<String, String> labels) {}
 
@@ -65,22 +75,26 @@ public final class Rebalancer {
     this.events = events;
     this.clock = clock;
     this.rebalance = rebalance;
+    this.nextSearchNanos = clock.nanos();
     this.nodes = new Stability<>(clock);
     this.remoteAttachments = new Stability<>(clock);
   }
 
   public void step() {
     List<NodeStatus> statuses = cluster.nodes().all();
-    List<VolumeRecord> volumes = cluster.volumes().cached().values();
-    observe(statuses, volumes);
+    observe(statuses);
     running.entrySet().removeIf(it -> hasEnded(it.getKey(), it.getValue()));
-    if (!running.isEmpty() || !cluster.volumes().allowsLevel(Moving.LEVEL)) {
+    if (!running.isEmpty()
+        || clock.nanos() - nextSearchNanos < 0
+        || !cluster.volumes().allowsLevel(Moving.LEVEL)) {
       return;
     }
+    List<VolumeRecord> volumes = cluster.volumes().cached().values();
     List<VolumeRecord> movable = movable(volumes);
     Ledger ledger = cluster.space().view().ledger();
     MovePlanner planner =
         new MovePlanner(cluster.placement(), cluster.space().view().leftForMoves(), nodes::age);
+    boolean mayBalance = rebalance && volumes.stream().noneMatch(this::isResyncing);
     for (Reason reason : Reason.values()) {
       boolean started =
           switch (reason) {
@@ -88,15 +102,21 @@ public final class Rebalancer {
             case SPACE ->
                 statuses.stream().anyMatch(node -> relieve(planner, ledger, movable, node));
             case LOCALITY -> startOne(planner, ledger, attachedRemotely(movable), reason);
-            case SPREAD, LOAD ->
-                rebalance
-                    && volumes.stream().noneMatch(this::isResyncing)
-                    && startOne(planner, ledger, movable, reason);
+            case SPREAD ->
+                mayBalance
+                    && startOne(
+                        planner,
+                        ledger,
+                        movable.stream().filter(planner::sharesDomain).toList(),
+                        reason);
+            case LOAD -> mayBalance && startOne(planner, ledger, movable, reason);
           };
       if (started) {
         return;
       }
     }
+    long seconds = Math.min(PAUSE_MAX.toSeconds(), volumes.size() / VOLUMES_PER_SECOND_OF_PAUSE);
+    nextSearchNanos = clock.nanos() + Duration.ofSeconds(seconds).toNanos();
   }
 
   private List<VolumeRecord> attachedRemotely(List<VolumeRecord> volumes) {
@@ -128,7 +148,7 @@ public final class Rebalancer {
     return false;
   }
 
-  private void observe(List<NodeStatus> statuses, List<VolumeRecord> volumes) {
+  private void observe(List<NodeStatus> statuses) {
     nodes.observe(
         statuses.stream()
             .filter(NodeStatus::inService)
@@ -136,13 +156,14 @@ public final class Rebalancer {
                 Collectors.toMap(
                     NodeStatus::id, it -> new NodeState(it.record().instance(), it.labels()))));
     remoteAttachments.observe(
-        volumes.stream()
-            .filter(MovePlanner::lacksLocalReplica)
+        cluster.volumes().cached().where(REMOTE).stream()
+            .map(Versioned::value)
             .collect(
                 Collectors.toMap(
                     VolumeRecord::id, it -> it.membership().attachment().orElseThrow())));
     failedAtNanos.values().removeIf(at -> clock.nanos() - at > RETRY_DELAY.toNanos());
-    volumes.forEach(this::track); // a former leader may have started a move
+    // A former leader may have started a move.
+    cluster.volumes().cached().where(MOVING).forEach(it -> track(it.value()));
   }
 
   private void track(VolumeRecord volume) {

@@ -211,6 +211,36 @@ final class LedgerPropertyTest {
   }
 
   @Test
+  void postingChangesGivesTheLedgerThatIsComputedAnew() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      World world = new World(seed, true);
+      Ledger running = world.ledger(true);
+      for (VolumeRecord volume : List.copyOf(world.volumes.values())) {
+        VolumeId id = volume.id();
+        switch (world.random.nextInt(4)) {
+          case 0 -> world.volumes.remove(id);
+          case 1 -> world.volumes.put(id, volume.deleting("test"));
+          case 2 -> volume.replicas().forEach(it -> world.held.get(it.node()).put(id, MIB));
+          default ->
+              world
+                  .place(volume, true)
+                  .map(node -> new Member(1, node, "p", 1, ReplicaState.EMPTY, 0, 0))
+                  .ifPresent(added -> world.volumes.put(id, volume.adding(added)));
+        }
+        Ledger anew = world.ledger(true);
+        running.post(Map.of(id, Optional.ofNullable(world.volumes.get(id))), anew::node);
+        assertThat(totals(running)).as("seed %d", seed).isEqualTo(totals(anew));
+      }
+    }
+  }
+
+  private static List<List<Object>> totals(Ledger ledger) {
+    return ledger.accounts().stream()
+        .map(it -> List.<Object>of(it.node(), it.committedBytes(), Set.copyOf(it.claims())))
+        .toList();
+  }
+
+  @Test
   void thePlanGrantsWhatFitsAndNothingElse() {
     int refused = 0;
     for (int seed = 0; seed < SEEDS; seed++) {
