@@ -30,11 +30,12 @@ public final class SimController {
       ClusterStore store,
       LeaderElection election,
       Orchestrator orchestrator,
-      NodeAgents agents) {
+      NodeAgents agents,
+      Duration replaceGrace) {
     Backend backend = new SimBackend(store, election, Optional.of(orchestrator));
     plane =
         new ControlPlane(
-            config(name),
+            config(name, replaceGrace),
             backend,
             platform,
             _ -> new ControlPlane.NodeLinks(agents, _ -> Optional.empty()),
@@ -43,7 +44,7 @@ public final class SimController {
   }
 
   /** A request that would wait fails at once instead, and the model repeats it. */
-  private static ControllerConfig config(String name) {
+  private static ControllerConfig config(String name, Duration replaceGrace) {
     return new ControllerConfig(
         CsiEndpoint.parse("unix:///unused.sock"),
         HostPort.parse(name + ":1"),
@@ -53,7 +54,7 @@ public final class SimController {
             Duration.ofSeconds(5),
             Duration.ofSeconds(5),
             Duration.ofSeconds(10),
-            Duration.ofMinutes(10),
+            replaceGrace,
             Duration.ofNanos(1)),
         SpacePolicy.DEFAULT,
         new ControllerConfig.ApiConfig(Path.of("unused.sock"), Optional.empty()),

@@ -1,7 +1,5 @@
 package io.ashlar.controller.store;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import io.ashlar.controller.state.RecordCodec;
@@ -31,7 +29,6 @@ public final class Records<T> {
 
   /** Lost races in a row before a caller is told to come again; each loss is another's progress. */
   private static final int RACES_MAX = 100;
-
 
   /**
    * A record and the revision it was read at.

@@ -69,6 +69,10 @@ final class EventLoop {
     }
   }
 
+  void dropDeadTasks() {
+    waiting.removeIf(it -> !it.owner.alive);
+  }
+
   void runDue() {
     List<Scheduled> due = new ArrayList<>();
     for (int count = 0; ; count++) {

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /** The node agents' port, served by the model nodes. */
-final class ModelAgents implements NodeAgents {
+class ModelAgents implements NodeAgents {
   private final World world;
 
   ModelAgents(World world) {

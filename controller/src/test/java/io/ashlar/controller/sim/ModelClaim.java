@@ -31,7 +31,7 @@ final class ModelClaim {
 
   private final World world;
   private final String failureMode;
-  private ModelNode publishedOn;
+  ModelNode publishedOn;
   private boolean changed;
   private boolean restored;
 

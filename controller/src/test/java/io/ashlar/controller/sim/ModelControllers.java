@@ -1,17 +1,28 @@
 package io.ashlar.controller.sim;
 
 import io.ashlar.controller.SimController;
+import io.ashlar.controller.nodes.NodeAgents;
+import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.LeaderElection;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** The controller processes and their election, in which a deposed leader may go on for a while. */
 final class ModelControllers {
+  // For the controllers that start from now on.
+  Duration replaceGrace = Duration.ofMinutes(10);
+  UnaryOperator<ClusterStore> stores = UnaryOperator.identity();
+  Supplier<NodeAgents> agents;
+  Supplier<Orchestrator> orchestrator;
+
   private final World world;
   private final List<Slot> slots = new ArrayList<>();
   private Slot leader;
@@ -35,6 +46,8 @@ final class ModelControllers {
 
   ModelControllers(World world, int count) {
     this.world = world;
+    agents = () -> new ModelAgents(world);
+    orchestrator = world.kubernetes::ports;
     for (int number = 1; number <= count; number++) {
       slots.add(new Slot("controller" + number));
     }
@@ -91,10 +104,11 @@ final class ModelControllers {
           new SimController(
               slot.name,
               slot.process,
-              world.store.connect(slot.process),
+              stores.apply(world.store.connect(slot.process)),
               election,
-              world.kubernetes.ports(),
-              new ModelAgents(world));
+              orchestrator.get(),
+              agents.get(),
+              replaceGrace);
     } catch (ClusterStore.StoreException failed) {
       slot.process.alive = false;
     }

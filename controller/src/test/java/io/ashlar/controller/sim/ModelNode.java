@@ -74,6 +74,11 @@ final class ModelNode {
     registeredWith.clear();
   }
 
+  void forget(SimController controller) {
+    registeredWith.remove(controller);
+    peersVersions.remove(controller);
+  }
+
   /** Loses its disks and its state directory. */
   void wipe() {
     List.copyOf(replicas.values()).forEach(this::remove);

@@ -77,10 +77,14 @@ final class SimStore {
   private void changed(Collection collection, Change change) {
     writes++;
     changes += collection == Collection.CLUSTER || collection == Collection.CONTROLLERS ? 0 : 1;
-    watches.removeIf(watch -> !watch.process.alive);
+    dropDeadWatches();
     watches.stream()
         .filter(watch -> watch.collection == collection)
         .forEach(watch -> watch.add(change));
+  }
+
+  void dropDeadWatches() {
+    watches.removeIf(watch -> !watch.process.alive);
   }
 
   private void request() {

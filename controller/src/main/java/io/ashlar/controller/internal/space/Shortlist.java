@@ -1,14 +1,14 @@
 package io.ashlar.controller.internal.space;
 
-import java.util.Comparator;
-import com.google.common.hash.Hashing;
 import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hashing;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.placement.PlacementRules;
 import io.ashlar.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
