@@ -34,7 +34,7 @@ final class Faults {
       case 2 -> stop("zone_outages", up.stream().filter(it -> it.zone.equals(node.zone)).toList());
       case 3 -> wipe(node, false);
       case 4 -> wipe(node, true);
-      case 5 -> replace(node, "nodes_lost");
+      case 5 -> lose(node);
       case 6, 7 -> drain(node);
       case 8 -> apiOutage();
       case 9 -> flakyApi();
@@ -85,6 +85,13 @@ final class Faults {
     timeline.note(what, node);
     world.deleteNode(node);
     return () -> world.addNode(node.zone, node.capacityBytes);
+  }
+
+  /** A node with much data is not replaced, so that its replicas may fit nowhere. */
+  private Runnable lose(ModelNode node) {
+    boolean forGood = node.usedBytes() > node.capacityBytes / 2 && world.nodes.size() > 2;
+    Runnable replacement = replace(node, "nodes_lost");
+    return forGood ? NOTHING : replacement;
   }
 
   /** As kubectl drain, followed by a reboot or a replacement if the guard lets it finish. */
