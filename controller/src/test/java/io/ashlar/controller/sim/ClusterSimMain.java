@@ -43,7 +43,9 @@ public final class ClusterSimMain {
           for (long seed = next.getAndIncrement(); seed < end; seed = next.getAndIncrement()) {
             try {
               run(seed).counters.forEach((name, count) -> totals.merge(name, count, Long::sum));
-              passed.incrementAndGet();
+              if (passed.incrementAndGet() % 100 == 0) {
+                System.out.println("... " + passed.get() + " seeds have passed");
+              }
             } catch (AssertionError | RuntimeException failed) {
 
               System.out.println("FAILED seed " + seed + ": " + failed);
