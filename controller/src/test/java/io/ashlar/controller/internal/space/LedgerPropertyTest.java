@@ -227,9 +227,9 @@ final class LedgerPropertyTest {
                   .map(node -> new Member(1, node, "p", 1, ReplicaState.EMPTY, 0, 0))
                   .ifPresent(added -> world.volumes.put(id, volume.adding(added)));
         }
-        Ledger anew = world.ledger(true);
-        running.post(Map.of(id, Optional.ofNullable(world.volumes.get(id))), anew::node);
-        assertThat(totals(running)).as("seed %d", seed).isEqualTo(totals(anew));
+        Ledger fresh = world.ledger(true);
+        running.post(Map.of(id, Optional.ofNullable(world.volumes.get(id))), fresh::node);
+        assertThat(totals(running)).as("seed %d", seed).isEqualTo(totals(fresh));
       }
     }
   }
