@@ -19,7 +19,8 @@ final class ConvergenceChecks {
   private static final Set<String> CANNOT_PLACE =
       Set.of("RebuildNeedsSpace", "RebuildNeedsNode", "ResyncNeedsSpace", "DataLost");
 
-  private static final Set<String> NO_NODE = Set.of("RebuildNeedsNode", "ReplicasMissing", "VolumeBlocked", "DataLost");
+  private static final Set<String> NO_NODE =
+      Set.of("RebuildNeedsNode", "ReplicasMissing", "VolumeBlocked", "DataLost");
 
   private final World world;
 
