@@ -7,6 +7,7 @@ import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
@@ -201,6 +202,9 @@ public final class Ledger {
    * copy complete before its node reports the space that it took.
    */
   private Optional<Claim> copyClaim(VolumeRecord volume, Member member, Footprint footprint) {
+    if (!DataLoss.of(volume).replicas().isEmpty()) {
+      return Optional.empty(); // a copy without a source must not hold space that others need
+    }
     Optional<Long> held = sizes.of(member.node(), volume.id()).map(ReplicaSizes.Size::atMostBytes);
     boolean wasCopied = member.joinAttempt() != 0 && footprint.reported();
     if (member.inSync() && held.isEmpty() && !volume.needsSource() && !wasCopied) {

@@ -135,10 +135,11 @@ final class SpaceFindings {
   }
 
   private Optional<Finding> blockedDrain(NodeStatus node) {
-    if (node.record().scheduling() == Scheduling.ACTIVE) {
+    boolean draining = node.record().scheduling() == Scheduling.DRAINING;
+    // A deleted node also counts as cordoned, but has no drain to cancel.
+    if (node.record().scheduling() == Scheduling.ACTIVE || !(draining || node.reachable())) {
       return Optional.empty();
     }
-    boolean draining = node.record().scheduling() == Scheduling.DRAINING;
     List<VolumeRecord> volumes =
         Stream.concat(volumes(Outcome.NO_SPACE), volumes(Outcome.NO_NODE))
             .filter(
