@@ -156,6 +156,7 @@ public final class VolumeReconciler {
   /** The record with this key is gone, perhaps by another controller's work. */
   void forget(String key) {
     repair.forgetKey(key);
+    replacement.forgetKey(key);
   }
 
   /** Reconciles records that were restored from a backup. */

@@ -36,7 +36,9 @@ public final class ReplicaReplacement {
   private final Duration grace;
 
   /** Reinstated replicas, until they are in sync. */
-  private final Map<Long, Long> reinstatedAtNanos = new ConcurrentHashMap<>();
+  private final Map<Long, Reinstated> reinstated = new ConcurrentHashMap<>();
+
+  private record Reinstated(String volumeKey, long atNanos) {}
 
   public ReplicaReplacement(Cluster cluster, Clock clock, Duration grace) {
     this.cluster = cluster;
@@ -65,7 +67,7 @@ public final class ReplicaReplacement {
         cluster.nodes().hasOnlyFailedPools(member.node())
             || cluster.nodes().isDeleted(member.node());
     if (member.inSync()) {
-      reinstatedAtNanos.remove(member.replica());
+      reinstated.remove(member.replica());
       return record.membership().attachment().isEmpty() && (broken || silent.compareTo(grace) > 0);
     }
     return broken
@@ -80,8 +82,13 @@ public final class ReplicaReplacement {
 
   /** The node is reachable but the resync does not complete, for example on a failing disk. */
   private boolean resyncTimedOut(Member member) {
-    Long since = reinstatedAtNanos.get(member.replica());
-    return since != null && clock.nanos() - since > grace.toNanos();
+    Reinstated since = reinstated.get(member.replica());
+    return since != null && clock.nanos() - since.atNanos() > grace.toNanos();
+  }
+
+  /** The volume with this key has been deleted. */
+  public void forgetKey(String key) {
+    reinstated.values().removeIf(it -> it.volumeKey().equals(key));
   }
 
   /** Whether a leaving replica can be reinstated. */
@@ -199,7 +206,7 @@ public final class ReplicaReplacement {
     cluster.tombstones().add(record.id(), unfinished);
     VolumeRecord next = record.withMembership(with).without(unfinished.replica());
     if (cluster.volumes().swap(volume, next).isPresent()) {
-      reinstatedAtNanos.putIfAbsent(back.replica(), clock.nanos());
+      reinstated.putIfAbsent(back.replica(), new Reinstated(volume.key(), clock.nanos()));
       log.info(
           "lost replica returned, dropping its replacement volume={} node={} newNode={}",
           record.id(),
