@@ -2,7 +2,9 @@ package io.ashlar.controller.sim;
 
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.model.FailureMode;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -78,6 +80,13 @@ final class ModelClaim {
     } catch (RefusedException | ClusterStore.StoreException later) {
       world.count("requests_repeated");
     }
+  }
+
+  /** Whether fewer nodes are up than the volume needs to accept writes. */
+  boolean lacksNodes() {
+    return world.nodes.values().stream().filter(node -> node.up).count()
+        < new FailureMode(FailureMode.Kind.valueOf(failureMode.toUpperCase(Locale.ROOT)), 0)
+            .copiesToWrite(replicas);
   }
 
   private void provision() {

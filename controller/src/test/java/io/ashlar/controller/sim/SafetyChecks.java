@@ -15,17 +15,27 @@ final class SafetyChecks {
     Violation.require(another, "the best replica, on %s, is deleted: %s", replica.node.id, volume);
   }
 
+  /** A replica that moved earlier is protected by the guard of its new node, even if cordoned. */
+  private static boolean stays(World world, ModelNode node, boolean moved) {
+    return !world.kubernetes.cordoned.contains(node.id)
+        || (moved && world.kubernetes.guards.contains(node.id));
+  }
+
   /** The machine may be deleted as soon as its drain guard is gone. */
   static void beforeReleasing(World world, ModelNode node) {
     for (ModelReplica replica : node.replicas.values()) {
       Truth volume = replica.volume;
+      boolean moved =
+          world.records().stream()
+              .anyMatch(
+                  it -> it.id().equals(volume.id) && it.membership().memberOn(node.id).isEmpty());
       Violation.require(
           !volume.wanted
               || !volume.isGood(replica)
               || volume.writes == 0
               || volume
                   .good()
-                  .anyMatch(it -> it.node.up && !world.kubernetes.cordoned.contains(it.node.id)),
+                  .anyMatch(it -> it.node != node && it.node.up && stays(world, it.node, moved)),
           "the drain of %s is released with the last good replica: %s",
           node.id,
           volume);

@@ -154,7 +154,7 @@ final class World {
   }
 
   void mayInterleave() {
-    if (!inModel && interleaving > 0 && random.nextInt(100) < interleaving) {
+    if (!inModel && interleaving > 0 && random.nextInt(100) < interleaving && !nodes.isEmpty()) {
       stepCoordinators(pick(nodes.values()));
     }
   }
