@@ -1,6 +1,7 @@
 package io.ashlar.controller.sim;
 
 import io.ashlar.controller.SimController;
+import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.ClusterStore.Collection;
 import java.time.Duration;
@@ -71,6 +72,10 @@ final class ClusterRun {
     uninstall();
   }
 
+  private void schedule() {
+    world.controllers.any().client().schedule(RetentionChecks.SCHEDULE, "0 3 1,15 * *", keep);
+  }
+
   private void install() {
     int zones = world.random.nextInt(1, 4);
     int nodes = world.random.nextInt(3, 7);
@@ -78,7 +83,13 @@ final class ClusterRun {
       world.addNode("zone" + index % zones, POOL_BYTES);
     }
     timeline.run(Duration.ofMinutes(1));
-    world.controllers.any().client().schedule(RetentionChecks.SCHEDULE, "0 3 1,15 * *", keep);
+    try {
+      schedule();
+    } catch (RefusedException levelNotRaised) {
+      // With long rounds, the first leader needs more than a minute to raise the feature level.
+      timeline.runUntilCalm();
+      schedule();
+    }
     IntStream.range(0, world.random.nextInt(3, 9)).forEach(_ -> users.create());
     timeline.runUntilCalm();
     if (world.random.nextInt(3) == 0) {
