@@ -142,10 +142,15 @@ public final class Ledger {
         if (footprint.isPresent() && member.state() != ReplicaState.FAILED) {
           copyClaim(volume, member, footprint.get()).ifPresent(node.claims::add);
           fillClaim(volume, member, footprint.get(), restoring).ifPresent(node.claims::add);
-          node.committedBytes += footprint.get().atLeastBytes();
+          node.committedBytes += committedBytes(volume, footprint.get());
         }
       }
     }
+  }
+
+  /** The replicas of a lost volume are gone or have no source, so they will not fill. */
+  private static long committedBytes(VolumeRecord volume, Footprint footprint) {
+    return DataLoss.of(volume).replicas().isEmpty() ? footprint.atLeastBytes() : 0;
   }
 
   /** Undoes {@link #store} and {@link #enter}. */
@@ -164,7 +169,7 @@ public final class Ledger {
         node.copies--;
         if (footprint != null && member.state() != ReplicaState.FAILED) {
           node.claims.removeIf(claim -> claim.volume().id().equals(id));
-          node.committedBytes -= footprint.atLeastBytes();
+          node.committedBytes -= committedBytes(volume, footprint);
         }
       }
     }
