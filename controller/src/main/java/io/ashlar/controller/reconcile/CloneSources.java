@@ -1,11 +1,17 @@
 package io.ashlar.controller.reconcile;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.controller.store.UnreadableRecord;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /** Consistent queries of which clones depend on which snapshots. Thread-safe. */
@@ -50,5 +56,25 @@ public final class CloneSources {
         .filter(VolumeRecord::needsSource)
         .filter(made -> made.source().orElseThrow().volume().equals(volume))
         .anyMatch(made -> made.replicas().stream().anyMatch(copy -> copy.node().equals(node)));
+  }
+
+  /**
+   * {@link #isSource} for many replicas, from one read of the store. A replica that an unreadable
+   * record may need counts as a source.
+   */
+  BiPredicate<VolumeId, NodeId> possibleSources() {
+    List<UnreadableRecord> unreadable = new ArrayList<>();
+    SetMultimap<VolumeId, NodeId> sources = HashMultimap.create();
+    for (Versioned<VolumeRecord> volume : volumes.list(unreadable::add)) {
+      VolumeRecord clone = volume.value();
+      if (clone.needsSource()) {
+        clone
+            .replicas()
+            .forEach(it -> sources.put(clone.source().orElseThrow().volume(), it.node()));
+      }
+    }
+    return (volume, node) ->
+        sources.containsEntry(volume, node)
+            || unreadable.stream().anyMatch(it -> it.mayMention("source", volume.value()));
   }
 }

@@ -9,9 +9,12 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.UnreadableRecordException;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,36 +35,46 @@ public final class ReplicaCollector {
 
   /** Deletes the tombstoned replicas of reachable nodes, and the tombstones of deleted nodes. */
   public void emptyGraves() {
+    List<Versioned<Grave>> due = new ArrayList<>();
     for (Versioned<Grave> grave : cluster.graves().cached().all()) {
       if (cluster.nodes().isReachable(grave.value().node())) {
         // Read again: the cache may predate a restore of the store.
-        skippingUnreadable(() -> cluster.graves().get(grave.key()).ifPresent(this::empty));
+        skippingUnreadable(
+            () -> cluster.graves().get(grave.key()).filter(this::isUnneeded).ifPresent(due::add));
       } else if (cluster.nodes().find(grave.value().node()).isEmpty()) {
         // Its node was deleted. If the disks return, they are collected or reported like any
         // others.
         cluster.graves().delete(grave);
       }
     }
-  }
-
-  private void empty(Versioned<Grave> versioned) {
-    Grave grave = versioned.value();
-    Optional<VolumeRecord> record = record(grave.volume());
-    boolean mayBeNeeded =
-        record
-            .filter(
-                it ->
-                    !cluster.isSure(it)
-                        || it.holds(grave.replica(), grave.incarnation())
-                        || cluster.cloneSources().isSource(it.id(), grave.node())
-                        || (it.exists() && !isSafeWithout(it, grave.node())))
-            .isPresent();
-    if (mayBeNeeded) {
+    if (due.isEmpty()) {
       return;
     }
-    if (delete(grave.node(), grave.volume(), grave.replica(), grave.incarnation())) {
-      cluster.graves().delete(versioned);
+    // After the records above: no clone can choose a replica that they no longer name.
+    BiPredicate<VolumeId, NodeId> isSource = cluster.cloneSources().possibleSources();
+    for (Versioned<Grave> grave : due) {
+      Grave it = grave.value();
+      // Checked again, since a long batch takes time.
+      skippingUnreadable(
+          () -> {
+            if (!isSource.test(it.volume(), it.node())
+                && isUnneeded(grave)
+                && delete(it.node(), it.volume(), it.replica(), it.incarnation())) {
+              cluster.graves().delete(grave);
+            }
+          });
     }
+  }
+
+  private boolean isUnneeded(Versioned<Grave> versioned) {
+    Grave grave = versioned.value();
+    return record(grave.volume())
+        .filter(
+            it ->
+                !cluster.isSure(it)
+                    || it.holds(grave.replica(), grave.incarnation())
+                    || (it.exists() && !isSafeWithout(it, grave.node())))
+        .isEmpty();
   }
 
   /** Deletes the orphans on one node. */
@@ -71,19 +84,29 @@ public final class ReplicaCollector {
     for (Versioned<VolumeRecord> volume : cluster.volumesOn(node)) {
       volume.value().replicas().forEach(member -> owned.add(member.incarnation()));
     }
+    List<Replica> orphans = new ArrayList<>();
     for (Replica replica : cluster.agents().listReplicas(node)) {
       if (!owned.contains(replica.incarnation())) {
-        skippingUnreadable(() -> collectIfOrphan(node, replica));
+        ifOrphan(node, replica, () -> orphans.add(replica));
+      }
+    }
+    if (orphans.isEmpty()) {
+      return;
+    }
+    BiPredicate<VolumeId, NodeId> isSource = cluster.cloneSources().possibleSources();
+    for (Replica it : orphans) {
+      if (!isSource.test(it.volume(), node)) {
+        ifOrphan(node, it, () -> delete(node, it.volume(), it.replica(), it.incarnation()));
       }
     }
   }
 
-  private void collectIfOrphan(NodeId node, Replica replica) {
-
-    Optional<VolumeRecord> record = record(replica.volume());
-    if (record.isPresent() && isOrphan(record.get(), node, replica)) {
-      delete(node, replica.volume(), replica.replica(), replica.incarnation());
-    }
+  private void ifOrphan(NodeId node, Replica replica, Runnable action) {
+    skippingUnreadable(
+        () ->
+            record(replica.volume())
+                .filter(it -> isOrphan(it, node, replica))
+                .ifPresent(_ -> action.run()));
   }
 
   /** A replica that an unreadable record may need is kept; the others are still collected. */
@@ -104,8 +127,7 @@ public final class ReplicaCollector {
         && cluster.isSure(record)
         && record.exists()
         && reconciled
-        && isSafeWithout(record, node)
-        && !cluster.cloneSources().isSource(record.id(), node);
+        && isSafeWithout(record, node);
   }
 
   /** The replicas that replaced this one may have been lost while its node was away. */

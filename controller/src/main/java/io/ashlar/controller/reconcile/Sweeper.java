@@ -10,8 +10,10 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +35,11 @@ public final class Sweeper implements AutoCloseable {
   private final Periodic periodic;
   private final AtomicBoolean sweepRequested = new AtomicBoolean();
   private volatile boolean closed;
+
+  /** The unreachable nodes whose grace period had ended at the last sweep. Guarded by this. */
+  private Set<NodeId> overdue = Set.of();
+
+  private boolean mostWereUnreachable;
 
   /**
    * @param kick enqueues a volume
@@ -79,6 +86,7 @@ public final class Sweeper implements AutoCloseable {
   private synchronized void sweepVolumes() {
     sweepRequested.set(false);
     cluster.nodes().readScheduling();
+    revisitAfterTimeouts();
     changes.forEach(
         (key, record) ->
             record.ifPresentOrElse(it -> sweep(key, it), () -> reconciler.forget(key)));
@@ -96,11 +104,27 @@ public final class Sweeper implements AutoCloseable {
     }
   }
 
-  /** A grace period can end, or a pool fill up, without any change being reported. */
+  /** A resync can time out, or its pool fill up, without any change being reported. */
   private boolean awaitsTimeout(VolumeRecord record) {
-    return record.membership().inSyncCount() < record.membership().members().size()
-        || record.indexTerms().stream()
-            .anyMatch(node -> !cluster.nodes().isHeard(new NodeId(node)));
+    return record.membership().members().stream()
+        .anyMatch(member -> !member.inSync() && cluster.nodes().isReachable(member.node()));
+  }
+
+  /** A grace period belongs to a node, so its volumes cost nothing until the period ends. */
+  private void revisitAfterTimeouts() {
+    Set<NodeId> now =
+        cluster.nodes().all().stream()
+            .map(NodeStatus::id)
+            .filter(reconciler::isOverdue)
+            .collect(Collectors.toSet());
+    boolean mostAreUnreachable = cluster.nodes().mostAreUnreachable();
+    for (NodeId node : now) {
+      if (!overdue.contains(node) || mostAreUnreachable != mostWereUnreachable) {
+        cluster.volumesOn(node).forEach(volume -> changes.revisit(volume.key()));
+      }
+    }
+    overdue = now;
+    mostWereUnreachable = mostAreUnreachable;
   }
 
   /** Their records would pile up under an autoscaler, and hold the feature level back. */

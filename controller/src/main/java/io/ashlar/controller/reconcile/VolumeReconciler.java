@@ -17,6 +17,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -39,6 +40,7 @@ public final class VolumeReconciler {
   private final CloneProgress cloning;
   private final AbandonedAttachment abandoned;
   private final RecordRecovery recovery;
+  private final Duration replaceGrace;
 
   /**
    * @param repairDelay how long a volume is detached before its members are repaired
@@ -47,6 +49,7 @@ public final class VolumeReconciler {
   public VolumeReconciler(
       Cluster cluster, Clock clock, Duration repairDelay, Duration replaceGrace) {
     this.cluster = cluster;
+    this.replaceGrace = replaceGrace;
     this.creation = new CreationReconciler(cluster);
     this.deletion = new DeletionReconciler(cluster);
     this.addition = new ReplicaAddition(cluster, clock);
@@ -157,6 +160,11 @@ public final class VolumeReconciler {
   void forget(String key) {
     repair.forgetKey(key);
     replacement.forgetKey(key);
+  }
+
+  /** Whether the node has been unreachable for longer than its replicas are waited for. */
+  boolean isOverdue(NodeId node) {
+    return cluster.nodes().unreachableFor(node).compareTo(replaceGrace) > 0;
   }
 
   /** Reconciles records that were restored from a backup. */

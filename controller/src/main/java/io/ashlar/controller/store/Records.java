@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -97,6 +98,15 @@ public final class Records<T> {
    */
   public List<Versioned<T>> listFor(String field, String value) {
     return listUnless(record -> record.mayMention(field, value));
+  }
+
+  /** The readable records; the others go to {@code skipped}. */
+  public List<Versioned<T>> list(Consumer<UnreadableRecord> skipped) {
+    return listUnless(
+        record -> {
+          skipped.accept(record);
+          return false;
+        });
   }
 
   private List<Versioned<T>> listUnless(Predicate<UnreadableRecord> fatal) {
