@@ -212,7 +212,9 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
 
   private <R> void handle(String call, StreamObserver<R> observer, Supplier<R> work) {
     try {
-      calls.add(call);
+      if (!call.equals("list")) { // the controller surveys replicas at any time
+        calls.add(call);
+      }
       hook.before(call);
       observer.onNext(work.get());
       observer.onCompleted();
