@@ -138,6 +138,8 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <!-- Other modules depend on it, also in a build with -Dmaven.test.skip. -->
+            <configuration><skip>false</skip></configuration>
           </execution>
         </executions>
       </plugin>
