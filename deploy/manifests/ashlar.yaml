@@ -491,6 +491,19 @@ metadata:
 automountServiceAccountToken: false
 
 ---
+# Source: ashlar/templates/drain-guard.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: ashlar-drain-guard
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+automountServiceAccountToken: false
+
+---
 # Source: ashlar/templates/nfs-gateway.yaml
 # Runs the NFS servers of shared volumes and relays their traffic. An upgrade does not replace it, so that they keep running.
 apiVersion: v1
@@ -776,6 +789,42 @@ rules:
     verbs: [get, list, watch, create, patch, delete]
 
 ---
+# Source: ashlar/templates/openshift.yaml
+# OpenShift's default security context constraint allows neither host access nor a fixed user ID.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: ashlar-scc-nonroot-v2
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+rules:
+  - apiGroups: [security.openshift.io]
+    resources: [securitycontextconstraints]
+    resourceNames: [nonroot-v2]
+    verbs: [use]
+
+---
+# Source: ashlar/templates/openshift.yaml
+# OpenShift's default security context constraint allows neither host access nor a fixed user ID.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: ashlar-scc-privileged
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+rules:
+  - apiGroups: [security.openshift.io]
+    resources: [securitycontextconstraints]
+    resourceNames: [privileged]
+    verbs: [use]
+
+---
 # Source: ashlar/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -836,6 +885,39 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-drain-guard}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
+
+---
+# Source: ashlar/templates/openshift.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: ashlar-scc-nonroot-v2
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-scc-nonroot-v2}
+subjects:
+  - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
+  - {kind: ServiceAccount, name: ashlar-drain-guard, namespace: ashlar}
+
+---
+# Source: ashlar/templates/openshift.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: ashlar-scc-privileged
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-scc-privileged}
+subjects:
+  - {kind: ServiceAccount, name: ashlar-node, namespace: ashlar}
+  - {kind: ServiceAccount, name: ashlar-device-holder, namespace: ashlar}
+  - {kind: ServiceAccount, name: ashlar-nfs-gateway, namespace: ashlar}
 
 ---
 # Source: ashlar/templates/rbac.yaml
@@ -944,6 +1026,8 @@ spec:
             nodeSelectorTerms:
               - matchExpressions:
                   - {key: kubernetes.io/arch, operator: In, values: ["amd64"]}
+                  - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
+                  - {key: type, operator: NotIn, values: [virtual-kubelet]}
       nodeSelector:
         kubernetes.io/os: linux
       tolerations:
@@ -1005,6 +1089,8 @@ spec:
             nodeSelectorTerms:
               - matchExpressions:
                   - {key: kubernetes.io/arch, operator: In, values: ["amd64"]}
+                  - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
+                  - {key: type, operator: NotIn, values: [virtual-kubelet]}
       nodeSelector:
         kubernetes.io/os: linux
       tolerations:
@@ -1092,6 +1178,8 @@ spec:
             nodeSelectorTerms:
               - matchExpressions:
                   - {key: kubernetes.io/arch, operator: In, values: ["amd64"]}
+                  - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
+                  - {key: type, operator: NotIn, values: [virtual-kubelet]}
       nodeSelector:
         kubernetes.io/os: linux
       tolerations:
@@ -1224,6 +1312,8 @@ spec:
             nodeSelectorTerms:
               - matchExpressions:
                   - {key: kubernetes.io/arch, operator: In, values: ["amd64"]}
+                  - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
+                  - {key: type, operator: NotIn, values: [virtual-kubelet]}
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
@@ -1432,7 +1522,7 @@ metadata:
 spec:
   attachRequired: true
   podInfoOnMount: false
-  storageCapacity: true
+  storageCapacity: false
   fsGroupPolicy: File
   # Mounts with a label need the machine's SELinux configuration in the pod: the kubelet labels the files instead.
   seLinuxMount: false
@@ -1459,6 +1549,7 @@ template:
       app.kubernetes.io/version: 0.2.0
       app.kubernetes.io/component: drain-guard
   spec:
+    serviceAccountName: ashlar-drain-guard
     automountServiceAccountToken: false
     enableServiceLinks: false
     priorityClassName: system-node-critical

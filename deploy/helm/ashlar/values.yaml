@@ -167,6 +167,9 @@ vault:
 podSecurityCheck:
   enabled: true
 
+# Makes the scheduler check capacity before it places a pod with a new claim. Node pools then cannot scale up from zero.
+storageCapacity: false
+
 # Moves replicas gradually when a zone returns or a node joins.
 rebalance:
   enabled: true

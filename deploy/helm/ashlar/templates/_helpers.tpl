@@ -10,13 +10,15 @@ image: {{ .Values.image.name }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 {{- end }}
 
-{{- /* Keeps a pod off the nodes that cannot run the image. */}}
+{{- /* Keeps a pod off the nodes that cannot run the image, and off virtual nodes, where it would stay pending. */}}
 {{- define "ashlar.nodeAffinity" -}}
 nodeAffinity:
   requiredDuringSchedulingIgnoredDuringExecution:
     nodeSelectorTerms:
       - matchExpressions:
           - {key: kubernetes.io/arch, operator: In, values: {{ .Values.image.architectures | default (list "amd64") | toJson }}}
+          - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
+          - {key: type, operator: NotIn, values: [virtual-kubelet]}
 {{- end }}
 
 {{- define "ashlar.pullSecrets" -}}

@@ -1,4 +1,12 @@
 {{- if include "ashlar.enabled" .Values.drainProtection }}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: ashlar-drain-guard
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "ashlar.labels" . | nindent 4 }}
+automountServiceAccountToken: false
+---
 # The controller runs this pod on every node with replicas, and removes it when the node can be drained safely.
 apiVersion: v1
 kind: PodTemplate
@@ -12,6 +20,7 @@ template:
       {{- include "ashlar.labels" . | nindent 6 }}
       app.kubernetes.io/component: drain-guard
   spec:
+    serviceAccountName: ashlar-drain-guard
     automountServiceAccountToken: false
     enableServiceLinks: false
     priorityClassName: {{ .Values.priorityClassName.node }}

@@ -9,7 +9,7 @@ metadata:
 spec:
   attachRequired: true
   podInfoOnMount: false
-  storageCapacity: true
+  storageCapacity: {{ .Values.storageCapacity | default false }}
   fsGroupPolicy: File
   # Mounts with a label need the machine's SELinux configuration in the pod: the kubelet labels the files instead.
   seLinuxMount: false

@@ -1,0 +1,34 @@
+{{- /* Always rendered: other clusters ignore these rights, and helm template cannot detect OpenShift. */}}
+{{- $accounts := dict
+  "privileged" (list "ashlar-node" "ashlar-device-holder" "ashlar-nfs-gateway")
+  "nonroot-v2" (list "ashlar-controller") }}
+{{- if include "ashlar.enabled" .Values.drainProtection }}
+{{- $_ := set $accounts "nonroot-v2" (list "ashlar-controller" "ashlar-drain-guard") }}
+{{- end }}
+{{- range $constraint, $names := $accounts }}
+---
+# OpenShift's default security context constraint allows neither host access nor a fixed user ID.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: ashlar-scc-{{ $constraint }}
+  namespace: {{ $.Release.Namespace }}
+  labels: {{- include "ashlar.labels" $ | nindent 4 }}
+rules:
+  - apiGroups: [security.openshift.io]
+    resources: [securitycontextconstraints]
+    resourceNames: [{{ $constraint }}]
+    verbs: [use]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: ashlar-scc-{{ $constraint }}
+  namespace: {{ $.Release.Namespace }}
+  labels: {{- include "ashlar.labels" $ | nindent 4 }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-scc-{{ $constraint }}}
+subjects:
+  {{- range $names }}
+  - {kind: ServiceAccount, name: {{ . }}, namespace: {{ $.Release.Namespace }}}
+  {{- end }}
+{{- end }}
