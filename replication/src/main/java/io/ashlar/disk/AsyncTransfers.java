@@ -2,13 +2,18 @@ package io.ashlar.disk;
 
 import io.ashlar.env.Disk.Callback;
 import io.ashlar.env.Readiness;
+import io.ashlar.guard.RareLog;
 import io.ashlar.sys.AsyncIo;
 import io.ashlar.sys.AsyncIo.Operation;
 import io.ashlar.sys.Errno;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes without a thread of their own: what comes within one turn of the loop is handed
@@ -30,6 +35,11 @@ final class AsyncTransfers {
    */
   private static final int SUBMITTED_TOGETHER = 4;
 
+  private static final long SLOW_SUBMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final Logger LOG = LoggerFactory.getLogger(AsyncTransfers.class);
+  private static final RareLog RARE = new RareLog(LOG);
+
+  private final Path path;
   private final AsyncIo io;
   private final int fd;
   private final Executor loop;
@@ -39,9 +49,14 @@ final class AsyncTransfers {
   private final ArrayDeque<Transfer> waiting = new ArrayDeque<>();
   private Optional<Readiness.Watched> watched = Optional.empty();
   private boolean flushDue;
+
+  /** Without the flag a submission could block the loop, so only syncs stay here then. */
+  private boolean noWaitRefused;
+
   private boolean closed;
 
-  private AsyncTransfers(AsyncIo io, int fd, Executor loop, Fallback fallback) {
+  private AsyncTransfers(Path path, AsyncIo io, int fd, Executor loop, Fallback fallback) {
+    this.path = path;
     this.io = io;
     this.fd = fd;
     this.loop = loop;
@@ -53,12 +68,12 @@ final class AsyncTransfers {
 
   /** Empty if the kernel or the loop has no means for it. */
   static Optional<AsyncTransfers> open(
-      int fd, Executor loop, Readiness readiness, Fallback fallback) {
+      Path path, int fd, Executor loop, Readiness readiness, Fallback fallback) {
     Optional<AsyncIo> io = AsyncIo.open();
     if (io.isEmpty()) {
       return Optional.empty();
     }
-    AsyncTransfers transfers = new AsyncTransfers(io.get(), fd, loop, fallback);
+    AsyncTransfers transfers = new AsyncTransfers(path, io.get(), fd, loop, fallback);
     transfers.watched = readiness.whenReadable(io.get().eventFd(), transfers::fetch);
     if (transfers.watched.isEmpty()) {
       io.get().close();
@@ -68,6 +83,10 @@ final class AsyncTransfers {
   }
 
   void transfer(Operation operation, long offset, ByteBuffer buffer, Callback done) {
+    if (noWaitRefused && operation != Operation.SYNC) {
+      fallback.transfer(operation, offset, buffer, done);
+      return;
+    }
     waiting.add(new Transfer(operation, offset, buffer, done));
     if (waiting.size() >= SUBMITTED_TOGETHER) {
       submitWaiting();
@@ -95,6 +114,7 @@ final class AsyncTransfers {
   }
 
   private void submit() {
+    long begun = System.nanoTime();
     int taken = 0;
     while (taken < io.prepared()) {
       taken += io.submit(taken);
@@ -104,6 +124,14 @@ final class AsyncTransfers {
       }
     }
     io.clear();
+    long nanos = System.nanoTime() - begun;
+    if (nanos > SLOW_SUBMIT_NANOS) {
+      RARE.warn(
+          "slow",
+          "event=disk_submit_slow path={} millis={}: all disks of this node waited",
+          path,
+          TimeUnit.NANOSECONDS.toMillis(nanos));
+    }
   }
 
   private void giveToFallback(Transfer transfer) {
@@ -136,7 +164,15 @@ final class AsyncTransfers {
 
   private void finished(Transfer transfer, long result) {
     boolean failed = result < 0 && result != -Errno.EAGAIN;
-    if (failed) {
+    if (result == -Errno.EOPNOTSUPP && transfer.operation != Operation.SYNC) {
+      // Linux 6.1 accepts RWF_NOWAIT for dm-crypt, multipath and thin LVM, and then fails the
+      // request.
+      if (!noWaitRefused) {
+        noWaitRefused = true;
+        LOG.info("event=disk_uses_threads path={}: the device does not support RWF_NOWAIT", path);
+      }
+      giveToFallback(transfer);
+    } else if (failed) {
       transfer.done.done((int) -result);
     } else if (result == (transfer.buffer == null ? 0 : transfer.buffer.remaining())) {
       transfer.done.done(0);

@@ -14,7 +14,9 @@ import io.ashlar.store.StoreOptions;
 import io.ashlar.store.WriteBackDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -93,7 +95,10 @@ public final class DataDisk implements AutoCloseable {
       throws IOException {
     return judged(
         () -> {
-          StoreFormat.formatIfBlank(disk, pool, wanted, segmentBytes);
+          DiskIdentity identity = StoreFormat.formatIfBlank(disk, pool, wanted, segmentBytes);
+          if (disk.isBlockDevice()) {
+            sign(identity);
+          }
           long begun = System.nanoTime();
           LogStore store = LogStore.open(writeBack(memory, timers), pool, timers, options);
           handedOn = true;
@@ -114,6 +119,18 @@ public final class DataDisk implements AutoCloseable {
    */
   public void growOnline(LogStore store, long fileBytesMin, Timers timers) {
     new GrowthMonitor(path, disk, store, segmentBytes, fileBytesMin, timers).schedule();
+  }
+
+  /** The store does not need the signature, and judges a failing disk by its own I/O. */
+  private void sign(DiskIdentity identity) {
+    try {
+      if (InUseSignature.ensure(disk, pool, identity.diskId())) {
+        // lsblk shows what udev knows, and udev probes again when a writable descriptor closes.
+        FileChannel.open(path, StandardOpenOption.WRITE).close();
+      }
+    } catch (IOException failed) {
+      LOG.warn("event=disk_not_signed path={} reason=\"{}\"", path, failed.getMessage());
+    }
   }
 
   private Disk writeBack(Optional<KeptMemory> memory, Timers timers) throws IOException {
@@ -184,7 +201,9 @@ public final class DataDisk implements AutoCloseable {
       throws IOException {
     FileDisk disk;
     try {
-      disk = FileDisk.open(path, 1, loop, readiness);
+      disk =
+          FileDisk.openReadOnly(
+              path, DiskImage.isBlankOrServes(path, pool, wanted), loop, readiness);
     } catch (DiskInUseException inUse) {
       throw DiskImage.serves(path, pool, wanted)
           ? inUse

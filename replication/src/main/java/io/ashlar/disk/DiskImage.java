@@ -5,6 +5,7 @@ import io.ashlar.disk.internal.DiskLabel;
 import io.ashlar.env.Disk;
 import io.ashlar.store.DiskIdentity;
 import io.ashlar.store.DiskInspection;
+import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.StoreFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,6 +44,14 @@ public final class DiskImage implements Disk {
   /** Whether the disk is one of this cluster, node and pool, as far as can be read. */
   static boolean serves(Path path, PayloadPool pool, DiskIdentity wanted) {
     return identify(path, pool).filter(found -> found.serves(wanted)).isPresent();
+  }
+
+  static boolean isBlankOrServes(Path path, PayloadPool pool, DiskIdentity wanted) {
+    try {
+      return label(path, pool).map(label -> label.identity().serves(wanted)).orElse(true);
+    } catch (IOException foreign) {
+      return false;
+    }
   }
 
   /** Empty if the disk is missing, unreadable, blank or not Ashlar's. */

@@ -10,6 +10,7 @@ import static io.ashlar.sys.FileDescriptorIo.O_RDWR;
 
 import io.ashlar.env.Disk;
 import io.ashlar.env.Readiness;
+import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.sys.AsyncIo.Operation;
 import io.ashlar.sys.Errno;
 import io.ashlar.sys.FileDescriptorIo;
@@ -24,6 +25,8 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,8 +36,8 @@ import org.slf4j.LoggerFactory;
  * by a few platform threads; completions are run by the loop's executor. Where the file system
  * knows no O_DIRECT (tmpfs) it does without, and says so.
  *
- * <p>The lock (flock(2)) belongs to the open file and so ends with the process, when its last write
- * is over: whoever gets it sees a disk on which nobody else writes.
+ * <p>The lock is flock(2) on a file and O_EXCL on a device, where flock belongs to udev. Either
+ * ends with the process, when its last write is over: the next owner sees no other writer.
  */
 public final class FileDisk implements Disk {
   /** Enough for a queue of small requests; more only adds switches. */
@@ -45,6 +48,11 @@ public final class FileDisk implements Disk {
   private static final int S_IFMT = 0170000;
   private static final int S_IFBLK = 0060000;
   private static final Runnable END = () -> {};
+
+  /** Partition scans and the helpers of udev open a device exclusively for a moment. */
+  private static final int BUSY_ATTEMPTS = 30;
+
+  private static final long BUSY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private record Opened(int fd, boolean direct) {}
 
@@ -98,6 +106,7 @@ public final class FileDisk implements Disk {
     Files.deleteIfExists(partial);
     int fd = FileDescriptorIo.open(partial.toString(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     try {
+      FileDescriptorIo.disableCopyOnWrite(fd); // or only the first write would use the allocation
       FileDescriptorIo.allocate(fd, sizeBytes, partial.toString());
       FileDescriptorIo.fsync(fd, partial.toString());
     } catch (SyscallException e) {
@@ -132,11 +141,28 @@ public final class FileDisk implements Disk {
    */
   public static FileDisk open(Path path, int threads, Executor loop, Readiness readiness)
       throws IOException {
+    return openLocked(path, O_RDWR, BUSY_ATTEMPTS, threads, loop, readiness);
+  }
+
+  /**
+   * As {@link #open}, for blocking reads only. Closing a writable descriptor would make udev probe
+   * the device again.
+   *
+   * @param patient whether to wait for a device that is busy
+   */
+  static FileDisk openReadOnly(Path path, boolean patient, Executor loop, Readiness readiness)
+      throws IOException {
+    return openLocked(path, O_RDONLY, patient ? BUSY_ATTEMPTS : 1, 1, loop, readiness);
+  }
+
+  private static FileDisk openLocked(
+      Path path, int access, int attempts, int threads, Executor loop, Readiness readiness)
+      throws IOException {
     boolean device = isDevice(path);
-    Opened opened = openDirect(path, device);
+    Opened opened = device ? openDevice(path, access, attempts) : openDirect(path, access);
     int fd = opened.fd;
     try {
-      if (!FileDescriptorIo.tryLock(fd, path.toString())) {
+      if (!device && !FileDescriptorIo.tryLock(fd, path.toString())) {
         throw new DiskInUseException(path + " is in use by another process");
       }
       long sizeBytes = size(fd, path, device);
@@ -154,7 +180,7 @@ public final class FileDisk implements Disk {
   public static FileDisk openUnlocked(Path path, Executor loop, Readiness readiness)
       throws IOException {
     boolean device = isDevice(path);
-    Opened opened = openDirect(path, /* device= */ false); // without O_EXCL
+    Opened opened = openDirect(path, O_RDWR);
     try {
       return new FileDisk(path, opened, device, size(opened.fd, path, device), 1, loop, readiness);
     } catch (IOException e) {
@@ -185,15 +211,29 @@ public final class FileDisk implements Disk {
   }
 
   /** O_EXCL on a device makes the kernel refuse one that is mounted or part of something else. */
-  private static Opened openDirect(Path path, boolean device) throws IOException {
-    int flags = O_RDWR | O_CLOEXEC | (device ? O_EXCL : 0);
+  private static Opened openDevice(Path path, int access, int attempts) throws IOException {
+    int flags = access | O_CLOEXEC | O_EXCL | O_DIRECT;
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return new Opened(FileDescriptorIo.open(path.toString(), flags, 0), true);
+      } catch (SyscallException e) {
+        if (e.errno() != Errno.EBUSY) {
+          throw e;
+        }
+        if (attempt == attempts) {
+          throw new DiskInUseException(e);
+        }
+        LockSupport.parkNanos(BUSY_PAUSE_NANOS);
+      }
+    }
+  }
+
+  private static Opened openDirect(Path path, int access) throws IOException {
+    int flags = access | O_CLOEXEC;
     try {
       return new Opened(FileDescriptorIo.open(path.toString(), flags | O_DIRECT, 0), true);
     } catch (SyscallException e) {
-      if (device && e.errno() == Errno.EBUSY) {
-        throw new DiskInUseException(e);
-      }
-      if (device || e.errno() != Errno.EINVAL) {
+      if (e.errno() != Errno.EINVAL) {
         throw e;
       }
       LOG.warn("path={} the file system has no O_DIRECT; data goes through its cache", path);
@@ -204,6 +244,10 @@ public final class FileDisk implements Disk {
   @Override
   public long sizeBytes() {
     return sizeBytes;
+  }
+
+  boolean isBlockDevice() {
+    return device;
   }
 
   /** Determines the usable size of a file or device. May block. */
@@ -267,7 +311,7 @@ public final class FileDisk implements Disk {
     if (!transfersTried) {
       transfersTried = true;
       if (direct) {
-        transfers = AsyncTransfers.open(fd, loop, readiness, waiting);
+        transfers = AsyncTransfers.open(path, fd, loop, readiness, waiting);
       }
       LOG.info("event=disk path={} direct={} async={}", path, direct, transfers.isPresent());
     }

@@ -10,9 +10,10 @@ import java.util.Optional;
  * thread's own.
  *
  * <p>Each transfer is asked for with RWF_NOWAIT (preadv2(2)): where it would have to wait before it
- * is under way (for the file system's journal, for a place in the device's queue) it comes back
- * with EAGAIN, so that the calling thread never does. The process does not end before the transfers
- * that were handed over have: the kernel waits for them as for those of a blocking call.
+ * is under way (for block allocation, for a place in the device's queue) it comes back with EAGAIN.
+ * On ext4 a write can still wait for the journal, to update the file's time stamp. The process does
+ * not end before the transfers that were handed over have: the kernel waits for them as for those
+ * of a blocking call.
  *
  * <pre>
  * struct iocb, 64 bytes: 0 data, 12 rw_flags, 16 opcode (u16), 20 fd, 24 address, 32 length, 40 offset, 56 flags,

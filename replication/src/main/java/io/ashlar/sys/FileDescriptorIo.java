@@ -26,6 +26,12 @@ public final class FileDescriptorIo {
 
   private static final long BLKDISCARD = 0x1277;
 
+  /** _IOR('f', 1, long), _IOW('f', 2, long) and FS_NOCOW_FL of linux/fs.h. */
+  private static final long FS_IOC_GETFLAGS = 0x80086601L;
+
+  private static final long FS_IOC_SETFLAGS = 0x40086602L;
+  private static final int NO_COPY_ON_WRITE = 0x00800000;
+
   private FileDescriptorIo() {}
 
   public static int open(String path, int flags, int mode) throws SyscallException {
@@ -135,6 +141,23 @@ public final class FileDescriptorIo {
       return size.getLong(0);
     } finally {
       Reference.reachabilityFence(size);
+    }
+  }
+
+  /**
+   * Makes btrfs overwrite this empty file in place. Other file systems refuse, which is ignored.
+   */
+  public static void disableCopyOnWrite(int fd) {
+    ByteBuffer flags =
+        ByteBuffer.allocateDirect(Long.BYTES).order(java.nio.ByteOrder.nativeOrder());
+    try {
+      long address = MemorySegment.ofBuffer(flags).address();
+      if (LibC.ioctl(fd, FS_IOC_GETFLAGS, address) == 0) {
+        flags.putInt(0, flags.getInt(0) | NO_COPY_ON_WRITE);
+        LibC.ioctl(fd, FS_IOC_SETFLAGS, address);
+      }
+    } finally {
+      Reference.reachabilityFence(flags);
     }
   }
 
