@@ -60,9 +60,16 @@ final class NodeOptions {
       defaultValue = "",
       description =
           "Instead of --disk: regular expression that the whole path of a data disk's device, or"
-              + " one of its links in /dev/disk/by-*, matches. All that match are taken if they are"
-              + " blank, or this node's own.")
+              + " one of its links in /dev/disk/by-*, matches. Takes this node's own devices"
+              + " and, at the first start with this filter, blank ones.")
   private String deviceFilter;
+
+  @Option(
+      names = "--adopt-new-devices",
+      description =
+          "Format the blank devices that --device-filter matches at every start. Unsafe if it can"
+              + " match another system's disks.")
+  private boolean adoptNewDevices;
 
   @Option(
       names = "--disk-size",
@@ -330,7 +337,8 @@ final class NodeOptions {
         filter(),
         ByteSizes.parse(diskSize == null ? "10G" : diskSize),
         store(),
-        diskSize != null);
+        diskSize != null,
+        adoptNewDevices);
   }
 
   private StoreOptions store() {

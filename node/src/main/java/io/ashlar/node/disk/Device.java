@@ -2,6 +2,7 @@ package io.ashlar.node.disk;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -10,8 +11,13 @@ import java.util.regex.Pattern;
  * @param path such as {@code /dev/sdb}, which may change with a reboot
  * @param links stable names such as {@code /dev/disk/by-id/...}
  * @param holders devices stacked on this one, such as {@code dm-0}
+ * @param disk what it is a partition of
  */
-record Device(Path path, List<Path> links, List<String> holders) {
+record Device(Path path, List<Path> links, List<String> holders, Optional<Path> disk) {
+  Device(Path path, List<Path> links, List<String> holders) {
+    this(path, links, holders, Optional.empty());
+  }
+
   Device {
     links = List.copyOf(links);
     holders = List.copyOf(holders);

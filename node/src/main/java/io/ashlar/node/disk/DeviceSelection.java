@@ -3,9 +3,11 @@ package io.ashlar.node.disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -57,6 +59,26 @@ public final class DeviceSelection {
   public static List<Path> matching(Pattern filter) throws IOException {
     return new Devices()
         .list().stream().filter(device -> device.matches(filter)).map(Device::path).toList();
+  }
+
+  /**
+   * The usable partitions that the filter does not single out: it also matches their disk, or
+   * another partition of it that was refused.
+   */
+  public static Set<Path> incidentalPartitions(Found found) throws IOException {
+    List<Device> devices = new Devices().list();
+    Set<Path> disksOfOthers = new HashSet<>(found.usable());
+    for (Device device : devices) {
+      if (found.refused().containsKey(device.path())) {
+        disksOfOthers.add(device.path());
+        device.disk().ifPresent(disksOfOthers::add);
+      }
+    }
+    return devices.stream()
+        .filter(device -> device.disk().filter(disksOfOthers::contains).isPresent())
+        .map(Device::path)
+        .filter(found.usable()::contains)
+        .collect(Collectors.toSet());
   }
 
   /** The devices on which a disk that changed its name is looked for. */

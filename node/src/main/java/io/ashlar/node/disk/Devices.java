@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Lists block devices and partitions from sysfs, with their udev links. Blocking. */
@@ -36,17 +37,31 @@ final class Devices {
     Map<Path, List<Path>> links = links();
     List<Device> found = new ArrayList<>();
     for (Path entry : entries(sysBlock)) {
-      // A slash in a device's name is an exclamation mark in sysfs.
-      Path path = dev.resolve(entry.getFileName().toString().replace('!', '/'));
+      Path path = node(entry);
       if (!isVolume(entry, /* anyUblk= */ true)) {
         List<String> holders =
             entries(entry.resolve("holders")).stream()
                 .map(holder -> holder.getFileName().toString())
                 .toList();
-        found.add(new Device(path, links.getOrDefault(path, List.of()), holders));
+        found.add(new Device(path, links.getOrDefault(path, List.of()), holders, diskOf(entry)));
       }
     }
     return found;
+  }
+
+  /** A slash in a device's name is an exclamation mark in sysfs. */
+  private Path node(Path entry) {
+    return dev.resolve(entry.getFileName().toString().replace('!', '/'));
+  }
+
+  /** The partitions of a multipath device are device-mapper devices of their own. */
+  private Optional<Path> diskOf(Path entry) throws IOException {
+    if (Files.exists(entry.resolve("partition"))) {
+      return Optional.of(node(entry.toRealPath().getParent()));
+    }
+    return attribute(entry.resolve("dm/uuid")).matches("part[0-9]+-.*")
+        ? entries(entry.resolve("slaves")).stream().findFirst().map(this::node)
+        : Optional.empty();
   }
 
   /** The devices that can hold a disk and are safe to read: not empty, and not part of another. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * What the node remembers of each disk that it has used and not removed. Immutable.
@@ -16,11 +17,12 @@ import java.util.TreeMap;
  * ashlar disk history 1
  * disk 0123456789abcdef 17 /dev/sdc    a generation that it reached, and its last real path
  * name 0123456789abcdef /dev/sdb       a path by which it was configured or added
+ * filter /dev/sd[b-z]                  the device filter of the last start
  * crc32c 89abcdef
  * </pre>
  */
-record DiskHistory(Map<Long, Entry> disks) {
-  static final DiskHistory NONE = new DiskHistory(Map.of());
+record DiskHistory(Map<Long, Entry> disks, Optional<String> filter) {
+  static final DiskHistory NONE = new DiskHistory(Map.of(), Optional.empty());
 
   private static final String HEAD = "ashlar disk history 1";
 
@@ -50,13 +52,17 @@ record DiskHistory(Map<Long, Entry> disks) {
   DiskHistory with(long id, Entry entry) {
     Map<Long, Entry> next = new TreeMap<>(disks);
     next.put(id, entry);
-    return new DiskHistory(next);
+    return new DiskHistory(next, filter);
   }
 
   DiskHistory without(long id) {
     Map<Long, Entry> next = new TreeMap<>(disks);
     next.remove(id);
-    return new DiskHistory(next);
+    return new DiskHistory(next, filter);
+  }
+
+  DiskHistory withFilter(Optional<Pattern> used) {
+    return new DiskHistory(disks, used.map(it -> it.pattern().replaceAll("\\p{Cc}", "?")));
   }
 
   DiskHistory reached(long id, long generation) {
@@ -82,6 +88,7 @@ record DiskHistory(Map<Long, Entry> disks) {
                 .forEach(name -> lines.add("name %016x %s".formatted(id, name)));
           }
         });
+    filter.ifPresent(text -> lines.add("filter " + text));
     return CheckedLines.write(HEAD, lines);
   }
 
@@ -90,7 +97,12 @@ record DiskHistory(Map<Long, Entry> disks) {
    */
   static DiskHistory decode(byte[] content) {
     Map<Long, Entry> disks = new TreeMap<>();
+    Optional<String> filter = Optional.empty();
     for (String line : CheckedLines.read(content, HEAD)) {
+      if (line.startsWith("filter ")) {
+        filter = Optional.of(CheckedLines.after("filter ", line));
+        continue;
+      }
       boolean isDisk = line.startsWith("disk ");
       int count = isDisk ? 3 : 2;
       String[] fields = CheckedLines.after(isDisk ? "disk " : "name ", line).split(" ", count);
@@ -107,6 +119,6 @@ record DiskHistory(Map<Long, Entry> disks) {
         disks.put(id, new Entry(before.generation, before.last, names));
       }
     }
-    return new DiskHistory(disks);
+    return new DiskHistory(disks, filter);
   }
 }

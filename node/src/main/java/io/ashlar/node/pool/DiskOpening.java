@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,6 +81,7 @@ public final class DiskOpening {
   private final IntSupplier featureLevel;
   private final DiskSearch search;
   private final List<Ready> opened = new ArrayList<>();
+  private final List<LeftOutDisk> declined = new ArrayList<>();
   private final Map<Path, IOException> failures = new LinkedHashMap<>();
 
   /**
@@ -137,7 +139,9 @@ public final class DiskOpening {
       memory.ifPresent(kept -> roster.known().ifPresent(kept::dropUntrustedMarks));
       DiskHistoryFile history = new DiskHistoryFile(stateDir.resolve(HISTORY), featureLevel);
       KnownDisks known = new KnownDisks(roster.known(), orders.current(), history.current());
-      Plan plan = locate(known, roster.acceptsStaleDisks());
+      DeviceAdoption adoption =
+          new DeviceAdoption(settings, history.current(), roster.known().isPresent());
+      Plan plan = locate(known, adoption, roster.acceptsStaleDisks());
       openAll(plan, known.orders());
       DiskReport report = new DiskReport(plan, known, failures);
       if (opened.isEmpty()) {
@@ -147,14 +151,16 @@ public final class DiskOpening {
       List<LogStore> stores = disks.stream().map(NodeDisk::store).toList();
       DiskPool pool = DiskPool.open(stores, payloads, timers, roster, PoolOptions.DEFAULT);
       orders.change(_ -> report.orders(disks));
-      history.change(_ -> report.history(disks, history));
+      history.change(_ -> report.history(disks, history).withFilter(settings.filter()));
       roster.resetStaleConsent();
       report.log();
       opened.forEach(each -> each.timers().release());
       timers.release();
       history.start();
+      List<LeftOutDisk> leftOut =
+          Stream.concat(report.leftOut().stream(), declined.stream()).toList();
       return new NodeDisks(
-          pool, disks, report.leftOut(), roster, orders, history, new NewDiskOpener(opener), loop);
+          pool, disks, leftOut, roster, orders, history, new NewDiskOpener(opener), loop);
     } catch (IOException | InterruptedException | RuntimeException e) {
       opened.forEach(each -> each.disk().store().close());
       roster.close();
@@ -164,13 +170,14 @@ public final class DiskOpening {
 
   // ---- discovery
 
-  private Plan locate(KnownDisks known, boolean acceptsStale) throws IOException {
+  private Plan locate(KnownDisks known, DeviceAdoption adoption, boolean acceptsStale)
+      throws IOException {
     boolean byFilter = settings.filter().isPresent();
     requireDifferent(byFilter ? List.of() : settings.paths());
     List<Path> configured = List.of();
     Optional<NoDeviceException> noMatch = Optional.empty();
     try {
-      configured = byFilter ? devices() : settings.paths();
+      configured = byFilter ? devices(adoption) : settings.paths();
     } catch (NoDeviceException none) {
       if (Arrays.stream(none.getSuppressed()).anyMatch(DiskInUseException.class::isInstance)) {
         throw none;
@@ -212,13 +219,13 @@ public final class DiskOpening {
             .toList();
     if (!missing.isEmpty()) {
       throw new NoDeviceException(
-          "%s. This node's disks %s are missing: bring them back or, if they are lost for good, remove %s to run compute-only"
+          "%s. This node's disks %s are missing: bring them back or, if they are lost for good, remove %s to start with blank disks or compute-only"
               .formatted(none.getMessage(), missing, stateDir.resolve(ROSTER)));
     }
     LOG.warn("event=no_matching_device reason=\"{}\"", none.getMessage());
   }
 
-  private List<Path> devices() throws IOException {
+  private List<Path> devices(DeviceAdoption adoption) throws IOException {
     DeviceSelection.Found found =
         DeviceSelection.select(
             settings.filter().orElseThrow(),
@@ -240,8 +247,23 @@ public final class DiskOpening {
           settings.filter().get(),
           refused.getValue().getMessage());
     }
-    LOG.info("event=devices_found devices={} filter={}", found.usable(), settings.filter());
-    return found.usable();
+    declined.addAll(adoption.declined(found));
+    List<Path> taken = new ArrayList<>(found.usable());
+    for (LeftOutDisk device : declined) {
+      taken.remove(device.path());
+      LOG.warn(
+          "event=device_left_out device={} filter={} reason=\"{}\"",
+          device.path(),
+          settings.filter().get(),
+          device.reason());
+    }
+    if (taken.isEmpty()) {
+      throw new NoDeviceException(
+          "--device-filter %s matches only blank devices that may have another owner: %s"
+              .formatted(settings.filter().get(), found.usable()));
+    }
+    LOG.info("event=devices_found devices={} filter={}", taken, settings.filter());
+    return taken;
   }
 
   // ---- opening

@@ -17,13 +17,15 @@ import java.util.regex.Pattern;
  * @param fileBytes size of a data disk's file if it has to be made
  * @param store how the engines of all data disks together are to behave
  * @param growFiles whether smaller files among {@code paths} are extended to {@code fileBytes}
+ * @param adoptNewDevices whether the filter takes blank devices at every start
  */
 public record DiskSettings(
     List<Path> paths,
     Optional<Pattern> filter,
     long fileBytes,
     StoreOptions store,
-    boolean growFiles) {
+    boolean growFiles,
+    boolean adoptNewDevices) {
   /** Twelve segments and the superblock area. */
   static final long FILE_BYTES_MIN = StoreFormat.diskBytesMin(StoreFormat.SEGMENT_BYTES_DEFAULT);
 
@@ -33,6 +35,16 @@ public record DiskSettings(
   public DiskSettings {
     paths = List.copyOf(paths);
     requireSize("--disk-size", fileBytes);
+  }
+
+  /** Settings that leave blank devices alone after the first start with the filter. */
+  public DiskSettings(
+      List<Path> paths,
+      Optional<Pattern> filter,
+      long fileBytes,
+      StoreOptions store,
+      boolean growFiles) {
+    this(paths, filter, fileBytes, store, growFiles, false);
   }
 
   /** Settings that leave the size of existing files alone. */
