@@ -33,7 +33,7 @@ final class MountServices implements AutoCloseable {
             node.stateDir.path(),
             local.serverMounts(),
             controller::share);
-    this.csi = new SharedNodeService(local, shares);
+    this.csi = new SharedNodeService(local, shares, config.deviceDir());
   }
 
   @Override

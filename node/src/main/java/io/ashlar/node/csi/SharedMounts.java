@@ -14,6 +14,7 @@ import io.ashlar.node.mount.NfsClient;
 import io.ashlar.node.mount.Usage;
 import io.ashlar.node.share.NodeShares;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,9 +29,11 @@ final class SharedMounts {
   private static final Duration STAT_TIMEOUT = Duration.ofSeconds(10);
 
   private final NodeShares shares;
+  private final Path scratchDir;
   private final Mounter mounter = new Mounter(Duration.ofSeconds(90));
 
-  SharedMounts(NodeShares shares) {
+  SharedMounts(NodeShares shares, Path scratchDir) {
+    this.scratchDir = scratchDir;
     this.shares = shares;
   }
 
@@ -43,7 +46,7 @@ final class SharedMounts {
   }
 
   void publish(VolumeId volume, NodePublishVolumeRequest request) throws IOException {
-    List<String> options = options(request.getVolumeCapability());
+    var _ = options(request.getVolumeCapability());
     Path staging = Path.of(request.getStagingTargetPath());
     Path target = Path.of(request.getTargetPath());
     MountEntry staged =
@@ -52,7 +55,7 @@ final class SharedMounts {
                 () ->
                     new RefusedException(
                         Kind.WRONG_STATE, "volume %s is not staged at '%s'", volume, staging));
-    NodeShares.Endpoint endpoint = shares.endpoint(volume);
+    var _ = shares.endpoint(volume); // refuses a node that is no longer a client
     boolean readOnly = request.getReadonly() || staged.isReadOnly();
     Optional<MountEntry> published = at(volume, target);
     if (published.isPresent()) {
@@ -69,8 +72,35 @@ final class SharedMounts {
     if (readOnly == staged.isReadOnly()) {
       mounter.bind(staging, target, List.of());
     } else {
-      mount(volume, endpoint, target, options, true); // a bind would be writable at first
+      bindReadOnly(volume, staging, target);
     }
+  }
+
+  /**
+   * A second NFS mount would have its own page cache, and a direct bind would be writable at first.
+   */
+  private void bindReadOnly(VolumeId volume, Path staging, Path target) throws IOException {
+    clearScratch(volume);
+    try {
+      mounter.bind(staging, Files.createDirectories(scratch(volume)), List.of("ro"));
+      mounter.bind(scratch(volume), target, List.of());
+    } finally {
+      clearScratch(volume);
+    }
+  }
+
+  private Path scratch(VolumeId volume) {
+    return scratchDir.resolve("." + volume + ".nfs");
+  }
+
+  private void clearScratch(VolumeId volume) throws IOException {
+    unmount(volume, scratch(volume));
+    Files.deleteIfExists(scratch(volume));
+  }
+
+  void unstage(VolumeId volume, Path path) throws IOException {
+    clearScratch(volume); // if a daemon died while it published
+    unmount(volume, path);
   }
 
   void unpublish(VolumeId volume, Path target) throws IOException {
@@ -78,7 +108,7 @@ final class SharedMounts {
     Publishing.removeTarget(target);
   }
 
-  void unmount(VolumeId volume, Path path) throws IOException {
+  private void unmount(VolumeId volume, Path path) throws IOException {
     for (Optional<MountEntry> mount = at(volume, path);
         mount.isPresent();
         mount = at(volume, path)) {

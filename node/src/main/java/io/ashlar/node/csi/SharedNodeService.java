@@ -42,9 +42,16 @@ public final class SharedNodeService extends NodeGrpc.NodeImplBase implements Au
   private final VolumeTasks tasks = new VolumeTasks(Duration.ofSeconds(110));
 
   public SharedNodeService(NodeService single, NodeShares shares) {
+    this(single, shares, Path.of("/dev/ashlar"));
+  }
+
+  /**
+   * @param deviceDir also holds the mount points of intermediate steps
+   */
+  public SharedNodeService(NodeService single, NodeShares shares, Path deviceDir) {
     this.single = single;
     this.shares = shares;
-    this.mounts = new SharedMounts(shares);
+    this.mounts = new SharedMounts(shares, deviceDir);
   }
 
   private boolean isShared(String volumeId) {
@@ -101,7 +108,7 @@ public final class SharedNodeService extends NodeGrpc.NodeImplBase implements Au
         NodeUnstageVolumeResponse.class,
         observer,
         () -> {
-          mounts.unmount(volume, path);
+          mounts.unstage(volume, path);
           return NodeUnstageVolumeResponse.getDefaultInstance();
         });
   }

@@ -53,10 +53,9 @@ final class Export {
     }
     return serving
         .get()
-        .connect(client.get())
+        .connect(loop, client.get())
         .thenApplyAsync(
-            socket -> {
-              Channel channel = Sockets.adopt(loop, socket);
+            channel -> {
               channel.pipeline().addLast(serving.get().newGate());
               connections.keepWhile(channel, () -> admitted(plan, hello).equals(client));
               return channel;

@@ -6,6 +6,8 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.node.mount.ShareLayout;
 import io.ashlar.sys.NetworkNamespace;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
@@ -17,7 +19,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -98,33 +99,12 @@ final class Ganesha {
     process.ifPresent(Process::destroyForcibly);
   }
 
-  /** A connection that the server attributes to this client. */
-  CompletableFuture<SocketChannel> connect(ShareClient client) {
-    CompletableFuture<SocketChannel> connected = new CompletableFuture<>();
-    try {
-      thread.execute(
-          () -> {
-            try {
-              connected.complete(open(LoopbackAddresses.ofClient(client)));
-            } catch (IOException failed) {
-              connected.completeExceptionally(failed);
-            }
-          });
-    } catch (RejectedExecutionException ended) {
-      connected.completeExceptionally(ended);
-    }
-    return connected;
-  }
-
-  private static SocketChannel open(String source) throws IOException {
-    SocketChannel socket = SocketChannel.open(StandardProtocolFamily.INET);
-    try {
-      socket.bind(new InetSocketAddress(source, 0)).socket().connect(ADDRESS, CONNECT_MILLIS);
-      return socket;
-    } catch (IOException failed) {
-      socket.close();
-      throw failed;
-    }
+  /** A connection that the server attributes to this client. Fails once the thread has ended. */
+  CompletableFuture<Channel> connect(EventLoop loop, ShareClient client) {
+    InetSocketAddress source = new InetSocketAddress(LoopbackAddresses.ofClient(client), 0);
+    return CompletableFuture.completedFuture(source)
+        .thenComposeAsync(
+            from -> Sockets.whenConnected(Sockets.connectHere(loop, from, ADDRESS)), thread);
   }
 
   private void supervise() {
@@ -151,8 +131,8 @@ final class Ganesha {
   }
 
   private static boolean isListening() {
-    try {
-      open(ADDRESS.getHostString()).close();
+    try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.INET)) {
+      probe.socket().connect(ADDRESS, CONNECT_MILLIS);
       return true;
     } catch (IOException starting) {
       return false;
@@ -185,9 +165,11 @@ final class Ganesha {
     if (!Files.isDirectory(export)) {
       throw new IOException("the gateway does not see the mount at " + mountPoint);
     }
+    GaneshaVersion version = GaneshaVersion.installed();
     RecoveryRecords.prepare(recovery, share.get().getClientsList());
     Files.writeString(
-        files.config(volume), GaneshaConfig.of(volume, export, recovery, share.get().getSquash()));
+        files.config(volume),
+        GaneshaConfig.of(volume, export, recovery, share.get().getSquash(), version));
     NetworkNamespace.isolateThread();
     // The epoch is the write verifier: if it repeated, clients would not resend unstable writes.
     // Its default is the clock's second, which two nodes can share.

@@ -13,8 +13,7 @@ final class GaneshaConfig {
       """
       NFS_CORE_PARAM {
         Protocols = 4; NFS_Port = %1$s; Clustered = false;
-        Enable_UDP = false; Enable_NLM = false; Enable_RQUOTA = false; Enable_NFS_Stats = false;
-      }
+        Enable_UDP = false; Enable_NLM = false; Enable_RQUOTA = false; Enable_NFS_Stats = false;%8$s }
       NFS_KRB5 { Active_krb5 = false; }
       NFSV4 {
         Minor_Versions = 0, 1; Lease_Lifetime = 30; Grace_Period = 30;
@@ -36,7 +35,8 @@ final class GaneshaConfig {
 
   private GaneshaConfig() {}
 
-  static String of(VolumeId volume, Path export, Path recovery, String squash) {
+  static String of(
+      VolumeId volume, Path export, Path recovery, String squash, GaneshaVersion version) {
     return TEMPLATE.formatted(
         PORT,
         volume,
@@ -44,6 +44,7 @@ final class GaneshaConfig {
         export,
         squash.equals("rootuid") ? "rootid" : squash,
         LoopbackAddresses.WRITERS,
-        LoopbackAddresses.READERS);
+        LoopbackAddresses.READERS,
+        version.setsIoFlusher() ? " Allow_Set_Io_Flusher_Fail = true;" : "");
   }
 }

@@ -9,8 +9,6 @@ import io.ashlar.tls.Tls;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -34,9 +32,7 @@ final class Gateway implements AutoCloseable {
   private final GatewayFiles files;
   private final PeerLinks peers;
   private final EventLoopGroup loops =
-      new MultiThreadIoEventLoopGroup(
-          Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors()),
-          NioIoHandler.newFactory());
+      Sockets.newLoops(Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors()));
   private final Map<String, Volume> volumes = new ConcurrentHashMap<>();
 
   /** Unauthenticated connections. Under overload the oldest close first. */

@@ -2,7 +2,10 @@ package io.ashlar.node.gateway;
 
 import io.netty.buffer.ByteBuf;
 
-/** Reads what an RPC reply (RFC 5531) to an NFS COMPOUND (RFC 8881) means for durability. Pure. */
+/**
+ * Reads what an RPC reply (RFC 5531) to an NFS COMPOUND (RFC 8881) means for durability, and
+ * corrects one reply.
+ */
 final class NfsReply {
   enum Kind {
     ORDINARY,
@@ -29,12 +32,16 @@ final class NfsReply {
   private static final int SAVEFH = 32;
   private static final int SETATTR = 34;
   private static final int WRITE = 38;
+  private static final int GET_DIR_DELEGATION = 46;
   private static final int SEQUENCE = 53;
+  private static final int ILLEGAL = 10044;
 
   private static final int RPC_REPLY = 1;
   private static final int OK = 0;
   private static final int ERR_IO = 5;
   private static final int ERR_NOSPC = 28;
+  private static final int ERR_NOTSUPP = 10004;
+  private static final int ERR_OP_ILLEGAL = 10044;
   private static final int DELEGATE_NONE = 0;
   private static final int DELEGATE_NONE_EXT = 3;
   private static final int WHY_CONTENTION = 1;
@@ -52,6 +59,38 @@ final class NfsReply {
     } catch (IndexOutOfBoundsException | IllegalArgumentException truncated) {
       return Kind.SETS_ATTRIBUTES;
     }
+  }
+
+  /**
+   * From 6.19, Linux sends GET_DIR_DELEGATION after SEQUENCE and PUTFH. Ganesha 4.3 to 6.5 call
+   * that operation illegal, and the system call fails with EREMOTEIO. This rewrites such a reply in
+   * place to NOTSUPP, on which the client retries without it and stops asking.
+   */
+  static void correctDirectoryDelegation(ByteBuf in) {
+    try {
+      if (!skipRpcHeader(in)) {
+        return;
+      }
+      int statusAt = in.readerIndex();
+      if (in.readInt() != ERR_OP_ILLEGAL) {
+        return;
+      }
+      skipOpaque(in); // tag
+      if (in.readInt() == 3 && skipSuccess(SEQUENCE, in) && skipSuccess(PUTFH, in)) {
+        int resultAt = in.readerIndex();
+        if (in.readInt() == ILLEGAL && in.readInt() == ERR_OP_ILLEGAL) {
+          in.setInt(statusAt, ERR_NOTSUPP)
+              .setInt(resultAt, GET_DIR_DELEGATION)
+              .setInt(resultAt + Integer.BYTES, ERR_NOTSUPP);
+        }
+      }
+    } catch (IndexOutOfBoundsException | IllegalArgumentException truncated) {
+      // It is some other reply.
+    }
+  }
+
+  private static boolean skipSuccess(int operation, ByteBuf in) {
+    return in.readInt() == operation && in.readInt() == OK && skipResult(operation, in);
   }
 
   /** False for a callback, a rejected call and the NULL procedure. */

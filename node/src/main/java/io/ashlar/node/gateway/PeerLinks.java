@@ -4,7 +4,6 @@ import io.ashlar.control.HostPort;
 import io.ashlar.tls.Tls;
 import io.ashlar.tls.TlsNames;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
@@ -24,28 +23,21 @@ final class PeerLinks {
 
   /** Completes on the loop, once the server has accepted. */
   CompletableFuture<Channel> dial(EventLoop loop, String server, HostPort address, Hello hello) {
-    CompletableFuture<Channel> connected = new CompletableFuture<>();
-    ChannelFuture connecting = Sockets.connect(loop, address.address());
-    connecting.addListener(
-        _ -> {
-          if (connecting.isSuccess()) {
-            connected.complete(connecting.channel());
-          } else {
-            connected.completeExceptionally(connecting.cause());
-          }
-        });
-    return connected.thenCompose(
-        channel -> {
-          clientTls.ifPresent(
-              tls ->
-                  channel
-                      .pipeline()
-                      .addLast(
-                          tls.newHandler(channel.alloc(), TlsNames.node(server), address.port())));
-          CompletableFuture<String> response = Handshake.receive(channel);
-          Handshake.send(channel, hello.line());
-          return response.thenApply(line -> requireAccepted(channel, line));
-        });
+    return Sockets.whenConnected(Sockets.connect(loop, address.address()))
+        .thenCompose(
+            channel -> {
+              Sockets.closeWhenUnreachable(channel);
+              clientTls.ifPresent(
+                  tls ->
+                      channel
+                          .pipeline()
+                          .addLast(
+                              tls.newHandler(
+                                  channel.alloc(), TlsNames.node(server), address.port())));
+              CompletableFuture<String> response = Handshake.receive(channel);
+              Handshake.send(channel, hello.line());
+              return response.thenApply(line -> requireAccepted(channel, line));
+            });
   }
 
   private static Channel requireAccepted(Channel channel, String response) {
@@ -58,6 +50,7 @@ final class PeerLinks {
 
   /** The request on an accepted channel. Fails unless the peer is the node that it names. */
   CompletableFuture<Hello> authenticate(Channel channel) {
+    Sockets.closeWhenUnreachable(channel);
     Optional<SslHandler> tls = serverTls.map(it -> it.newHandler(channel.alloc()));
     tls.ifPresent(channel.pipeline()::addLast);
     return Handshake.receive(channel)

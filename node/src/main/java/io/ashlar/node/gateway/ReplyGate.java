@@ -90,6 +90,7 @@ final class ReplyGate extends ChannelInboundHandlerAdapter {
   }
 
   private void inspect(ChannelHandlerContext context) {
+    NfsReply.correctDirectoryDelegation(pending.slice().skipBytes(Integer.BYTES));
     NfsReply.Kind kind = NfsReply.classify(pending.slice().skipBytes(Integer.BYTES));
     if (kind == NfsReply.Kind.COMMIT_FAILED) {
       commitFailed.run();

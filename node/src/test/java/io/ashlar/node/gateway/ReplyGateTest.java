@@ -161,4 +161,19 @@ final class ReplyGateTest {
     journal.stop();
     assertThat(journal.commit()).isCompletedExceptionally();
   }
+
+  private static ByteBuf failed(int operation, int status) {
+    return reply(new int[] {operation, status}).setInt(24, status);
+  }
+
+  @Test
+  void aDirectoryDelegationIsUnsupportedRatherThanIllegal() {
+    for (ByteBuf record = record(failed(10044, 10044)); record.isReadable(); ) {
+      channel.writeInbound(record.readSlice(1).copy());
+    }
+    ByteBuf alone = Unpooled.copyInt(0, 1, 0, 0, 0, 0, 10044, 0, 1, 10044, 10044);
+    ByteBuf data = reply(new int[] {25, 0, 0, 8, 10044, 10044});
+    channel.writeInbound(record(alone), record(data), record(failed(15, 2)));
+    assertThat(relayed()).containsExactly(failed(46, 10004), alone, data, failed(15, 2));
+  }
 }
