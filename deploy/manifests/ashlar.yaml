@@ -1119,7 +1119,7 @@ spec:
             readOnlyRootFilesystem: true
           resources:
             requests:
-              cpu: 5m
+              cpu: 100m
               memory: 32Mi
           volumeMounts:
             - {name: data, mountPath: /var/lib/ashlar, mountPropagation: HostToContainer}
@@ -1252,6 +1252,7 @@ spec:
             - {name: kubelet, mountPath: /var/lib/kubelet, mountPropagation: Bidirectional}
             - {name: run, mountPath: /run/ashlar}
             - {name: dev, mountPath: /dev}
+            - {name: udev-rules, mountPath: /run/udev/rules.d}
             - {name: modules, mountPath: /lib/modules, readOnly: true}
             - {name: identity, mountPath: /var/run/secrets/ashlar.io, readOnly: true}
             - {name: tmp, mountPath: /tmp}
@@ -1264,6 +1265,8 @@ spec:
           hostPath: {path: /run/ashlar, type: DirectoryOrCreate}
         - name: dev
           hostPath: {path: /dev, type: Directory}
+        - name: udev-rules
+          hostPath: {path: /run/udev/rules.d, type: DirectoryOrCreate}
         - name: modules
           hostPath: {path: /lib/modules}
         - {name: tmp, emptyDir: {}}

@@ -76,6 +76,8 @@ node:
   busyPolling: true
   # The host's kernel modules, from which the daemon loads nbd or ublk_drv. Empty: you load them yourself.
   modulesDir: /lib/modules
+  # Writes a rule to the host's /run/udev/rules.d, so that it does not activate LVM or RAID inside raw block volumes.
+  udevRules: true
   # Snapshots take some 3 KiB of it for each 4 GiB of their volumes, disks 1 MiB for each TiB: more for hundreds of snapshots
   # of large volumes, and for more than 64 TiB.
   heap: 256m
@@ -99,9 +101,9 @@ pool:
   # Size of the file in dataDir that is a node's part of the pool. It is allocated in full. Raising the value grows the
   # file and the pool; they never shrink.
   fileSize: 10G
-  # A regular expression for the devices that are used instead of a file, such as /dev/disk/by-id/nvme-.*: every device of a
-  # node that matches and is blank or already ours. Nothing else on one is ever overwritten. A node without any is
-  # compute-only.
+  # A regular expression for the devices that are used instead of a file. Name the disks' model, as in
+  # /dev/disk/by-id/nvme-Amazon_EC2_NVMe_Instance_Storage_.*, so that it cannot match another driver's blank volume. Blank
+  # matches are formatted at a node's first start with the filter. A node without any is compute-only.
   deviceFilter: ""
   # Volumes are thinly provisioned: their sizes may add up to this multiple of a pool, from 1 to 1000.
   overProvisioning: 10
@@ -115,7 +117,8 @@ nfsGateway:
   enabled: true
   port: 7437
   resources:
-    requests: {cpu: 5m, memory: 32Mi}
+    # A busy node divides its CPU by request. Raise it to 250m or more if shared volumes carry real load.
+    requests: {cpu: 100m, memory: 32Mi}
 
 storageClass:
   create: true

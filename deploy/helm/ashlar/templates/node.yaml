@@ -120,6 +120,9 @@ spec:
             - {name: kubelet, mountPath: {{ .Values.node.kubeletDir }}, mountPropagation: Bidirectional}
             - {name: run, mountPath: {{ .Values.node.runDir }}}
             - {name: dev, mountPath: /dev}
+            {{- if dig "udevRules" true .Values.node }}
+            - {name: udev-rules, mountPath: /run/udev/rules.d}
+            {{- end }}
             {{- $modules := dig "modulesDir" "/lib/modules" .Values.node }}
             {{- if $modules }}
             - {name: modules, mountPath: /lib/modules, readOnly: true}
@@ -172,6 +175,10 @@ spec:
           hostPath: {path: {{ .Values.node.runDir }}, type: DirectoryOrCreate}
         - name: dev
           hostPath: {path: /dev, type: Directory}
+        {{- if dig "udevRules" true .Values.node }}
+        - name: udev-rules
+          hostPath: {path: /run/udev/rules.d, type: DirectoryOrCreate}
+        {{- end }}
         {{- if $modules }}
         - name: modules
           hostPath: {path: {{ $modules }}}

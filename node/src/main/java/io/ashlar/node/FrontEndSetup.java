@@ -10,11 +10,13 @@ import io.ashlar.node.frontend.driver.DriverFrontEnd;
 import io.ashlar.node.frontend.fuse.FuseFrontend;
 import io.ashlar.node.frontend.fuse.FuseOptions;
 import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper;
+import io.ashlar.node.frontend.internal.UdevRules;
 import io.ashlar.node.frontend.nbd.NbdDriver;
 import io.ashlar.node.frontend.ublk.UblkDriver;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.loop.PooledLoop;
 import io.ashlar.sys.IoFlusher;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
@@ -38,6 +40,7 @@ final class FrontEndSetup {
 
   /** All front-ends, whichever is chosen: each takes over its own devices. Probes nothing yet. */
   FrontEnd frontEnds(PerLoop<PooledLoop> loops, DescriptorKeeper holder) {
+    UdevRules.HOST.install();
     FuseOptions fuse =
         FuseOptions.of(config.tag(), config.stateDir().resolve("fuse"), config.deviceDir());
     return new FrontEndRouter(
@@ -58,9 +61,10 @@ final class FrontEndSetup {
         Host.rng()::nextLong);
   }
 
-  /** The operator may have acted on a warning, for example by loading a module. */
+  /** The operator may have loaded a module since. */
   private FrontEndChoice choiceForNewDevice() {
-    if (!choice().warning().isEmpty()) {
+    FrontEndChoice last = choice();
+    if (!last.warning().isEmpty() || last.kind() == FrontEndKind.FUSE) {
       probed.clear();
     }
     return choice();
@@ -69,7 +73,9 @@ final class FrontEndSetup {
   /** Blocks while a front-end is probed for the first time. */
   synchronized FrontEndChoice choice() {
     FrontEndChoice choice =
-        FrontEndChoice.select(config.frontEnd(), featureLevel.getAsInt(), this::support);
+        HungTaskPanic.warn(
+            FrontEndChoice.select(config.frontEnd(), featureLevel.getAsInt(), this::support),
+            Path.of("/proc/sys/kernel"));
     if (!choice.equals(logged)) {
       logged = choice;
       LOG.info("event=front_end_selected front_end={}", choice.kind());

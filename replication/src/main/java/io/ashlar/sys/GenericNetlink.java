@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A generic netlink family of the kernel. The kernel runs each request on the calling thread.
@@ -30,6 +31,13 @@ public final class GenericNetlink {
   private static final int FAMILY_ID = 1;
   private static final int FAMILY_NAME = 2;
 
+  /** The same number on every architecture. */
+  private static final long CLOSE_RANGE = 436;
+
+  private static final long CLOSE_RANGE_UNSHARE = 2;
+  private static final int FIRST_DESCRIPTOR = 3;
+  private static final long LAST_DESCRIPTOR = 0xffffffffL;
+
   private final String name;
   private final short id;
 
@@ -46,7 +54,10 @@ public final class GenericNetlink {
   public static GenericNetlink family(String name) throws IOException {
     byte[] response =
         new GenericNetlink(name, CONTROL_FAMILY)
-            .exchange(GET_FAMILY, new NetlinkAttributes().string(FAMILY_NAME, name));
+            .exchange(
+                GET_FAMILY,
+                new NetlinkAttributes().string(FAMILY_NAME, name),
+                GenericNetlink::send);
     return NetlinkAttributes.find(response, FAMILY_ID)
         .map(id -> new GenericNetlink(name, id.getShort()))
         .orElseThrow(() -> new IOException("netlink family " + name + " has no id"));
@@ -54,10 +65,43 @@ public final class GenericNetlink {
 
   /** Runs a command and waits for its acknowledgement. */
   public void request(int command, NetlinkAttributes attributes) throws SyscallException {
-    var _ = exchange(command, attributes);
+    var _ = exchange(command, attributes, GenericNetlink::send);
   }
 
-  private byte[] exchange(int command, NetlinkAttributes attributes) throws SyscallException {
+  /**
+   * As {@link #request}, for a command that may wait uninterruptibly. A thread without the
+   * process's other descriptors sends it, so a kill closes those even while the command waits.
+   */
+  public void requestDetached(int command, NetlinkAttributes attributes) throws SyscallException {
+    var _ = exchange(command, attributes, GenericNetlink::sendDetached);
+  }
+
+  private interface Sender {
+    /** Returns 0 or an errno. */
+    int send(int fd, byte[] request);
+  }
+
+  private static int send(int fd, byte[] request) {
+    return SocketNative.send(fd, request, request.length, 0) < 0 ? Native.getLastError() : 0;
+  }
+
+  private static int sendDetached(int fd, byte[] request) {
+    return CompletableFuture.supplyAsync(
+            () -> {
+              // From here on this thread must not load a class from a jar.
+              long result =
+                  Syscalls.call(CLOSE_RANGE, fd + 1, LAST_DESCRIPTOR, CLOSE_RANGE_UNSHARE, 0, 0);
+              if (result == 0 && fd > FIRST_DESCRIPTOR) {
+                result = Syscalls.call(CLOSE_RANGE, FIRST_DESCRIPTOR, fd - 1, 0, 0, 0);
+              }
+              return result < 0 ? (int) -result : send(fd, request);
+            },
+            task -> Thread.ofPlatform().name("netlink").daemon().start(task))
+        .join();
+  }
+
+  private byte[] exchange(int command, NetlinkAttributes attributes, Sender sender)
+      throws SyscallException {
     byte[] body = attributes.bytes();
     ByteBuffer request = ByteBuffer.allocate(ATTRIBUTES_OFFSET + body.length);
     request.order(ByteOrder.nativeOrder());
@@ -68,8 +112,9 @@ public final class GenericNetlink {
       throw new SyscallException("socket", "AF_NETLINK", Native.getLastError());
     }
     try {
-      if (SocketNative.send(fd, request.array(), request.capacity(), 0) < 0) {
-        throw failure(command, Native.getLastError());
+      int errno = sender.send(fd, request.array());
+      if (errno != 0) {
+        throw failure(command, errno);
       }
       return receive(fd, command);
     } finally {

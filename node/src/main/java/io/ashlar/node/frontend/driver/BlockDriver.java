@@ -17,7 +17,13 @@ public interface BlockDriver {
     /** False once the device was removed, by us or by an administrator. Does not block. */
     boolean isConnected();
 
+    /** The caller then lets the requests in flight complete, before it resizes. */
+    default void beginResize() throws IOException {}
+
     void resize(long sizeBytes) throws IOException;
+
+    /** Undoes {@link #beginResize}, also of an earlier process; otherwise does nothing. */
+    default void endResize() throws IOException {}
 
     /** Removes the device, even if it is open, and stops serving. No request may be stalled. */
     void remove() throws IOException;

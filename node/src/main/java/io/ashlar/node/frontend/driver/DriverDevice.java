@@ -90,10 +90,19 @@ final class DriverDevice implements ExposedDevice {
   }
 
   void grow(long newSizeBytes) throws IOException {
-    if (newSizeBytes > sizeBytes && isConnected()) {
-      requireProgress("resize");
-      server.resize(newSizeBytes);
-      sizeBytes = disk().sizeBytes();
+    if (!isConnected()) {
+      return;
+    }
+    try {
+      if (newSizeBytes > sizeBytes) {
+        requireProgress("resize");
+        server.beginResize();
+        requireProgress("resize");
+        server.resize(newSizeBytes);
+        sizeBytes = disk().sizeBytes();
+      }
+    } finally {
+      server.endResize();
     }
   }
 

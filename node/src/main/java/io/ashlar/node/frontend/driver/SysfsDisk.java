@@ -52,6 +52,25 @@ public record SysfsDisk(Path directory) {
     return Long.parseLong(Files.readString(directory.resolve("size")).strip()) * SECTOR_BYTES;
   }
 
+  /** Whether the request timer is as {@link #tune} set it. */
+  public boolean hasUsualRequestTimer() throws IOException {
+    return Files.readString(directory.resolve("queue/io_timeout"))
+        .strip()
+        .equals(Integer.toString(IO_TIMEOUT_MILLIS));
+  }
+
+  public void restoreRequestTimer() throws IOException {
+    setRequestTimer(Duration.ofMillis(IO_TIMEOUT_MILLIS));
+  }
+
+  /** For the requests that start afterwards. By a child, as in {@link #tune}. */
+  public void setRequestTimer(Duration timer) throws IOException {
+    String file = directory.resolve("queue/io_timeout").toString();
+    ChildProcess.require(
+        TUNE_TIMEOUT,
+        List.of("sh", "-ec", "echo $1 >\"$0\"", file, Long.toString(timer.toMillis())));
+  }
+
   /**
    * Configures a new device's queue. A child does it, because these writes wait uninterruptibly for
    * requests in flight. With an I/O scheduler, a signal can change the tag of a half-sent NBD

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,7 +34,7 @@ public final class NbdDriver implements BlockDriver {
   private static final Logger LOG = LoggerFactory.getLogger(NbdDriver.class);
   private static final String BACKEND_PREFIX = "ashlar@";
 
-  /** Leaves /dev/nbd0 and its neighbours to tools that expect them. */
+  /** Leaves /dev/nbd0 and its neighbours to tools that expect them. The udev rules rely on it. */
   private static final int FIRST_INDEX = 1000;
 
   private static final int CONNECT_ATTEMPTS = 32;
@@ -65,7 +66,7 @@ public final class NbdDriver implements BlockDriver {
           "cannot load the epoll library: " + Epoll.unavailabilityCause());
     }
     try {
-      KernelModules.load("nbd");
+      loadModule();
       var _ = NbdNetlink.family();
       return KernelSupport.FULL;
     } catch (SyscallException failed) {
@@ -73,6 +74,20 @@ public final class NbdDriver implements BlockDriver {
           "needs the host's network namespace (" + failed.getMessage() + ")");
     } catch (IOException failed) {
       return KernelSupport.unusable(failed.getMessage());
+    }
+  }
+
+  /** A volume's partitions are its user's business, so the host does not scan for them. */
+  private static void loadModule() throws IOException {
+    try {
+      KernelModules.load("nbd", List.of("max_part=0"));
+    } catch (IOException cannotLoad) {
+      try {
+        var _ = NbdNetlink.family(); // Linux 6.12 has the host load the module for this lookup
+      } catch (IOException stillMissing) {
+        cannotLoad.addSuppressed(stillMissing);
+        throw cannotLoad;
+      }
     }
   }
 
@@ -169,6 +184,7 @@ public final class NbdDriver implements BlockDriver {
 
     void reconnect() throws IOException {
       try {
+        removeResizeTimeouts();
         open(socket -> NbdNetlink.reconnect(index, BACKEND_PREFIX + id, socket));
       } catch (SyscallException failed) {
         if (failed.errno() != Errno.EINVAL) {
@@ -204,6 +220,27 @@ public final class NbdDriver implements BlockDriver {
     @Override
     public boolean isConnected() {
       return connected;
+    }
+
+    /** With the usual timer of 2 s, a request that is merely slow would time out in the resize. */
+    @Override
+    public void beginResize() throws IOException {
+      disk(index).setRequestTimer(NbdNetlink.RESIZE_TIMEOUT);
+    }
+
+    @Override
+    public void endResize() throws IOException {
+      if (!disk(index).hasUsualRequestTimer()) {
+        removeResizeTimeouts();
+        disk(index).restoreRequestTimer();
+      }
+    }
+
+    /** The longer timer is the trace of a resize that failed or was interrupted. */
+    private void removeResizeTimeouts() throws IOException {
+      if (Files.exists(backendFile(index)) && !disk(index).hasUsualRequestTimer()) {
+        NbdNetlink.removeTimeouts(index, BACKEND_PREFIX + id);
+      }
     }
 
     @Override

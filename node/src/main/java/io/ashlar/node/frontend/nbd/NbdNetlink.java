@@ -29,6 +29,9 @@ final class NbdNetlink {
   /** The driver has no value for "wait forever". */
   private static final long RECONNECT_SECONDS = Duration.ofDays(3650).toSeconds();
 
+  /** How long a request waits during a resize, first for its reply and then for a reconnect. */
+  static final Duration RESIZE_TIMEOUT = Duration.ofSeconds(30);
+
   private NbdNetlink() {}
 
   static GenericNetlink family() throws IOException {
@@ -43,11 +46,9 @@ final class NbdNetlink {
     family()
         .request(
             CONNECT,
-            device(index, backend)
+            withoutTimeouts(device(index, backend))
                 .u64(SIZE_BYTES, spec.sizeBytes())
                 .u64(BLOCK_SIZE_BYTES, spec.sectorBytes())
-                .u64(TIMEOUT, 0)
-                .u64(DEAD_CONN_TIMEOUT, RECONNECT_SECONDS)
                 .u64(SERVER_FLAGS, Nbd.transmissionFlags(spec.readOnly(), false))
                 .u64(CLIENT_FLAGS, DESTROY_ON_DISCONNECT)
                 .nested(SOCKETS, sockets(socket)));
@@ -58,9 +59,28 @@ final class NbdNetlink {
     family().request(RECONFIGURE, device(index, backend).nested(SOCKETS, sockets(socket)));
   }
 
-  /** May wait for all requests in flight, while holding the lock that a reconnect needs. */
+  /**
+   * From Linux 6.9 this waits for all requests in flight, while holding the lock that a reconnect
+   * needs. If the daemon died then, they would never complete. So for the duration of the resize
+   * requests can time out and fail. The driver applies the size before the timeouts.
+   */
   static void resize(int index, String backend, long sizeBytes) throws IOException {
-    family().request(RECONFIGURE, device(index, backend).u64(SIZE_BYTES, sizeBytes));
+    GenericNetlink nbd = family();
+    long seconds = RESIZE_TIMEOUT.toSeconds();
+    nbd.request(
+        RECONFIGURE, device(index, backend).u64(TIMEOUT, seconds).u64(DEAD_CONN_TIMEOUT, seconds));
+    // A half-transferred request times out only if our end of the socket closes.
+    nbd.requestDetached(
+        RECONFIGURE, withoutTimeouts(device(index, backend)).u64(SIZE_BYTES, sizeBytes));
+  }
+
+  /** Lets requests wait indefinitely again. The driver also resets the request timer to 30 s. */
+  static void removeTimeouts(int index, String backend) throws IOException {
+    family().request(RECONFIGURE, withoutTimeouts(device(index, backend)));
+  }
+
+  private static NetlinkAttributes withoutTimeouts(NetlinkAttributes device) {
+    return device.u64(TIMEOUT, 0).u64(DEAD_CONN_TIMEOUT, RECONNECT_SECONDS);
   }
 
   /** Fails all requests. The device disappears with its last close. */

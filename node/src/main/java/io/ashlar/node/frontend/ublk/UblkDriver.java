@@ -9,6 +9,7 @@ import io.ashlar.node.frontend.driver.BlockDriver;
 import io.ashlar.node.frontend.driver.DeviceId;
 import io.ashlar.node.frontend.driver.KernelModules;
 import io.ashlar.node.frontend.driver.SysfsDisk;
+import io.ashlar.node.frontend.internal.UdevRules;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.loop.PooledLoop;
 import io.ashlar.sys.DeviceNodes;
@@ -99,12 +100,17 @@ public final class UblkDriver implements BlockDriver {
 
   @Override
   public SysfsDisk disk(int index) {
-    return SysfsDisk.named("ublkb" + index);
+    return SysfsDisk.named(diskName(index));
+  }
+
+  private static String diskName(int index) {
+    return "ublkb" + index;
   }
 
   @Override
   public Server create(DeviceId id, DeviceSpec spec, BlockDevice target) throws IOException {
     int index = UblkControl.add(id.token(), DEPTH);
+    UdevRules.HOST.mark(diskName(index));
     UblkControl.setParameters(index, spec);
     QueueServer server = new QueueServer(id, index, openQueue(id, index, DEPTH, target));
     try {
@@ -128,6 +134,7 @@ public final class UblkDriver implements BlockDriver {
     if (info.isEmpty()) {
       return Optional.empty();
     }
+    UdevRules.HOST.mark(diskName(index)); // an earlier release did not
     startRecovery(index);
     QueueServer server =
         new QueueServer(id, index, openQueue(id, index, info.get().depth(), target));
@@ -188,6 +195,7 @@ public final class UblkDriver implements BlockDriver {
   @Override
   public void remove(DeviceId id, int index) throws IOException {
     if (info(id, index).isPresent()) {
+      UdevRules.HOST.unmark(diskName(index)); // first, or it could hit the index's next device
       UblkControl.delete(index);
     }
   }

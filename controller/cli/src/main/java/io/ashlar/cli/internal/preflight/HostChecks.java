@@ -31,9 +31,11 @@ public final class HostChecks {
 
   public static List<Check> run(Path dataDir, List<Integer> ports) {
     List<String> missing = TOOLS.stream().filter(tool -> !isInstalled(tool)).toList();
+    FrontEndCheck frontEnd = new FrontEndCheck(Path.of("/"), System.getProperty("os.version"));
     return List.of(
         kernel(HOST, System.getProperty("os.version")),
-        new FrontEndCheck(Path.of("/"), System.getProperty("os.version")).run(HOST),
+        frontEnd.run(HOST),
+        frontEnd.stalls(HOST),
         device(Path.of("/dev/fuse"), "fuse"),
         device(Path.of("/dev/loop-control"), "loop"),
         Check.required(

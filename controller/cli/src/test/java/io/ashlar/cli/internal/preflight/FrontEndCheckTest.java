@@ -35,4 +35,36 @@ final class FrontEndCheckTest {
         "2\n");
     assertThat(predict("6.18.0", both)).isEqualTo("nbd ok");
   }
+
+  private void write(String file, String text) throws IOException {
+    Files.createDirectories(root.resolve(file).getParent());
+    Files.writeString(root.resolve(file), text);
+  }
+
+  @Test
+  void aModuleThatCannotBeLoadedIsNotPredicted() throws IOException {
+    String both = "kernel/drivers/block/nbd.ko:\nkernel/drivers/block/ublk_drv.ko:\n";
+    write(
+        "proc/self/status",
+        "CapEff:\t000001ffffbeffff\nCapBnd:\t000001ffffbeffff\n"); // as on Talos
+    assertThat(predict("6.18.0", both)).isEqualTo("fuse warning");
+    write("lib/modules/6.18.0/modules.alias", "alias net-pf-16-proto-16-family-nbd nbd\n");
+    assertThat(predict("6.18.0", both)).isEqualTo("nbd ok");
+
+    write("proc/self/status", "CapBnd:\t000001ffffffffff\n");
+    assertThat(predict("6.18.0", both)).isEqualTo("ublk ok");
+    write("proc/sys/kernel/modules_disabled", "1\n");
+    assertThat(predict("6.18.0", both)).isEqualTo("fuse warning");
+    Files.createDirectories(root.resolve("sys/module/ublk_drv"));
+    assertThat(predict("6.18.0", both)).isEqualTo("ublk ok");
+  }
+
+  @Test
+  void warnsOfAKernelThatPanicsOnHungTasks() throws IOException {
+    FrontEndCheck check = new FrontEndCheck(root, "6.1.0");
+    write("proc/sys/kernel/hung_task_timeout_secs", "120\n");
+    assertThat(check.stalls("node").result()).isEqualTo(Check.Result.ok);
+    write("proc/sys/kernel/hung_task_panic", "1\n");
+    assertThat(check.stalls("node").remedy()).contains("kernel.hung_task_panic");
+  }
 }
