@@ -6,12 +6,14 @@ import static io.ashlar.sanity.cluster.CsiVolume.XFS;
 import static io.ashlar.sanity.cluster.Report.say;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ashlar.sanity.cluster.DevCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -310,6 +312,55 @@ final class FrontEndContractTest {
               echo $(($(reclaimed) - before))
               """);
       assertThat(Long.parseLong(reclaimedPages)).isPositive();
+    }
+  }
+
+  /**
+   * From Linux 6.9 an NBD resize waits for the requests in flight, and keeps the next daemon from
+   * reconnecting. The rate limit makes that wait long enough to kill the daemon in it.
+   */
+  @Test
+  void aKillDuringAResizeNeedsNoReboot() throws Exception {
+    assumeTrue(FRONT_END.equals("nbd") && !KERNEL.equals("6.1"));
+    Map<String, String> slow = Map.of("ashlar.io/iops-read-limit", "10");
+    try (GuestVolume volume = new GuestVolume(cluster, guest, NODE, BLOCK, 64 * MIB, slow)) {
+      volume.run(WRITE + " conv=fsync");
+      String load =
+          volume.run(
+              "fio --name=load --filename=$1 --thread --direct=1 --ioengine=libaio --iodepth=40"
+                  + " --rw=randread --time_based --runtime=1h --disk_util=0 &>/dev/null & echo $!");
+      guest.run(VerifiedLoad.untilInFlight(volume.sysfs()));
+      volume.expandAtController(128 * MIB);
+      volume.expandAtNode(); // slow requests alone do no harm
+      assertThat(volume.run("blockdev --getsize64 $1")).isEqualTo(Long.toString(128 * MIB));
+      guest.run("kill -0 $1", load);
+
+      guest.run(
+          """
+          (
+            until grep -qs nbd_genl_reconfigure /proc/$1/task/*/stack; do sleep 0.2; done
+            kill -KILL $1
+            echo RESTART >>/run/node.log
+            touch /run/killed
+          ) &>/dev/null &
+          """,
+          node.daemonPid());
+      volume.expandAtController(256 * MIB);
+      FutureTask<Void> expansion =
+          new FutureTask<>(
+              () -> {
+                volume.expandAtNode();
+                return null;
+              });
+      Thread.ofPlatform().daemon().start(expansion);
+      guest.await("[ -e /run/killed ]");
+      node.awaitReady();
+      expansion.get();
+      guest.await("! kill $1", load);
+
+      assertThat(volume.run("blockdev --getsize64 $1")).isEqualTo(Long.toString(256 * MIB));
+      volume.run(VERIFY);
+      assertThat(guest.run("cat $1/queue/io_timeout", volume.sysfs())).isEqualTo("2000");
     }
   }
 }

@@ -1,0 +1,98 @@
+package io.ashlar.sanity.guest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.cluster.DevCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node on Linux 6.1 whose pool is on dm-crypt, and whose modules are compressed with gzip. */
+@Tag("server")
+final class HardenedHostTest {
+  private static final String NODE = "node1";
+
+  @TempDir static Path folder;
+  private static DevCluster cluster;
+  private static GuestNode node;
+  private static Path logs;
+
+  @BeforeAll
+  static void boot() throws Exception {
+    Path top = Path.of(System.getProperty("ashlar.top", "..")).toRealPath();
+    logs = top.resolve("target/guest-logs/hardened-host");
+    GuestImage image = GuestImage.of(top, "6.1", "amd64");
+    cluster = DevCluster.up(top, folder.resolve("c"), 0);
+    node = GuestNode.boot(top, cluster, NODE, image, "");
+    node.guest()
+        .run(
+            """
+            modprobe -a dm-crypt xts aes_generic ecb
+            truncate -s 2G /var/lib/ashlar/ciphertext
+            below=$(losetup --find --show /var/lib/ashlar/ciphertext)
+            key=$(printf '%02x' {1..32})
+            dmsetup create pool --noudevsync --table "0 $((2 << 21)) crypt aes-xts-plain64 $key 0 $below 0"
+            dd if=/dev/zero of=/dev/dm-0 bs=1M count=1 oflag=direct
+            dd if=/dev/zero of=/dev/dm-0 bs=1M count=1 seek=2047 oflag=direct
+            ln -s /dev/dm-0 /var/lib/ashlar/disk
+
+            cd /lib/modules/$(uname -r)
+            gzip kernel/drivers/block/nbd.ko
+            sed -i 's|/nbd.ko:|/nbd.ko.gz:|' modules.dep
+            """);
+    node.start("");
+  }
+
+  @AfterAll
+  static void powerOff() throws Exception {
+    try (DevCluster ending = cluster;
+        GuestNode stopping = node) {
+      if (stopping != null) {
+        ending.keepLogs(logs);
+        Files.writeString(logs.resolve("node-log"), stopping.log() + stopping.guest().console());
+      }
+    }
+  }
+
+  @Test
+  void theEncryptedPoolStoresData() throws Exception {
+    assertThat(node.log()).doesNotContain("event=disk_failed");
+    try (GuestVolume volume = volume()) {
+      volume.run(
+          """
+          head -c 2M /dev/urandom >/run/pattern
+          dd if=/run/pattern of=$1 bs=2M oflag=direct conv=fsync
+          dd if=$1 bs=2M count=1 iflag=direct | cmp - /run/pattern
+          """);
+    }
+    assertThat(node.log()).doesNotContain("event=disk_failed");
+  }
+
+  @Test
+  void nbdIsLoadedAndIgnoresPartitionTables() throws Exception {
+    node.guest().await("grep -q 'event=front_end_probed front_end=nbd' /run/node.log");
+    assertThat(node.log()).contains("front_end=nbd support=FULL");
+    try (GuestVolume volume = volume()) {
+      // An MBR with one Linux partition of 256 sectors, from sector 256.
+      volume.run(
+          """
+          printf '\\0\\0\\0\\0\\x83\\0\\0\\0\\0\\1\\0\\0\\0\\1\\0\\0' | dd of=$1 bs=1 seek=446
+          printf '\\x55\\xaa' | dd of=$1 bs=1 seek=510 conv=fsync
+          """);
+      volume.unpublish();
+      volume.publish();
+      assertThat(volume.run("blkid -p -o value -s PTTYPE $1")).isEqualTo("dos");
+      assertThat(node.guest().run("ls /sys/class/block")).contains("nbd1000").doesNotContain("0p1");
+    }
+  }
+
+  private static GuestVolume volume() throws Exception {
+    return new GuestVolume(cluster, node.guest(), NODE, CsiVolume.BLOCK, 64 << 20, Map.of());
+  }
+}
