@@ -26,9 +26,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -120,17 +121,18 @@ final class GroupSnapshotsTest {
   void twoCallsAtTheSameTimeMakeOne() {
     attachBoth();
     AtomicBoolean asked = new AtomicBoolean();
-    AtomicReference<VolumeGroupSnapshot> again = new AtomicReference<>();
+    CompletableFuture<VolumeGroupSnapshot> again = new CompletableFuture<>();
     cluster
         .node(1)
         .hook(
             call -> {
               if (call.equals("release") && asked.compareAndSet(false, true)) {
-                again.set(take("g", first, second));
+                // On another thread, so that it outlives a release request that times out.
+                var _ = again.completeAsync(() -> take("g", first, second)).join();
               }
             });
 
-    assertThat(take("g", first, second)).isEqualTo(again.get());
+    assertThat(take("g", first, second)).isEqualTo(again.orTimeout(1, TimeUnit.MINUTES).join());
     assertThat(listed()).isEqualTo(2);
   }
 
