@@ -36,7 +36,8 @@ spec:
       # Copies are reached at the node's own address, which stays when this pod is replaced.
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
-      terminationGracePeriodSeconds: 30
+      # The daemon stops within seconds, unless it has to wait for an unmount or a file system check of up to ten minutes.
+      terminationGracePeriodSeconds: 660
       affinity: {{- include "ashlar.nodeAffinity" . | nindent 8 }}
       nodeSelector:
         kubernetes.io/os: linux

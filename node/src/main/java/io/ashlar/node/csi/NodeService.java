@@ -47,7 +47,7 @@ import java.util.Optional;
 public final class NodeService extends NodeGrpc.NodeImplBase implements AutoCloseable {
   private static final Duration MOUNT_LIMIT = Duration.ofSeconds(90);
   private static final Duration TOOL_LIMIT = Duration.ofMinutes(10);
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
   private static final List<RPC.Type> CAPABILITIES =
       List.of(
           RPC.Type.STAGE_UNSTAGE_VOLUME,
@@ -302,7 +302,6 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
     trimmer.interrupt();
     monitor.close();
     tasks.close();
-    // A child that waits for a device that is no longer served keeps the container from ending.
-    tasks.awaitIdle(CLOSE_TIMEOUT);
+    ToolDrain.await(tasks);
   }
 }

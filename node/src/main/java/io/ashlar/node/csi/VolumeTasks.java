@@ -185,11 +185,12 @@ final class VolumeTasks implements AutoCloseable {
   }
 
   /** After {@link #close}: waits at most this long for the operations that still run. */
-  void awaitIdle(Duration timeout) {
+  boolean awaitIdle(Duration timeout) {
     try {
-      var _ = threads.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      return threads.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
+      return false;
     }
   }
 
