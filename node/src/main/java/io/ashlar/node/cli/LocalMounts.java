@@ -53,6 +53,7 @@ record LocalMounts(NodeGrpc.NodeBlockingStub csi, Path blockStaging) {
       capability
           .getMountBuilder()
           .setFsType(fileSystem)
+          .addMountFlags("_netdev") // systemd then unmounts it before it stops the daemons
           .addAllMountFlags(options.isEmpty() ? List.of() : List.of(options.split(",")));
       stage(volume, capability, target);
     }
