@@ -1,7 +1,7 @@
 /* A load that proves itself: writer run DATA ACKS writes numbered records to DATA, a file or a block device, each with
  * O_DIRECT and O_DSYNC, and notes in ACKS, which is elsewhere, number and time of every record that was acknowledged.
  * It goes on where an earlier run has ended, and ends at the first error. writer dump DATA prints the number of the
- * record in every slot that holds a whole one. */
+ * record in every slot that holds a whole one. $PAUSE_MICROS is the time between writes. */
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
@@ -53,6 +53,7 @@ static void run(int fd, const char *acks_path) {
   if (acks < 0) {
     fail(acks_path);
   }
+  const char *pause = getenv("PAUSE_MICROS");
   uint64_t number = 0;
   for (int slot = 0; slot < SLOTS; slot++) {
     uint64_t found = read_slot(fd, slot);
@@ -75,7 +76,7 @@ static void run(int fd, const char *acks_path) {
     if (write(acks, line, length) != length) {
       fail("acks");
     }
-    usleep(PAUSE_MICROS);
+    usleep(pause ? atoi(pause) : PAUSE_MICROS);
   }
 }
 

@@ -23,6 +23,9 @@ final class Kube {
   private final Path top;
   private final Path dir;
 
+  /** Multiplies every timeout: an emulated node is slow. */
+  private final int patience;
+
   /**
    * @param top of the source tree
    * @param dir of the cluster
@@ -30,6 +33,7 @@ final class Kube {
   Kube(Path top, Path dir) {
     this.top = top;
     this.dir = dir;
+    this.patience = Files.exists(dir.resolve("guest")) ? 3 : 1;
   }
 
   /** A node's disk as the host sees it: {@code path} is absolute in the node, below /var. */
@@ -55,11 +59,13 @@ final class Kube {
   }
 
   String kubectl(String... arguments) throws IOException, InterruptedException {
-    return Commands.run(COMMAND_SECONDS, command(dir.resolve("bin/kubectl").toString(), arguments));
+    return Commands.run(
+        patience * COMMAND_SECONDS, command(dir.resolve("bin/kubectl").toString(), arguments));
   }
 
   String helm(String... arguments) throws IOException, InterruptedException {
-    return Commands.run(COMMAND_SECONDS, command(dir.resolve("bin/helm").toString(), arguments));
+    return Commands.run(
+        patience * COMMAND_SECONDS, command(dir.resolve("bin/helm").toString(), arguments));
   }
 
   /** A command of the test cluster's own script. */
@@ -72,7 +78,7 @@ final class Kube {
                 "--dir",
                 dir.toString()));
     command.addAll(List.of(arguments).subList(1, arguments.length));
-    return Commands.run(COMMAND_SECONDS, command);
+    return Commands.run(patience * COMMAND_SECONDS, command);
   }
 
   private static List<String> command(String program, String... arguments) {
@@ -146,10 +152,10 @@ final class Kube {
       } catch (Exception notYet) {
         last = ": " + notYet.getMessage();
       }
-      if (System.nanoTime() - start > seconds * 1_000_000_000L) {
-        throw new IOException("not within " + seconds + " s: " + what + last);
+      if (System.nanoTime() - start > patience * seconds * 1_000_000_000L) {
+        throw new IOException("not within " + patience * seconds + " s: " + what + last);
       }
-      Thread.sleep(POLL_MILLIS);
+      Thread.sleep(POLL_MILLIS * patience * patience);
     }
   }
 

@@ -19,6 +19,9 @@ final class Writer {
   private final boolean block;
   private String podLabels = "";
   private String podSpec = "";
+  private String accessMode = "ReadWriteOnce";
+  private String environment = "";
+  private String subPath = "";
 
   Writer(Kube kube, String name, boolean block) {
     this.kube = kube;
@@ -35,6 +38,27 @@ final class Writer {
   /** Starts on this node, and gives Kubernetes no reason to evict it when the node is lost. */
   Writer preferring(String node) {
     podSpec = Kube.preferring(node) + "\n      " + Kube.USUAL_TOLERATIONS;
+    return this;
+  }
+
+  /** Runs on this node or nowhere, and writes slowly enough to leave an emulated node some CPU. */
+  Writer onEmulated(String node) {
+    podSpec +=
+        "nodeSelector: {kubernetes.io/hostname: %s}\n      %s"
+            .formatted(node, Kube.USUAL_TOLERATIONS);
+    environment = "{name: PAUSE_MICROS, value: \"400000\"}";
+    return this;
+  }
+
+  /** Runs without root, in a directory of the volume that only its fsGroup lets it write. */
+  Writer inSubPathWithGroup(int group) {
+    podSpec += "\n      securityContext: {runAsUser: 1000, fsGroup: %d}".formatted(group);
+    subPath = ", subPath: inner";
+    return this;
+  }
+
+  Writer readWriteMany() {
+    accessMode = "ReadWriteMany";
     return this;
   }
 
@@ -80,16 +104,16 @@ final class Writer {
     metadata: {name: %s, labels: %s}
     spec:
       storageClassName: %s
-      accessModes: [ReadWriteOnce]
+      accessModes: [%s]
       volumeMode: %s
       resources: {requests: {storage: %s}}
     """
-        .formatted(name, labels, volumeClass, block ? "Block" : "Filesystem", size);
+        .formatted(name, labels, volumeClass, accessMode, block ? "Block" : "Filesystem", size);
   }
 
   private String deployment() {
     String use = block ? "volumeDevices: [{name: data, devicePath: /data}]" : "";
-    String mount = block ? "" : "- {name: data, mountPath: /data}";
+    String mount = block ? "" : "- {name: data, mountPath: /data" + subPath + "}";
     return """
     apiVersion: apps/v1
     kind: Deployment
@@ -108,6 +132,7 @@ final class Writer {
               image: ashlar.io/writer:test
               imagePullPolicy: IfNotPresent
               args: [run, %2$s, /acks/%1$s]
+              env: [%7$s]
               %3$s
               volumeMounts:
                 - {name: acks, mountPath: /acks}
@@ -116,7 +141,7 @@ final class Writer {
             - {name: data, persistentVolumeClaim: {claimName: %1$s}}
             - {name: acks, hostPath: {path: /var/log/ashlar-acks, type: DirectoryOrCreate}}
     """
-        .formatted(name, dataPath(), use, mount, podLabels, podSpec);
+        .formatted(name, dataPath(), use, mount, podLabels, podSpec, environment);
   }
 
   private String dataPath() {

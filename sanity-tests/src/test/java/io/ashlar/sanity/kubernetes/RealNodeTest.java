@@ -1,0 +1,149 @@
+package io.ashlar.sanity.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/**
+ * Two pods write through everything that happens to a real node: one without root, with fsGroup and
+ * subPath, to a replicated file system, and one to a raw volume whose only replica is on that node.
+ * Emulation makes starting them slow, so the tests share them.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class RealNodeTest extends RealNodeScenario {
+  private static final int GROUP = 2000;
+
+  private final Writer app = writer("app", false).inSubPathWithGroup(GROUP);
+  private final Writer raw = writer("raw", true);
+
+  @BeforeAll
+  void install() throws Exception {
+    install(true);
+  }
+
+  @Test
+  @Order(1)
+  void memoryPressureAfterTheInstallationSparesTheDaemon() throws Exception {
+    await("the cache is being recorded", () -> !guest.run("pgrep -f '[A]OTCacheOutput'").isEmpty());
+    String daemon = kube.daemonPid(GuestWorker.NAME);
+    assertThat(
+            guest.run(
+                "cat /sys/fs/cgroup$(cut -d: -f3 /proc/" + daemon + "/cgroup)/memory.oom.group"))
+        .isEqualTo("1");
+
+    assertThat(guest.run("tail /dev/zero || dmesg | grep 'Killed process'")).contains("(tail)");
+
+    assertThat(kube.daemonPid(GuestWorker.NAME)).isEqualTo(daemon);
+  }
+
+  @Test
+  @Order(2)
+  void podsKeepWritingThroughAnUpgrade() throws Exception {
+    createClass("single", "ashlar.io/replicas: '0'");
+    app.start("ashlar", "256Mi");
+    raw.start("single", "64Mi");
+    requireSelectedFrontEnd(app);
+    assertThat(volumes.nodesOfCopies(raw.volume())).containsExactly(GuestWorker.NAME);
+    volumes.awaitInSync(app.volume(), "2/2", SETTLE.toSeconds());
+
+    guest.copyStartUpCache();
+
+    upgradeUnder(app, raw);
+  }
+
+  @Test
+  @Order(3)
+  void subPathGrowsOnline() throws Exception {
+    String pod = app.pod();
+    kube.kubectl(
+        "patch",
+        "pvc/app",
+        "-p",
+        "{\"spec\":{\"resources\":{\"requests\":{\"storage\":\"512Mi\"}}}}");
+    await(
+        "the claim has grown",
+        () -> kube.field("pvc/app", ".status.capacity.storage").equals("512Mi"));
+
+    assertThat(kube.fileSystemMebibytes(pod, "/data")).isGreaterThan(400);
+    verify(app);
+    app.verifyNoError();
+  }
+
+  @Test
+  @Order(4)
+  void podWithADeadMountIsRestarted() throws Exception {
+    String pod = app.pod();
+    guest.run(
+        "xfs_io -x -c shutdown $(findmnt -nfo TARGET /dev/ashlar/%s)"
+            .formatted(volumes.id(app.volume())));
+
+    await("the pod is replaced", () -> !kube.pods("writer=app").contains(pod));
+    verify(app);
+    assertThat(kube.kubectl("exec", app.pod(), "--", "stat", "-c", "%g", "/data/records"))
+        .isEqualTo(Integer.toString(GROUP));
+  }
+
+  @Test
+  @Order(5)
+  void nodePodIsReplacedDuringALongUnmount() throws Exception {
+    createClass("slow", "ashlar.io/replicas: '1'");
+    Writer leaving = writer("leaving", false).start("slow", "256Mi");
+    String id = volumes.id(leaving.volume());
+    kube.kubectl("label", "pvc/leaving", "ashlar.io/bandwidth-write-limit=1Mi");
+    awaitEvent("leaving", "LabelsApplied");
+    // The page cache holds the data until the unmount, which then takes over a minute.
+    guest.run("sysctl vm.dirty_expire_centisecs=60000");
+    String staging = guest.run("findmnt -nfo TARGET /dev/ashlar/" + id);
+
+    guest.run("pkill -STOP -f '^/bin/writer.*/acks/leaving'"); // its syncs would write the data too
+    String written = guest.run("head -c 70M /dev/urandom | tee %s/bulk | cksum".formatted(staging));
+    kube.kubectl("scale", "deployment/leaving", "--replicas=0");
+    guest.run("until pgrep -f '^(umount|sync) .*globalmoun[t]'; do sleep 1; done");
+
+    String daemon = guest.pod("node");
+    kube.kubectl("delete", daemon, "--wait=false");
+    await(
+        "the daemon waits for the unmount",
+        () -> kube.kubectl("logs", daemon).contains("stop_delayed"));
+    await("the node pod is replaced", () -> !guest.pod("node").contains(daemon));
+    installation.awaitReady();
+
+    verify(app);
+    app.verifyNoError();
+    kube.kubectl("label", "pvc/leaving", "ashlar.io/bandwidth-write-limit-");
+    kube.kubectl("scale", "deployment/leaving", "--replicas=1");
+    verify(leaving);
+
+    assertThat(guest.run("cksum <%s/bulk".formatted(staging))).isEqualTo(written);
+    leaving.delete();
+  }
+
+  @Test
+  @Order(6)
+  void powerLossLosesNoAcknowledgedWrite() throws Exception {
+    guest.powerOff();
+    guest.powerOn();
+
+    verifyBothAfterBoot();
+  }
+
+  @Test
+  @Order(7)
+  void rebootWithoutADrainLosesNoAcknowledgedWrite() throws Exception {
+    assertThat(guest.reboot()).contains("reboot: Restarting system");
+
+    verifyBothAfterBoot();
+  }
+
+  private void verifyBothAfterBoot() throws Exception {
+    verify(app);
+    verify(raw);
+    volumes.awaitInSync(app.volume(), "2/2", SETTLE.toSeconds());
+  }
+}
