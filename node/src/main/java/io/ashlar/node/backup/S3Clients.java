@@ -49,7 +49,7 @@ final class S3Clients implements AutoCloseable {
   private final S3Client s3;
 
   S3Clients(TargetAccess target) {
-    UrlConnectionHttpClient.Builder http = http();
+    UrlConnectionHttpClient.Builder http = http(target.getEndpoint());
     if (!target.getCa().isEmpty()) {
       TrustManager[] trusted = trust(target.getCa());
       http.tlsTrustManagersProvider(() -> trusted);
@@ -81,8 +81,9 @@ final class S3Clients implements AutoCloseable {
     return part;
   }
 
-  private static UrlConnectionHttpClient.Builder http() {
+  private static UrlConnectionHttpClient.Builder http(String endpoint) {
     return UrlConnectionHttpClient.builder()
+        .proxyConfiguration(S3Proxy.of(endpoint, System.getenv()))
         .connectionTimeout(CONNECT_TIMEOUT)
         .socketTimeout(READ_TIMEOUT);
   }
@@ -111,7 +112,7 @@ final class S3Clients implements AutoCloseable {
       StsClient sts =
           opened(
               configured(StsClient.builder(), target)
-                  .httpClientBuilder(http())
+                  .httpClientBuilder(http(""))
                   .credentialsProvider(AnonymousCredentialsProvider.create())
                   .build());
       return opened(StsWebIdentityTokenFileCredentialsProvider.builder().stsClient(sts).build());
