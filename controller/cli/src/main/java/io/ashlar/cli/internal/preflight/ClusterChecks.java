@@ -132,8 +132,10 @@ public record ClusterChecks(Kubernetes kubernetes, String namespace, List<JsonNo
     return Check.advised(
         CLUSTER,
         "default-class",
-        others.isEmpty(),
-        others.isEmpty() ? "no other default StorageClass" : "the default is " + others,
-        "To keep that default, install with --set storageClass.default=false.");
+        true,
+        others.isEmpty()
+            ? "no other default StorageClass"
+            : "the default stays " + others + " unless you set storageClass.default=true",
+        "");
   }
 }

@@ -26,6 +26,7 @@ public final class HostChecks {
           "e2fsck",
           "resize2fs");
   private static final long DEFAULT_POOL_BYTES = 10L << 30;
+  private static final long SPACE_MARGIN_BYTES = 5L << 30;
 
   private HostChecks() {}
 
@@ -83,13 +84,21 @@ public final class HostChecks {
     while (!Files.exists(existing)) {
       existing = existing.getParent();
     }
-    long free = existing.toFile().getUsableSpace();
+    return space(existing.toFile().getUsableSpace(), existing.toFile().getTotalSpace());
+  }
+
+  /** The kubelet evicts pods below 15% free, and images and logs need a margin above that. */
+  static Check space(long free, long total) {
+    long forPool = Math.max(0, free - total / 100 * 15 - SPACE_MARGIN_BYTES);
     return Check.advised(
         HOST,
         "space",
-        free >= DEFAULT_POOL_BYTES,
-        Sizes.text(free) + " free in the data directory",
-        "The default pool file needs 10 GiB. Use a smaller one, or a blank disk.");
+        forPool >= DEFAULT_POOL_BYTES,
+        Sizes.text(free)
+            + " free in the data directory, of which a pool can take "
+            + Sizes.text(forPool),
+        "The default pool file needs 10 GiB, and 15% of the file system plus 5 GiB should stay"
+            + " free. Use a smaller pool file, or a blank disk.");
   }
 
   static Check ports(List<Integer> ports) {

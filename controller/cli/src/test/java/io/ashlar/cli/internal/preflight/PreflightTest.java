@@ -32,4 +32,11 @@ final class PreflightTest {
     assertThat(NodeProbes.parse("n1", "exec format error").getFirst().detail())
         .contains("did not run: exec format error");
   }
+
+  @Test
+  void thePoolMustLeaveRoomAboveTheKubeletsEvictionThreshold() {
+    assertThat(HostChecks.space(17L << 30, 20L << 30).result()).isEqualTo(Check.Result.warning);
+    assertThat(HostChecks.space(80L << 30, 500L << 30).result()).isEqualTo(Check.Result.warning);
+    assertThat(HostChecks.space(30L << 30, 50L << 30).result()).isEqualTo(Check.Result.ok);
+  }
 }
