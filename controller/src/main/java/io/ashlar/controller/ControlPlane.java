@@ -119,7 +119,9 @@ final class ControlPlane {
             metadata.nodes,
             metadata.controllers,
             config.backend().self(),
-            config.automation().maxFeatureLevel());
+            config.automation().maxFeatureLevel(),
+            config.automation().featureLevelSoak(),
+            platform);
     tasks = new PeriodicTasks(cluster, backend, stats, config.automation());
     startObserving();
     controllers = startPresence();

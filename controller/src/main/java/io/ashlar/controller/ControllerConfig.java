@@ -81,14 +81,24 @@ public record ControllerConfig(
    * @param podFailover whether pods on lost nodes or with dead mounts are deleted
    * @param drainGuardTemplate the PodTemplate of drain guards; empty for no drain protection
    * @param rebalance whether replicas move when a zone returns or a node joins
+   * @param featureLevelSoak how long all daemons support a higher feature level before it rises
    */
   public record Automation(
       int maxFeatureLevel,
       boolean podFailover,
       Optional<String> drainGuardTemplate,
-      boolean rebalance) {
+      boolean rebalance,
+      Duration featureLevelSoak) {
     public static final Automation DEFAULT =
         new Automation(FeatureLevel.SUPPORTED, true, Optional.empty(), true);
+
+    public Automation(
+        int maxFeatureLevel,
+        boolean podFailover,
+        Optional<String> drainGuardTemplate,
+        boolean rebalance) {
+      this(maxFeatureLevel, podFailover, drainGuardTemplate, rebalance, Duration.ZERO);
+    }
 
     public Automation {
       require(

@@ -245,6 +245,16 @@ final class ControllerOptions {
   private int maxFeatureLevel = FeatureLevel.SUPPORTED;
 
   @Option(
+      names = "--feature-level-soak",
+      paramLabel = "TIME",
+      defaultValue = "${env:ASHLAR_FEATURE_LEVEL_SOAK:-0s}",
+      converter = Time.class,
+      description =
+          "After an upgrade, raise the feature level only once every daemon has supported it for"
+              + " this long.")
+  private Duration featureLevelSoak;
+
+  @Option(
       names = "--pod-failover",
       arity = "1",
       paramLabel = "true|false",
@@ -296,7 +306,11 @@ final class ControllerOptions {
             apiRemote()),
         Optional.ofNullable(keyFile),
         new ControllerConfig.Automation(
-            maxFeatureLevel, podFailover, Optional.ofNullable(drainGuardTemplate), rebalance),
+            maxFeatureLevel,
+            podFailover,
+            Optional.ofNullable(drainGuardTemplate),
+            rebalance,
+            featureLevelSoak),
         integrations());
   }
 

@@ -5,7 +5,9 @@ import io.ashlar.controller.state.FeatureRecord;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.env.Clock;
 import io.ashlar.model.FeatureLevel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Raises the feature level once every registered node and every controller accepts the next one.
- * Every controller runs it; compare-and-set orders them.
+ * Raises the feature level once every registered node and every controller accepts the next one,
+ * and has done so for the soak time. Every controller runs it; compare-and-set orders them.
  */
 public final class FeatureNegotiation {
   /** At the limit, only a restored store can change the level, so it is read less often. */
@@ -26,6 +28,7 @@ public final class FeatureNegotiation {
   private final Records<ControllerRecord> controllers;
   private final Optional<String> self;
   private final int limit;
+  private final Soak soak;
   private int stepsToSkip;
   private volatile List<String> waitingFor = List.of();
 
@@ -39,6 +42,23 @@ public final class FeatureNegotiation {
       Records<ControllerRecord> controllers,
       Optional<String> self,
       int maxLevel) {
+    this(gate, nodes, controllers, self, maxLevel, Duration.ZERO, System::nanoTime);
+  }
+
+  /**
+   * @param soakTime keeps a rollback possible after an upgrade; a cluster without nodes is new and
+   *     has nothing to roll back to
+   */
+  public FeatureNegotiation(
+      FeatureGate gate,
+      Records<NodeRecord> nodes,
+      Records<ControllerRecord> controllers,
+      Optional<String> self,
+      int maxLevel,
+      Duration soakTime,
+      Clock clock) {
+    this.soak =
+        new Soak(soakTime.isZero() || nodes.list().isEmpty() ? Duration.ZERO : soakTime, clock);
     this.gate = gate;
     this.nodes = nodes;
     this.controllers = controllers;
@@ -78,6 +98,11 @@ public final class FeatureNegotiation {
                     "controller "
                         + controller.key()
                         + " runs an older release or holds the level"));
+    lowestNodeLevel().ifPresent(soak::nodesSupport);
+    if (obstacles.isEmpty()) {
+      soak.startIfStopped();
+    }
+    soak.obstacle().ifPresent(obstacles::addFirst);
     if (obstacles.isEmpty()) {
       obstacles.addAll(nodeObstacles(nodes.list(), next)); // the step cannot be undone
     }
@@ -95,6 +120,14 @@ public final class FeatureNegotiation {
         .findFirst()
         .map(own -> record.with(new FeatureRecord.Vote(own.key(), own.revision(), limit), names))
         .orElse(record);
+  }
+
+  /** Empty while a node has not reported, so that a mere restart does not repeat the soak. */
+  private Optional<Integer> lowestNodeLevel() {
+    return nodes.cached().all().stream()
+        .map(node -> gate.supportedBy(node.value().id(), node.value().instance()).orElse(0))
+        .min(Integer::compare)
+        .filter(level -> level > 0);
   }
 
   private List<String> nodeObstacles(List<Versioned<NodeRecord>> all, int level) {

@@ -13,6 +13,7 @@ import io.ashlar.controller.store.embedded.EmbeddedStore;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -26,6 +27,7 @@ final class FeatureNegotiationTest {
   private Records<NodeRecord> nodes;
   private Records<ControllerRecord> controllers;
   private FeatureGate gate;
+  private long nanos;
 
   @BeforeEach
   void open(@TempDir Path folder) {
@@ -108,5 +110,71 @@ final class FeatureNegotiationTest {
   void aControllerRefusesAClusterBeyondItsRelease() {
     gate.swap(gate.read(), new FeatureRecord(FeatureLevel.SUPPORTED + 1, List.of()));
     assertThatThrownBy(() -> new FeatureGate(store)).hasMessageContaining("run the newer release");
+  }
+
+  private FeatureNegotiation soakingController(String name) {
+    controllers.create(name, new ControllerRecord(name, "a:1", 1));
+    return new FeatureNegotiation(
+        gate, nodes, controllers, Optional.of(name), 3, Duration.ofHours(1), () -> nanos);
+  }
+
+  private int levelAfter(int minutes, FeatureNegotiation... running) {
+    for (int i = 0; i <= minutes; i++) {
+      nanos += i == 0 ? 0 : Duration.ofMinutes(1).toNanos();
+      for (FeatureNegotiation each : running) {
+        each.step();
+      }
+    }
+    return gate.level();
+  }
+
+  @Test
+  void theSoakBeginsWithTheLastNodeAndCoversSeveralLevels() {
+    register("n1", 3);
+    register("n2", 1);
+    FeatureNegotiation only = soakingController("a");
+    assertThat(levelAfter(120, only)).isEqualTo(1);
+    register("n2", 3);
+    assertThat(levelAfter(59, only)).isEqualTo(1);
+    assertThat(only.waitingFor()).singleElement().asString().contains("soak time", "1 min");
+    assertThat(levelAfter(2, only)).isEqualTo(3);
+  }
+
+  @Test
+  void aNewClusterDoesNotSoakEvenIfItsSecondControllerStartsLate() {
+    FeatureNegotiation first = soakingController("a");
+    register("n1", 3);
+    assertThat(levelAfter(3, first, soakingController("b"))).isEqualTo(3);
+  }
+
+  @Test
+  void theSoakBeginsWithTheLastController() {
+    register("n1", 3);
+    controllers.create("b", new ControllerRecord("b", "b:1", 1)); // too old to vote
+    FeatureNegotiation first = soakingController("a");
+    assertThat(levelAfter(120, first)).isEqualTo(1);
+    FeatureNegotiation second = soakingController("b");
+    assertThat(levelAfter(59, first, second)).isEqualTo(1);
+    assertThat(levelAfter(3, first, second)).isEqualTo(3);
+  }
+
+  @Test
+  void anotherNodeReleaseRepeatsTheSoakButARestartDoesNot() {
+    register("n1", 2);
+    FeatureNegotiation only = soakingController("a");
+    assertThat(levelAfter(50, only)).isEqualTo(1);
+    register("n1", 3);
+    assertThat(levelAfter(50, only)).isEqualTo(1);
+    record("n1", 99);
+    assertThat(levelAfter(20, only)).isEqualTo(1);
+    register("n1", 3);
+    assertThat(levelAfter(1, only)).isEqualTo(3);
+  }
+
+  @Test
+  void theChartNamesTheSupportedLevel() {
+    assertThat(Path.of("../deploy/helm/ashlar/Chart.yaml"))
+        .content()
+        .contains("ashlar.io/supported-feature-level: \"" + FeatureLevel.SUPPORTED + '"');
   }
 }
