@@ -1,9 +1,10 @@
-# A volume of the default class, which has two copies, and a pod that writes to it every second.
+# A volume of the chart's class, which has two copies, and a pod that writes to it every second.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: first-volume
 spec:
+  storageClassName: ashlar
   accessModes: [ReadWriteOnce]
   resources:
     requests: {storage: 1Gi}

@@ -432,6 +432,25 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
 
 ---
+# Source: ashlar/templates/quota.yaml
+# GKE admits pods of these priorities only where a quota covers them. It limits nothing.
+apiVersion: v1
+kind: ResourceQuota
+metadata:
+  name: ashlar-critical
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
+spec:
+  hard: {pods: "1G"}
+  scopeSelector:
+    matchExpressions:
+      - {scopeName: PriorityClass, operator: In, values: [system-node-critical, system-cluster-critical]}
+
+---
 # Source: ashlar/templates/controller.yaml
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -442,6 +461,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 spec:
   maxUnavailable: 1
   selector:
@@ -458,6 +478,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 spec:
   maxUnavailable: 0
   selector:
@@ -474,6 +495,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 
 ---
 # Source: ashlar/templates/device-holder.yaml
@@ -488,6 +510,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 automountServiceAccountToken: false
 
 ---
@@ -501,6 +524,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 automountServiceAccountToken: false
 
 ---
@@ -515,6 +539,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 automountServiceAccountToken: false
 
 ---
@@ -529,12 +554,13 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 automountServiceAccountToken: false
 
 ---
 # Source: ashlar/templates/authority.yaml
-# The authority of the daemons' certificates. The first controller makes it; here are the places it goes to, so that the
-# controllers need no right to make Secrets.
+# The certificate authority of the daemons. The first controller creates it. If a deployment tool empties these objects, the
+# controllers refill them from the Secret ashlar-ca-copy, which is not part of the chart.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -544,6 +570,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 
 ---
 # Source: ashlar/templates/authority.yaml
@@ -556,6 +583,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 
 ---
 # Source: ashlar/templates/driver.yaml
@@ -567,8 +595,9 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
-  annotations:
-    storageclass.kubernetes.io/is-default-class: "true"
+    ashlar.io/supported-feature-level: "3"
+    # The controllers mark it as the default unless the cluster has one.
+    ashlar.io/default-class: auto
 provisioner: csi.ashlar.io
 parameters:
   ashlar.io/replicas: "1"
@@ -588,6 +617,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 rules:
   # The role itself, which the controllers check with a SubjectAccessReview.
   - apiGroups: [ashlar.io]
@@ -617,6 +647,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 rules:
   # The role itself, which the controllers check with a SubjectAccessReview.
   - apiGroups: [ashlar.io]
@@ -646,6 +677,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 rules:
   # Records.
   - apiGroups: [ashlar.io]
@@ -697,6 +729,11 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses, csinodes, volumeattributesclasses]
     verbs: [get, list, watch]
+  # Decides whether the class is the default.
+  - apiGroups: [storage.k8s.io]
+    resources: [storageclasses]
+    resourceNames: ["ashlar"]
+    verbs: [patch]
   # Sets and lifts the taint that keeps new pods off a lost node.
   - apiGroups: [""]
     resources: [nodes]
@@ -765,6 +802,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-controller}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -780,6 +818,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 rules:
   - apiGroups: [""]
     resources: [podtemplates]
@@ -800,6 +839,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 rules:
   - apiGroups: [security.openshift.io]
     resources: [securitycontextconstraints]
@@ -818,6 +858,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 rules:
   - apiGroups: [security.openshift.io]
     resources: [securitycontextconstraints]
@@ -835,6 +876,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 rules:
   # Who leads, among the controllers and among each kind of sidecar.
   - apiGroups: [coordination.k8s.io]
@@ -845,10 +887,10 @@ rules:
     resources: [secrets, configmaps]
     resourceNames: [ashlar-ca]
     verbs: [get, update]
-  # The cluster key. The controllers create it, so that it outlives the release.
+  # The cluster key and the authority's copy. The controllers create them, so that they outlive the release.
   - apiGroups: [""]
     resources: [secrets]
-    resourceNames: [ashlar-cluster-key]
+    resourceNames: [ashlar-cluster-key, ashlar-ca-copy]
     verbs: [get, create, patch, update]
   # For the provisioner: the key that those of encrypted volumes are wrapped with, as deploy/examples names it.
   - apiGroups: [""]
@@ -872,6 +914,33 @@ rules:
     verbs: [get]
 
 ---
+# Source: ashlar/templates/upgrade-rbac.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: ashlar-upgrade
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
+rules:
+  # An upgrade leaves device holders and NFS gateways running. The controllers label them as up to date, or "helm --wait"
+  # and Flux would wait for their replacement.
+  - apiGroups: [apps]
+    resources: [daemonsets]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [patch]
+  # A cluster that is older than this Role was installed when the chart's class was always the default.
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [roles]
+    resourceNames: [ashlar-upgrade]
+    verbs: [get]
+
+---
 # Source: ashlar/templates/drain-guard.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -882,6 +951,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-drain-guard}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -897,6 +967,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-scc-nonroot-v2}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -913,6 +984,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-scc-privileged}
 subjects:
   - {kind: ServiceAccount, name: ashlar-node, namespace: ashlar}
@@ -930,7 +1002,24 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-controller}
+subjects:
+  - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
+
+---
+# Source: ashlar/templates/upgrade-rbac.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: ashlar-upgrade
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-upgrade}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
 
@@ -946,6 +1035,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   ports:
@@ -963,6 +1053,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   # Nodes try until one answers; that the pod counts as ready is seconds later.
@@ -983,6 +1074,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   ports:
@@ -999,6 +1091,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: device-holder}
@@ -1006,10 +1099,11 @@ spec:
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: ashlar
-        app.kubernetes.io/instance: ashlar
-        app.kubernetes.io/version: 0.2.0
         app.kubernetes.io/component: device-holder
+        app.kubernetes.io/instance: ashlar
+        app.kubernetes.io/name: ashlar
+        app.kubernetes.io/version: 0.2.0
+        ashlar.io/supported-feature-level: "3"
     spec:
       serviceAccountName: ashlar-device-holder
       automountServiceAccountToken: false
@@ -1024,10 +1118,19 @@ spec:
         nodeAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             nodeSelectorTerms:
-              - matchExpressions:
-                  - {key: kubernetes.io/arch, operator: In, values: ["amd64"]}
-                  - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
-                  - {key: type, operator: NotIn, values: [virtual-kubelet]}
+            - matchExpressions:
+              - key: kubernetes.io/arch
+                operator: In
+                values:
+                - amd64
+              - key: eks.amazonaws.com/compute-type
+                operator: NotIn
+                values:
+                - fargate
+              - key: type
+                operator: NotIn
+                values:
+                - virtual-kubelet
       nodeSelector:
         kubernetes.io/os: linux
       tolerations:
@@ -1064,6 +1167,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: nfs-gateway}
@@ -1071,10 +1175,11 @@ spec:
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: ashlar
-        app.kubernetes.io/instance: ashlar
-        app.kubernetes.io/version: 0.2.0
         app.kubernetes.io/component: nfs-gateway
+        app.kubernetes.io/instance: ashlar
+        app.kubernetes.io/name: ashlar
+        app.kubernetes.io/version: 0.2.0
+        ashlar.io/supported-feature-level: "3"
     spec:
       serviceAccountName: ashlar-nfs-gateway
       automountServiceAccountToken: false
@@ -1087,10 +1192,19 @@ spec:
         nodeAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             nodeSelectorTerms:
-              - matchExpressions:
-                  - {key: kubernetes.io/arch, operator: In, values: ["amd64"]}
-                  - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
-                  - {key: type, operator: NotIn, values: [virtual-kubelet]}
+            - matchExpressions:
+              - key: kubernetes.io/arch
+                operator: In
+                values:
+                - amd64
+              - key: eks.amazonaws.com/compute-type
+                operator: NotIn
+                values:
+                - fargate
+              - key: type
+                operator: NotIn
+                values:
+                - virtual-kubelet
       nodeSelector:
         kubernetes.io/os: linux
       tolerations:
@@ -1149,6 +1263,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: node}
@@ -1159,10 +1274,11 @@ spec:
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: ashlar
-        app.kubernetes.io/instance: ashlar
-        app.kubernetes.io/version: 0.2.0
         app.kubernetes.io/component: node
+        app.kubernetes.io/instance: ashlar
+        app.kubernetes.io/name: ashlar
+        app.kubernetes.io/version: 0.2.0
+        ashlar.io/supported-feature-level: "3"
     spec:
       serviceAccountName: ashlar-node
       automountServiceAccountToken: false
@@ -1171,15 +1287,25 @@ spec:
       # Copies are reached at the node's own address, which stays when this pod is replaced.
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
-      terminationGracePeriodSeconds: 30
+      # The daemon stops within seconds, unless it has to wait for an unmount or a file system check of up to ten minutes.
+      terminationGracePeriodSeconds: 660
       affinity:
         nodeAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             nodeSelectorTerms:
-              - matchExpressions:
-                  - {key: kubernetes.io/arch, operator: In, values: ["amd64"]}
-                  - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
-                  - {key: type, operator: NotIn, values: [virtual-kubelet]}
+            - matchExpressions:
+              - key: kubernetes.io/arch
+                operator: In
+                values:
+                - amd64
+              - key: eks.amazonaws.com/compute-type
+                operator: NotIn
+                values:
+                - fargate
+              - key: type
+                operator: NotIn
+                values:
+                - virtual-kubelet
       nodeSelector:
         kubernetes.io/os: linux
       tolerations:
@@ -1244,7 +1370,7 @@ spec:
             periodSeconds: 3
           resources:
             requests:
-              cpu: 100m
+              cpu: 250m
               memory: 512Mi
           volumeMounts:
             # Both ways: a device outlives the pod that made it, and pods see what is mounted for them.
@@ -1288,6 +1414,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 spec:
   replicas: 2
   selector:
@@ -1295,10 +1422,11 @@ spec:
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: ashlar
-        app.kubernetes.io/instance: ashlar
-        app.kubernetes.io/version: 0.2.0
         app.kubernetes.io/component: controller
+        app.kubernetes.io/instance: ashlar
+        app.kubernetes.io/name: ashlar
+        app.kubernetes.io/version: 0.2.0
+        ashlar.io/supported-feature-level: "3"
     spec:
       serviceAccountName: ashlar-controller
       priorityClassName: system-cluster-critical
@@ -1313,10 +1441,19 @@ spec:
         nodeAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             nodeSelectorTerms:
-              - matchExpressions:
-                  - {key: kubernetes.io/arch, operator: In, values: ["amd64"]}
-                  - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
-                  - {key: type, operator: NotIn, values: [virtual-kubelet]}
+            - matchExpressions:
+              - key: kubernetes.io/arch
+                operator: In
+                values:
+                - amd64
+              - key: eks.amazonaws.com/compute-type
+                operator: NotIn
+                values:
+                - fargate
+              - key: type
+                operator: NotIn
+                values:
+                - virtual-kubelet
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
@@ -1349,6 +1486,7 @@ spec:
             - --api-listen=$(POD_IP):7436
           env:
             - {name: ASHLAR_HEAP, value: 160m}
+            - {name: ASHLAR_FEATURE_LEVEL_SOAK, value: 1h}
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: POD_NAME
@@ -1364,6 +1502,22 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
+          # A sidecar exits after 30 s without the CSI socket, and the kubelet starts none before this hook ends. The hook also
+          # hides the container's log, so it gives up when the JVM exits, or after four minutes.
+          lifecycle:
+            postStart:
+              exec:
+                command:
+                  - bash
+                  - -c
+                  - |
+                    until [[ -S /csi/csi.sock || ! -e ${jvm:-/} ]] || ((SECONDS > 240)); do
+                      for process in /proc/[0-9]*; do
+                        [[ ! $process/exe -ef /opt/ashlar/jre/bin/java ]] || jvm=${jvm:-$process}
+                      done
+                      sleep 0.2
+                    done
+                    exit 0
           # The launcher brings a daemon back by itself; the kubelet steps in for one that hangs.
           startupProbe:
             httpGet: {path: /healthz, port: http}
@@ -1487,6 +1641,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 webhooks:
   - name: pod-placement.ashlar.io
     admissionReviewVersions: [v1]
@@ -1522,6 +1677,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 spec:
   attachRequired: true
   podInfoOnMount: false
@@ -1544,12 +1700,14 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 template:
   metadata:
     labels:
       app.kubernetes.io/name: ashlar
       app.kubernetes.io/instance: ashlar
       app.kubernetes.io/version: 0.2.0
+      ashlar.io/supported-feature-level: "3"
       app.kubernetes.io/component: drain-guard
   spec:
     serviceAccountName: ashlar-drain-guard
@@ -1588,6 +1746,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
   annotations: {helm.sh/resource-policy: keep}
 spec:
   # It cannot be evaluated once the definition of volumes is gone.
@@ -1620,6 +1779,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1658,6 +1818,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1679,6 +1840,87 @@ spec:
       reason: Forbidden
 
 ---
+# Source: ashlar/templates/rollback-protection.yaml
+# Refuses the objects of a release that does not support the cluster's feature level, before any daemon is stopped for it.
+# A hook cannot do this: a rollback runs the hooks of the older release.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-rollback
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
+spec:
+  # Without the level, nothing is known to be too old.
+  failurePolicy: Ignore
+  paramKind: {apiVersion: ashlar.io/v1alpha1, kind: AshlarCluster}
+  matchConstraints:
+    objectSelector:
+      matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/instance: "ashlar"}
+    # Helm continues after a refused object, so all of them are refused.
+    resourceRules:
+      - apiGroups: ["", apps, policy, rbac.authorization.k8s.io, storage.k8s.io, admissionregistration.k8s.io, monitoring.coreos.com]
+        apiVersions: ["*"]
+        operations: [CREATE, UPDATE]
+        resources: ["*"]
+    # Kubernetes copies the labels to these.
+    excludeResourceRules:
+      - {apiGroups: ["", apps], apiVersions: ["*"], operations: ["*"], resources: [pods, endpoints, replicasets, controllerrevisions]}
+  variables:
+    # The first two releases have no label for their level.
+    - name: supported
+      expression: >-
+        int(object.metadata.labels[?"ashlar.io/supported-feature-level"].orValue(
+          {"0.1.0": "1", "0.2.0": "2"}[object.metadata.labels["app.kubernetes.io/version"]]))
+    - name: supportedBefore
+      expression: >-
+        int(oldObject.metadata.labels[?"ashlar.io/supported-feature-level"].orValue(
+          {"0.1.0": "1", "0.2.0": "2"}[oldObject.metadata.labels["app.kubernetes.io/version"]]))
+  validations:
+    - expression: >-
+        variables.supported >= params.status.record.level ||
+        (oldObject != null && variables.supported >= variables.supportedBefore)
+      messageExpression: >-
+        "too late to roll back: the cluster is at feature level " + string(params.status.record.level) +
+        ", and this Ashlar release supports only " + string(variables.supported) + ". Return to the newer release"
+      reason: Forbidden
+
+---
+# Source: ashlar/templates/upgrade-rbac.yaml
+# This namespace has privileged pods, so the right to patch pods is narrowed to that label.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-upgrade
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    namespaceSelector:
+      matchLabels: {kubernetes.io/metadata.name: "ashlar"}
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods]}
+  matchConditions:
+    - name: by-the-controller
+      expression: request.userInfo.username == "system:serviceaccount:ashlar:ashlar-controller"
+  variables:
+    - {name: before, expression: "oldObject.metadata.?labels.orValue({})"}
+    - {name: after, expression: "object.metadata.?labels.orValue({})"}
+  validations:
+    - expression: >-
+        object.spec == oldObject.spec &&
+        object.metadata.?annotations == oldObject.metadata.?annotations &&
+        variables.before.all(key, key in variables.after) &&
+        variables.after.all(key, key == "pod-template-generation" || variables.before[?key] == variables.after[?key])
+      message: the Ashlar controller may change only the label pod-template-generation of a pod
+
+---
 # Source: ashlar/templates/crd-protection.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -1688,6 +1930,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: ashlar-definitions.ashlar.ashlar
@@ -1706,6 +1949,7 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 spec:
   policyName: ashlar-drain-guard
   validationActions: [Deny]
@@ -1720,6 +1964,38 @@ metadata:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
 spec:
   policyName: ashlar-records
+  validationActions: [Deny]
+
+---
+# Source: ashlar/templates/rollback-protection.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-rollback
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
+spec:
+  policyName: ashlar-rollback
+  paramRef: {name: features, parameterNotFoundAction: Allow}
+  validationActions: [Deny]
+
+---
+# Source: ashlar/templates/upgrade-rbac.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-upgrade
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
+spec:
+  policyName: ashlar-upgrade
   validationActions: [Deny]

@@ -6,4 +6,7 @@ version: 0.2.0
 appVersion: 0.2.0
 # Tokens that name their node (KEP-4193), admission policies in CEL (KEP-3488).
 kubeVersion: ">=1.32.0-0"
+annotations:
+  # The highest feature level of this release's daemons.
+  ashlar.io/supported-feature-level: "3"
 keywords: [storage, csi, block, replication]

@@ -9,6 +9,21 @@ image:
 # Names of Secrets for a registry that wants a login.
 imagePullSecrets: []
 
+# Pulls a new image on every node before an upgrade stops any daemon. auto: in a Helm or Flux upgrade that changes the image;
+# or true, false. See docs/guides/gitops.md for Argo CD and kubectl.
+imagePrePull:
+  enabled: auto
+
+# For the pods of all daemons. The sections controller and node have their own, which take precedence.
+podLabels: {}
+podAnnotations: {}
+
+# The node daemons' HTTP proxy for S3, as http://HOST:PORT. noProxy lists hosts and domains, separated by commas.
+proxy:
+  httpProxy: ""
+  httpsProxy: ""
+  noProxy: ""
+
 controller:
   # Controllers; all of them serve, one leads.
   replicas: 2
@@ -26,6 +41,13 @@ controller:
     limits: {memory: 512Mi}
   nodeSelector: {}
   tolerations: []
+  # A podAntiAffinity replaces the default, which prefers different nodes.
+  affinity: {}
+  topologySpreadConstraints: []
+  podLabels: {}
+  podAnnotations: {}
+  # Environment variables, as in a container's env.
+  extraEnv: []
   # More arguments, such as --replace-grace=30m.
   extraArgs: []
 
@@ -81,11 +103,17 @@ node:
   # Snapshots take some 3 KiB of it for each 4 GiB of their volumes, disks 1 MiB for each TiB: more for hundreds of snapshots
   # of large volumes, and for more than 64 TiB.
   heap: 256m
+  # On a saturated node, all its volumes share the requested CPU. For full speed there, request a core for each data loop.
   resources:
-    requests: {cpu: 100m, memory: 512Mi}
+    requests: {cpu: 250m, memory: 512Mi}
   nodeSelector: {}
   # Storage is wanted wherever pods run, whatever the node's taints.
   tolerations: [{operator: Exists}]
+  # Like nodeSelector and tolerations, also for device holders and NFS gateways.
+  affinity: {}
+  podLabels: {}
+  podAnnotations: {}
+  extraEnv: []
   extraArgs: []
   # The daemon registers with the kubelet by itself; this uses Kubernetes' registrar instead.
   registrar:
@@ -123,13 +151,16 @@ nfsGateway:
 storageClass:
   create: true
   name: ashlar
-  # Claims that name no class get this one.
-  default: true
+  # Whether claims that name no class get this one: true, false, or auto for only if the cluster has no default at the
+  # installation. With auto, an upgrade changes nothing.
+  default: auto
   # Copies besides the first.
   replicas: "1"
   reclaimPolicy: Delete
   # ext4 or xfs.
   fsType: ext4
+  # More parameters, such as {ashlar.io/encryption: "true"}. See docs/reference/parameters.md.
+  parameters: {}
 
 # Restarts controller-owned pods whose node is lost or whose mount is dead. A pod opts out with the label
 # ashlar.io/fenced: "false", and fails over sooner with "true".
@@ -197,9 +228,10 @@ monitoring:
     # By default that of the release.
     namespace: ""
 
-# Holds the cluster feature level, so that "helm rollback" stays possible after an upgrade. With 0 the level rises as soon as
-# every daemon supports it. "ashlar cluster get" shows the current level.
+# Holds the cluster feature level, so that "helm rollback" stays possible after an upgrade. With 0 the level rises once every
+# daemon has supported it for featureLevelSoak. A new cluster does not wait. "ashlar cluster get" shows the current level.
 maxFeatureLevel: 0
+featureLevelSoak: 1h
 
 # Only the controllers may write the records (AshlarVolume ...): one that is deleted by hand takes its volume along.
 protectRecords: true

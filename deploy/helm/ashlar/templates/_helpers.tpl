@@ -3,6 +3,17 @@ app.kubernetes.io/name: ashlar
 app.kubernetes.io/instance: {{ .Release.Name }}
 app.kubernetes.io/version: {{ .Chart.AppVersion }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
+ashlar.io/supported-feature-level: {{ index .Chart.Annotations "ashlar.io/supported-feature-level" | quote }}
+{{- end }}
+
+{{- /* The metadata of a pod. Takes the root, the component's name, and its section of the values. */}}
+{{- define "ashlar.podMetadata" -}}
+{{- $own := set (include "ashlar.labels" .root | fromYaml) "app.kubernetes.io/component" .component }}
+{{- $values := .values | default dict -}}
+labels: {{- toYaml (mergeOverwrite dict (.root.Values.podLabels | default dict) ($values.podLabels | default dict) $own) | nindent 2 }}
+{{- with mergeOverwrite dict (.root.Values.podAnnotations | default dict) ($values.podAnnotations | default dict) }}
+annotations: {{- toYaml . | nindent 2 }}
+{{- end }}
 {{- end }}
 
 {{- define "ashlar.image" -}}
@@ -19,6 +30,53 @@ nodeAffinity:
           - {key: kubernetes.io/arch, operator: In, values: {{ .Values.image.architectures | default (list "amd64") | toJson }}}
           - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
           - {key: type, operator: NotIn, values: [virtual-kubelet]}
+{{- end }}
+
+{{- /* A pod's affinity. Takes the root and the user's affinity, whose required node terms narrow those of the chart. */}}
+{{- define "ashlar.affinity" -}}
+{{- $required := "requiredDuringSchedulingIgnoredDuringExecution" }}
+{{- $affinity := deepCopy (.affinity | default dict) }}
+{{- $terms := list }}
+{{- range $own := dig "nodeAffinity" $required "nodeSelectorTerms" list (include "ashlar.nodeAffinity" .root | fromYaml) }}
+{{- range dig "nodeAffinity" $required "nodeSelectorTerms" list $affinity | default (list dict) }}
+{{- $terms = append $terms (set (deepCopy .) "matchExpressions" (concat $own.matchExpressions (.matchExpressions | default list))) }}
+{{- end }}
+{{- end }}
+{{- toYaml (set $affinity "nodeAffinity" (set ($affinity.nodeAffinity | default dict) $required (dict "nodeSelectorTerms" $terms))) }}
+{{- end }}
+
+{{- /* Puts a DaemonSet's pods where the node daemons run. */}}
+{{- define "ashlar.onStorageNodes" -}}
+affinity: {{- include "ashlar.affinity" (dict "root" . "affinity" .Values.node.affinity) | nindent 2 }}
+nodeSelector:
+  kubernetes.io/os: linux
+  {{- with .Values.node.nodeSelector }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+tolerations: {{- toYaml .Values.node.tolerations | nindent 2 }}
+{{- end }}
+
+{{- /*
+Whether the chart's class is the default: "true" or "false". Empty for auto without a cluster to look at (helm template,
+Argo CD), which leaves the decision to the controllers.
+*/}}
+{{- define "ashlar.isDefaultClass" -}}
+{{- $mark := "storageclass.kubernetes.io/is-default-class" }}
+{{- if ne (toString .Values.storageClass.default) "auto" }}
+{{- .Values.storageClass.default }}
+{{- else if lookup "v1" "Namespace" "" "kube-system" }}
+{{- $current := "" }}
+{{- $alone := true }}
+{{- range (lookup "storage.k8s.io/v1" "StorageClass" "" "").items }}
+{{- $annotations := .metadata.annotations | default dict }}
+{{- if and (eq .provisioner "csi.ashlar.io") (eq (get $annotations "meta.helm.sh/release-name") $.Release.Name) }}
+{{- $current = get $annotations $mark }}
+{{- else if has "true" (list (get $annotations $mark) (get $annotations "storageclass.beta.kubernetes.io/is-default-class")) }}
+{{- $alone = false }}
+{{- end }}
+{{- end }}
+{{- $current | default (toString $alone) }}
+{{- end }}
 {{- end }}
 
 {{- define "ashlar.pullSecrets" -}}

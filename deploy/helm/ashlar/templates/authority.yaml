@@ -1,5 +1,5 @@
-# The authority of the daemons' certificates. The first controller makes it; here are the places it goes to, so that the
-# controllers need no right to make Secrets.
+# The certificate authority of the daemons. The first controller creates it. If a deployment tool empties these objects, the
+# controllers refill them from the Secret ashlar-ca-copy, which is not part of the chart.
 apiVersion: v1
 kind: Secret
 metadata:

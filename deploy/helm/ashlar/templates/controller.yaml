@@ -34,10 +34,7 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   template:
-    metadata:
-      labels:
-        {{- include "ashlar.labels" . | nindent 8 }}
-        app.kubernetes.io/component: controller
+    metadata: {{- include "ashlar.podMetadata" (dict "root" . "component" "controller" "values" .Values.controller) | nindent 6 }}
     spec:
       serviceAccountName: ashlar-controller
       priorityClassName: {{ .Values.priorityClassName.controller }}
@@ -48,8 +45,10 @@ spec:
         runAsGroup: 65532
         fsGroup: 65532
         seccompProfile: {type: RuntimeDefault}
+      {{- $affinity := include "ashlar.affinity" (dict "root" . "affinity" .Values.controller.affinity) }}
       affinity:
-        {{- include "ashlar.nodeAffinity" . | nindent 8 }}
+        {{- $affinity | nindent 8 }}
+        {{- if not (hasKey (fromYaml $affinity) "podAntiAffinity") }}
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
@@ -59,6 +58,10 @@ spec:
                 matchLabelKeys: [pod-template-hash]
                 labelSelector:
                   matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
+        {{- end }}
+      {{- with .Values.controller.topologySpreadConstraints }}
+      topologySpreadConstraints: {{- toYaml . | nindent 8 }}
+      {{- end }}
       {{- with .Values.controller.nodeSelector }}
       nodeSelector: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -86,8 +89,8 @@ spec:
             {{- range $key, $value := .Values.node.nodeSelector }}
             - --plugin-node-label={{ $key }}={{ $value }}
             {{- end }}
-            {{- /* Affinity cannot express taints, but the kubelet sets this label where the plugin has registered. */}}
-            {{- if not (has (dict "operator" "Exists") (.Values.node.tolerations | default list)) }}
+            {{- /* Labels cannot express taints or affinity, but the kubelet sets this one where the plugin has registered. */}}
+            {{- if or .Values.node.affinity (not (has (dict "operator" "Exists") (.Values.node.tolerations | default list))) }}
             - --plugin-node-label=topology.ashlar.io/node
             {{- end }}
             {{- end }}
@@ -119,12 +122,16 @@ spec:
             {{- end }}
           env:
             - {name: ASHLAR_HEAP, value: {{ .Values.controller.heap }}}
+            - {name: ASHLAR_FEATURE_LEVEL_SOAK, value: {{ .Values.featureLevelSoak | default "1h" }}}
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
+            {{- with .Values.controller.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             - {name: control, containerPort: {{ .Values.controller.port }}}
             - {name: http, containerPort: {{ .Values.controller.httpPort }}}
@@ -133,6 +140,22 @@ spec:
             {{- end }}
             - {name: api, containerPort: {{ .Values.controller.api.port }}}
           {{- include "ashlar.unprivileged" . | nindent 10 }}
+          # A sidecar exits after 30 s without the CSI socket, and the kubelet starts none before this hook ends. The hook also
+          # hides the container's log, so it gives up when the JVM exits, or after four minutes.
+          lifecycle:
+            postStart:
+              exec:
+                command:
+                  - bash
+                  - -c
+                  - |
+                    until [[ -S /csi/csi.sock || ! -e ${jvm:-/} ]] || ((SECONDS > 240)); do
+                      for process in /proc/[0-9]*; do
+                        [[ ! $process/exe -ef /opt/ashlar/jre/bin/java ]] || jvm=${jvm:-$process}
+                      done
+                      sleep 0.2
+                    done
+                    exit 0
           # The launcher brings a daemon back by itself; the kubelet steps in for one that hangs.
           startupProbe:
             httpGet: {path: /healthz, port: http}

@@ -19,10 +19,7 @@ spec:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: device-holder}
   updateStrategy: {type: OnDelete}
   template:
-    metadata:
-      labels:
-        {{- include "ashlar.labels" . | nindent 8 }}
-        app.kubernetes.io/component: device-holder
+    metadata: {{- include "ashlar.podMetadata" (dict "root" . "component" "device-holder" "values" .Values.deviceHolder) | nindent 6 }}
     spec:
       serviceAccountName: ashlar-device-holder
       automountServiceAccountToken: false
@@ -33,13 +30,7 @@ spec:
         # Its socket is in a folder of the machine, to which SELinux lets no ordinary container write.
         seLinuxOptions: {type: spc_t}
       terminationGracePeriodSeconds: 5
-      affinity: {{- include "ashlar.nodeAffinity" . | nindent 8 }}
-      nodeSelector:
-        kubernetes.io/os: linux
-        {{- with .Values.node.nodeSelector }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-      tolerations: {{- toYaml .Values.node.tolerations | nindent 8 }}
+      {{- include "ashlar.onStorageNodes" . | nindent 6 }}
       containers:
         - name: device-holder
           {{- include "ashlar.image" . | nindent 10 }}

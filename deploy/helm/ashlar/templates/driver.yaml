@@ -22,12 +22,17 @@ kind: StorageClass
 metadata:
   name: {{ .Values.storageClass.name }}
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+    {{- with include "ashlar.isDefaultClass" . }}
   annotations:
-    storageclass.kubernetes.io/is-default-class: {{ .Values.storageClass.default | quote }}
+    storageclass.kubernetes.io/is-default-class: {{ quote . }}
+    {{- else }}
+    # The controllers mark it as the default unless the cluster has one.
+    ashlar.io/default-class: auto
+    {{- end }}
 provisioner: csi.ashlar.io
 parameters:
-  ashlar.io/replicas: {{ .Values.storageClass.replicas | quote }}
-  csi.storage.k8s.io/fstype: {{ .Values.storageClass.fsType }}
+  {{- $parameters := dict "ashlar.io/replicas" .Values.storageClass.replicas "csi.storage.k8s.io/fstype" .Values.storageClass.fsType }}
+  {{- toYaml (mergeOverwrite $parameters (.Values.storageClass.parameters | default dict)) | nindent 2 }}
 reclaimPolicy: {{ .Values.storageClass.reclaimPolicy }}
 volumeBindingMode: WaitForFirstConsumer
 allowVolumeExpansion: true

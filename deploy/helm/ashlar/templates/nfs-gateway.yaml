@@ -20,10 +20,7 @@ spec:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: nfs-gateway}
   updateStrategy: {type: OnDelete}
   template:
-    metadata:
-      labels:
-        {{- include "ashlar.labels" . | nindent 8 }}
-        app.kubernetes.io/component: nfs-gateway
+    metadata: {{- include "ashlar.podMetadata" (dict "root" . "component" "nfs-gateway" "values" .Values.nfsGateway) | nindent 6 }}
     spec:
       serviceAccountName: ashlar-nfs-gateway
       automountServiceAccountToken: false
@@ -32,13 +29,7 @@ spec:
       # The kernel's NFS client connects to it on the node's loopback device.
       hostNetwork: true
       terminationGracePeriodSeconds: 5
-      affinity: {{- include "ashlar.nodeAffinity" . | nindent 8 }}
-      nodeSelector:
-        kubernetes.io/os: linux
-        {{- with .Values.node.nodeSelector }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-      tolerations: {{- toYaml .Values.node.tolerations | nindent 8 }}
+      {{- include "ashlar.onStorageNodes" . | nindent 6 }}
       containers:
         - name: nfs-gateway
           {{- include "ashlar.image" . | nindent 10 }}

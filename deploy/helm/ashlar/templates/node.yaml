@@ -24,10 +24,7 @@ spec:
     rollingUpdate: {maxUnavailable: 1}
   minReadySeconds: 10
   template:
-    metadata:
-      labels:
-        {{- include "ashlar.labels" . | nindent 8 }}
-        app.kubernetes.io/component: node
+    metadata: {{- include "ashlar.podMetadata" (dict "root" . "component" "node" "values" .Values.node) | nindent 6 }}
     spec:
       serviceAccountName: ashlar-node
       automountServiceAccountToken: false
@@ -38,13 +35,7 @@ spec:
       dnsPolicy: ClusterFirstWithHostNet
       # The daemon stops within seconds, unless it has to wait for an unmount or a file system check of up to ten minutes.
       terminationGracePeriodSeconds: 660
-      affinity: {{- include "ashlar.nodeAffinity" . | nindent 8 }}
-      nodeSelector:
-        kubernetes.io/os: linux
-        {{- with .Values.node.nodeSelector }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-      tolerations: {{- toYaml .Values.node.tolerations | nindent 8 }}
+      {{- include "ashlar.onStorageNodes" . | nindent 6 }}
       containers:
         - name: node
           {{- include "ashlar.image" . | nindent 10 }}
@@ -91,6 +82,14 @@ spec:
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             - name: HOST_IP
               valueFrom: {fieldRef: {fieldPath: status.hostIP}}
+            {{- range $name, $key := dict "HTTP_PROXY" "httpProxy" "HTTPS_PROXY" "httpsProxy" "NO_PROXY" "noProxy" }}
+            {{- with get ($.Values.proxy | default dict) $key }}
+            - {name: {{ $name }}, value: {{ quote . }}}
+            {{- end }}
+            {{- end }}
+            {{- with .Values.node.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             - {name: http, containerPort: {{ .Values.node.httpPort }}, hostPort: {{ .Values.node.httpPort }}}
             - {name: agent, containerPort: {{ .Values.node.agentPort }}, hostPort: {{ .Values.node.agentPort }}}

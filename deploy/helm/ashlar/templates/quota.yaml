@@ -1,5 +1,4 @@
-{{- /* GKE lets pods have these priorities only where a quota allows them. */}}
-{{- if contains "-gke" .Capabilities.KubeVersion.Version }}
+# GKE admits pods of these priorities only where a quota covers them. It limits nothing.
 apiVersion: v1
 kind: ResourceQuota
 metadata:
@@ -11,4 +10,3 @@ spec:
   scopeSelector:
     matchExpressions:
       - {scopeName: PriorityClass, operator: In, values: [system-node-critical, system-cluster-critical]}
-{{- end }}

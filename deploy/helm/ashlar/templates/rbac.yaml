@@ -55,6 +55,13 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses, csinodes, volumeattributesclasses]
     verbs: [get, list, watch]
+  {{- if and .Values.storageClass.create (not (include "ashlar.isDefaultClass" .)) }}
+  # Decides whether the class is the default.
+  - apiGroups: [storage.k8s.io]
+    resources: [storageclasses]
+    resourceNames: [{{ quote .Values.storageClass.name }}]
+    verbs: [patch]
+  {{- end }}
   # Sets and lifts the taint that keeps new pods off a lost node.
   - apiGroups: [""]
     resources: [nodes]
@@ -144,10 +151,10 @@ rules:
     resources: [secrets, configmaps]
     resourceNames: [ashlar-ca]
     verbs: [get, update]
-  # The cluster key. The controllers create it, so that it outlives the release.
+  # The cluster key and the authority's copy. The controllers create them, so that they outlive the release.
   - apiGroups: [""]
     resources: [secrets]
-    resourceNames: [ashlar-cluster-key]
+    resourceNames: [ashlar-cluster-key, ashlar-ca-copy]
     verbs: [get, create, patch, update]
   # For the provisioner: the key that those of encrypted volumes are wrapped with, as deploy/examples names it.
   - apiGroups: [""]

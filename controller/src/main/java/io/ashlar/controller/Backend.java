@@ -64,6 +64,14 @@ interface Backend extends AutoCloseable {
     return Optional.empty();
   }
 
+  /**
+   * Periodic tasks, by name, that complete what a deployment tool has applied. Every controller
+   * runs them.
+   */
+  default Map<String, Runnable> installationTasks() {
+    return Map.of();
+  }
+
   /** Verifies users of the orchestrator. */
   default Optional<Authenticator> authenticator() {
     return Optional.empty();

@@ -43,6 +43,9 @@ final class IntegrationTasks implements AutoCloseable {
                 .map(store -> new ClusterKey(store, cluster.volumes())));
     keys.cluster()
         .ifPresent(key -> periodic.every(Duration.ofMinutes(1), "cluster-key", key::ensureExists));
+    backend
+        .installationTasks()
+        .forEach((name, task) -> periodic.every(Duration.ofSeconds(5), name, task));
     // After a restart, no CSI request may bring a token before it expires.
     periodic.every(HOURLY, "vault-tokens", () -> backend.namedSecrets().forEach(this::keepAlive));
   }

@@ -16,6 +16,8 @@ import io.ashlar.controller.kubernetes.PersistentVolumeClaims;
 import io.ashlar.controller.kubernetes.PodPlacement;
 import io.ashlar.controller.kubernetes.PodsByClaim;
 import io.ashlar.controller.kubernetes.ServiceAccountTokens;
+import io.ashlar.controller.kubernetes.internal.DefaultClass;
+import io.ashlar.controller.kubernetes.internal.RetainedPods;
 import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.nodes.VolumeHealthView;
 import io.ashlar.controller.orchestrator.ClaimUsers;
@@ -55,7 +57,11 @@ final class KubernetesBackend implements Backend {
     CrdInstaller.upgrade(client);
     this.trust = config.tlsSecret().map(this::trust);
     Set<String> reserved =
-        Stream.concat(config.tlsSecret().stream(), clusterKeySecret.stream())
+        Stream.of(
+                config.tlsSecret(),
+                config.tlsSecret().map(AuthoritySecret::copyOf),
+                clusterKeySecret)
+            .flatMap(Optional::stream)
             .collect(Collectors.toSet());
     this.orchestrator =
         new KubernetesOrchestrator(client, config.namespace(), drainGuardTemplate, reserved);
@@ -118,6 +124,21 @@ final class KubernetesBackend implements Backend {
       PodPlacement.Options options, ReplicaLocations locations) {
     return trust.map(
         it -> new PodPlacement(client, config.namespace(), it.authority(), options, locations::of));
+  }
+
+  @Override
+  public Map<String, Runnable> installationTasks() {
+    return Map.of(
+        "authority",
+            () ->
+                config
+                    .tlsSecret()
+                    .ifPresent(
+                        secret ->
+                            new AuthoritySecret(client, config.namespace(), secret)
+                                .repair(trust.orElseThrow().authority())),
+        "default-class", new DefaultClass(client, config.namespace())::decide,
+        "retained-pods", new RetainedPods(client, config.namespace())::markUpToDate);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.ashlar.controller.kubernetes;
 
 import static java.net.HttpURLConnection.HTTP_CONFLICT;
+import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 import static java.net.HttpURLConnection.HTTP_INTERNAL_ERROR;
 
 import io.ashlar.controller.store.ClusterStore.StoreException;
@@ -17,15 +18,19 @@ import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The authority in a Secret that the installation makes, empty; the first controller fills it. Its
  * certificate, which is no secret, goes into a ConfigMap of the same name, for the nodes.
+ *
+ * <p>A deployment tool that replaces objects empties both. They are refilled from a second Secret,
+ * which no such tool knows.
  */
 public final class AuthoritySecret {
   private static final Logger log = LoggerFactory.getLogger(AuthoritySecret.class);
@@ -38,6 +43,11 @@ public final class AuthoritySecret {
   private final KubernetesClient client;
   private final String namespace;
   private final String name;
+
+  /** The Secret that holds the copy of the authority in the named one. */
+  public static String copyOf(String name) {
+    return name + "-copy";
+  }
 
   public AuthoritySecret(KubernetesClient client, String namespace, String name) {
     this.client = client;
@@ -54,9 +64,7 @@ public final class AuthoritySecret {
   public CertificateAuthority open() {
     while (true) {
       try {
-        CertificateAuthority authority = readOrMake();
-        publish(authority);
-        return authority;
+        return synchronize(() -> CertificateAuthority.create(Instant.now()));
       } catch (KubernetesClientException failed) {
         if (!mayPass(failed)) {
           throw new StoreException("secret " + namespace + "/" + name + " cannot be used", failed);
@@ -67,6 +75,16 @@ public final class AuthoritySecret {
         throw new StoreException(
             "secret " + namespace + "/" + name + " holds no authority of ours", broken);
       }
+    }
+  }
+
+  /** Refills what was emptied since the start. Never overwrites another authority in the Secret. */
+  public void repair(CertificateAuthority inUse) {
+    try {
+      var _ = synchronize(() -> inUse);
+    } catch (GeneralSecurityException broken) {
+      throw new StoreException(
+          "secret " + namespace + "/" + name + " holds no authority of ours", broken);
     }
   }
 
@@ -81,25 +99,78 @@ public final class AuthoritySecret {
     return failed.getCause() == null ? failed : rootOf(failed.getCause());
   }
 
-  private CertificateAuthority readOrMake() throws GeneralSecurityException {
+  private CertificateAuthority synchronize(Supplier<CertificateAuthority> otherwise)
+      throws GeneralSecurityException {
+    while (true) {
+      try {
+        Optional<Secret> copy = copy();
+        CertificateAuthority authority = readOrFill(copy, otherwise);
+        copy.ifPresent(it -> store(it, authority));
+        publish(authority);
+        return authority;
+      } catch (KubernetesClientException refused) {
+        if (refused.getCode() != HTTP_CONFLICT) { // else another controller was faster
+          throw refused;
+        }
+      }
+    }
+  }
+
+  /** Empty under the RBAC rules of an older chart. */
+  private Optional<Secret> copy() {
+    Secret empty =
+        new SecretBuilder()
+            .withNewMetadata()
+            .withNamespace(namespace)
+            .withName(copyOf(name))
+            .endMetadata()
+            .build();
+    try {
+      Secret copy = client.resource(empty).get();
+      // RBAC can limit an apply to one name, but not a POST.
+      return Optional.of(
+          copy != null
+              ? copy
+              : client.resource(empty).fieldManager("ashlar-authority").serverSideApply());
+    } catch (KubernetesClientException refused) {
+      if (refused.getCode() == HTTP_FORBIDDEN) {
+        return Optional.empty();
+      }
+      throw refused;
+    }
+  }
+
+  private CertificateAuthority readOrFill(
+      Optional<Secret> copy, Supplier<CertificateAuthority> otherwise)
+      throws GeneralSecurityException {
     Secret secret = client.secrets().inNamespace(namespace).withName(name).get();
     if (secret == null) {
       throw new GeneralSecurityException("there is no such secret: the installation makes it");
     }
-    Map<String, String> data = secret.getData();
-    if (data != null && data.containsKey(KEY)) {
-      return CertificateAuthority.of(text(data.get(CERTIFICATE)), text(data.get(KEY)));
+    if (isFilled(secret)) {
+      return read(secret);
     }
-    CertificateAuthority made = CertificateAuthority.create(Instant.now());
-    try {
-      client.secrets().inNamespace(namespace).resource(with(secret, made)).update();
-      log.info("certificate authority made secret={}/{}", namespace, name);
-      return made;
-    } catch (KubernetesClientException refused) {
-      if (refused.getCode() == HTTP_CONFLICT) {
-        return readOrMake(); // another controller was faster
-      }
-      throw refused;
+    Optional<Secret> kept = copy.filter(AuthoritySecret::isFilled);
+    CertificateAuthority authority = kept.isPresent() ? read(kept.get()) : otherwise.get();
+    store(secret, authority);
+    return authority;
+  }
+
+  private static boolean isFilled(Secret secret) {
+    return secret.getData() != null && secret.getData().containsKey(KEY);
+  }
+
+  private static CertificateAuthority read(Secret secret) throws GeneralSecurityException {
+    return CertificateAuthority.of(
+        text(secret.getData().get(CERTIFICATE)), text(secret.getData().get(KEY)));
+  }
+
+  private void store(Secret secret, CertificateAuthority authority) {
+    Secret filled = with(secret, authority);
+    if (!filled.getData().equals(secret.getData())) {
+      client.secrets().inNamespace(namespace).resource(filled).update();
+      log.info(
+          "certificate authority stored secret={}/{}", namespace, secret.getMetadata().getName());
     }
   }
 
@@ -117,18 +188,11 @@ public final class AuthoritySecret {
         || certificate.equals(map.getData() == null ? "" : map.getData().get(PUBLISHED))) {
       return;
     }
-    try {
-      client
-          .configMaps()
-          .inNamespace(namespace)
-          .resource(new ConfigMapBuilder(map).addToData(PUBLISHED, certificate).build())
-          .update();
-    } catch (KubernetesClientException refused) {
-      if (refused.getCode() != HTTP_CONFLICT) {
-        throw refused;
-      }
-      publish(authority);
-    }
+    client
+        .configMaps()
+        .inNamespace(namespace)
+        .resource(new ConfigMapBuilder(map).addToData(PUBLISHED, certificate).build())
+        .update();
   }
 
   private static String text(String base64) {

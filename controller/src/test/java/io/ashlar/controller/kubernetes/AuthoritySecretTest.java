@@ -83,7 +83,7 @@ class AuthoritySecretTest {
 
   @Test
   void refusalIsTold() {
-    troubles.add(403);
+    troubles.addAll(List.of(403, 403));
 
     assertThatThrownBy(() -> new AuthoritySecret(client, "ns", "ca").open())
         .isInstanceOf(StoreException.class)

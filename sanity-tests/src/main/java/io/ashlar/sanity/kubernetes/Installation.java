@@ -58,21 +58,28 @@ final class Installation {
    * Another release of the chart: all node pods and controllers are replaced, one after the other.
    */
   void upgrade() throws IOException, InterruptedException {
-    beginUpgrade("node.resources.requests.cpu=90m,controller.resources.requests.cpu=40m");
+    beginUpgrade(
+        "node.resources.requests.cpu=90m,controller.resources.requests.cpu=40m,deviceHolder.resources.requests.cpu=4m",
+        "--wait",
+        "--timeout=10m");
     awaitRollout();
   }
 
   /**
    * @param values as for helm's {@code --set}
    */
-  void beginUpgrade(String values) throws IOException, InterruptedException {
+  void beginUpgrade(String values, String... options) throws IOException, InterruptedException {
     kube.helm(
-        "upgrade",
-        "ashlar",
-        kube.top().resolve("deploy/helm/ashlar").toString(),
-        "--reset-then-reuse-values",
-        "--set",
-        values);
+        Stream.concat(
+                Stream.of(
+                    "upgrade",
+                    "ashlar",
+                    kube.top().resolve("deploy/helm/ashlar").toString(),
+                    "--reset-then-reuse-values",
+                    "--set",
+                    values),
+                Stream.of(options))
+            .toArray(String[]::new));
   }
 
   void awaitRollout() throws IOException, InterruptedException {

@@ -18,6 +18,7 @@ final class Kube {
       "tolerations: [{operator: Exists, effect: NoExecute, tolerationSeconds: 300}]";
 
   private static final long COMMAND_SECONDS = 120;
+  private static final long HELM_SECONDS = 660;
   private static final long POLL_MILLIS = 200;
 
   private final Path top;
@@ -65,7 +66,7 @@ final class Kube {
 
   String helm(String... arguments) throws IOException, InterruptedException {
     return Commands.run(
-        patience * COMMAND_SECONDS, command(dir.resolve("bin/helm").toString(), arguments));
+        patience * HELM_SECONDS, command(dir.resolve("bin/helm").toString(), arguments));
   }
 
   /** A command of the test cluster's own script. */

@@ -2,6 +2,7 @@ package io.ashlar.sanity.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.model.FeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,10 @@ final class InstallDefaultsTest extends KubernetesScenario {
   @Test
   void encryptsAndPlacesPodsAcrossAReinstallation() throws Exception {
     ensureInstalled();
+    assertThat(defaultMark()).isEqualTo("true");
+    await(
+        "a new cluster skips the soak time",
+        () -> ashlar("cluster", "get").contains("%1$d of %1$d".formatted(FeatureLevel.SUPPORTED)));
     Writer encrypted = startWithOndatClass();
     Writer local =
         new Writer(kube, "local", false)

@@ -86,4 +86,22 @@ abstract class KubernetesScenario {
         () -> kube.pods("writer=" + writer.name()).equals(List.of(writer.pod())));
     writer.verify();
   }
+
+  /** A default class of another driver, as on a managed cluster. */
+  final void addCloudDefaultClass() throws Exception {
+    kube.apply(
+        """
+        apiVersion: storage.k8s.io/v1
+        kind: StorageClass
+        metadata: {name: cloud, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}
+        provisioner: disks.example.com
+        """);
+  }
+
+  /** "true", "false", or empty if the chart's class is not marked. */
+  final String defaultMark() throws Exception {
+    return kube.field(
+        "storageclass/ashlar",
+        ".metadata.annotations.storageclass\\.kubernetes\\.io/is-default-class");
+  }
 }

@@ -1,0 +1,90 @@
+{{- /*
+The kubelet pulls a new pod's image only after the old pod has stopped, and the node's volumes would stall meanwhile. These
+hooks pull it first. Helm does not wait for a DaemonSet hook, so a Job does; Argo CD and kubectl need no Job.
+*/}}
+{{- $wanted := toString (dig "enabled" "auto" (.Values.imagePrePull | default dict)) }}
+{{- if and .Release.IsUpgrade (eq $wanted "auto") }}
+{{- with lookup "apps/v1" "DaemonSet" .Release.Namespace "ashlar-node" }}
+{{- $wanted = ne (first .spec.template.spec.containers).image $.Values.image.name | toString }}
+{{- end }}
+{{- end }}
+{{- if eq $wanted "true" }}
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: ashlar-image-pre-pull
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "ashlar.labels" . | nindent 4 }}
+  annotations:
+    helm.sh/hook: pre-upgrade
+    helm.sh/hook-weight: "0"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  selector:
+    matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: image-pre-pull}
+  template:
+    metadata: {{- include "ashlar.podMetadata" (dict "root" . "component" "image-pre-pull") | nindent 6 }}
+    spec:
+      {{- if .Release.IsUpgrade }}
+      {{- /* For OpenShift's security context constraints. Argo CD also runs the hook before this account exists. */}}
+      serviceAccountName: ashlar-controller
+      {{- end }}
+      automountServiceAccountToken: false
+      {{- include "ashlar.pullSecrets" . | nindent 6 }}
+      terminationGracePeriodSeconds: 0
+      securityContext: {runAsNonRoot: true, runAsUser: 65532, seccompProfile: {type: RuntimeDefault}}
+      {{- include "ashlar.onStorageNodes" . | nindent 6 }}
+      containers:
+        - name: pull
+          {{- include "ashlar.image" . | nindent 10 }}
+          command: [sleep, infinity]
+          {{- include "ashlar.unprivileged" . | nindent 10 }}
+{{- if .Release.IsUpgrade }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: ashlar-image-pre-pull
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "ashlar.labels" . | nindent 4 }}
+  annotations:
+    helm.sh/hook: pre-upgrade
+    helm.sh/hook-weight: "1"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  backoffLimit: 3
+  # Helm leaves a hook behind when it times out.
+  activeDeadlineSeconds: 3600
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata: {{- include "ashlar.podMetadata" (dict "root" . "component" "image-pre-pull-wait") | nindent 6 }}
+    spec:
+      serviceAccountName: ashlar-controller
+      {{- include "ashlar.pullSecrets" . | nindent 6 }}
+      restartPolicy: Never
+      securityContext: {runAsNonRoot: true, runAsUser: 65532, seccompProfile: {type: RuntimeDefault}}
+      affinity: {{- include "ashlar.affinity" (dict "root" . "affinity" (pick (.Values.controller.affinity | default dict) "nodeAffinity")) | nindent 8 }}
+      nodeSelector:
+        kubernetes.io/os: linux
+        {{- with .Values.controller.nodeSelector }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      {{- with .Values.controller.tolerations }}
+      tolerations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      containers:
+        - name: wait
+          {{- include "ashlar.image" . | nindent 10 }}
+          workingDir: /opt/ashlar/lib
+          command:
+            - bash
+            - -c
+            - >-
+              exec ../jre/bin/java -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData
+              -cp "$(tr '\n' : <controller.classpath)" io.ashlar.controller.kubernetes.PrePullMain "$0"
+            - {{ quote .Release.Namespace }}
+          {{- include "ashlar.unprivileged" . | nindent 10 }}
+          resources:
+            requests: {cpu: 10m, memory: 128Mi}
+{{- end }}
+{{- end }}
