@@ -16,6 +16,7 @@ import io.ashlar.controller.kubernetes.PersistentVolumeClaims;
 import io.ashlar.controller.kubernetes.PodPlacement;
 import io.ashlar.controller.kubernetes.PodsByClaim;
 import io.ashlar.controller.kubernetes.ServiceAccountTokens;
+import io.ashlar.controller.kubernetes.internal.ApiOutages;
 import io.ashlar.controller.kubernetes.internal.DefaultClass;
 import io.ashlar.controller.kubernetes.internal.RetainedPods;
 import io.ashlar.controller.nodes.Trust;
@@ -25,11 +26,13 @@ import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.VolumeUsage;
 import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.controller.store.ClusterStore.StoreException;
 import io.ashlar.controller.store.LeaderElection;
 import io.ashlar.controller.store.kubernetes.CrdInstaller;
 import io.ashlar.controller.store.kubernetes.KubernetesStore;
 import io.ashlar.controller.store.kubernetes.LeaseElection;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +57,7 @@ final class KubernetesBackend implements Backend {
       Optional<String> drainGuardTemplate,
       Optional<String> clusterKeySecret) {
     this.config = config;
-    CrdInstaller.upgrade(client);
+    upgradeDefinitions();
     this.trust = config.tlsSecret().map(this::trust);
     Set<String> reserved =
         Stream.of(
@@ -65,6 +68,20 @@ final class KubernetesBackend implements Backend {
             .collect(Collectors.toSet());
     this.orchestrator =
         new KubernetesOrchestrator(client, config.namespace(), drainGuardTemplate, reserved);
+  }
+
+  private void upgradeDefinitions() {
+    while (true) {
+      try {
+        CrdInstaller.upgrade(client);
+        return;
+      } catch (StoreException failed) {
+        if (!(failed.getCause() instanceof KubernetesClientException cause
+            && ApiOutages.waitOut(cause))) {
+          throw failed;
+        }
+      }
+    }
   }
 
   private Trust trust(String secret) {

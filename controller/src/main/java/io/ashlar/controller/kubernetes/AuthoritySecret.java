@@ -2,8 +2,8 @@ package io.ashlar.controller.kubernetes;
 
 import static java.net.HttpURLConnection.HTTP_CONFLICT;
 import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
-import static java.net.HttpURLConnection.HTTP_INTERNAL_ERROR;
 
+import io.ashlar.controller.kubernetes.internal.ApiOutages;
 import io.ashlar.controller.store.ClusterStore.StoreException;
 import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.tls.Pem;
@@ -19,8 +19,6 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,8 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AuthoritySecret {
   private static final Logger log = LoggerFactory.getLogger(AuthoritySecret.class);
-  private static final int HTTP_TOO_MANY_REQUESTS = 429;
-  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private static final String CERTIFICATE = "tls.crt";
   private static final String KEY = "tls.key";
   private static final String PUBLISHED = "ca.crt";
@@ -66,11 +63,10 @@ public final class AuthoritySecret {
       try {
         return synchronize(() -> CertificateAuthority.create(Instant.now()));
       } catch (KubernetesClientException failed) {
-        if (!mayPass(failed)) {
+        if (!ApiOutages.waitOut(failed)) {
           throw new StoreException("secret " + namespace + "/" + name + " cannot be used", failed);
         }
-        log.warn("event=api_does_not_answer reason=\"{}\"", rootOf(failed).toString());
-        LockSupport.parkNanos(PAUSE_NANOS);
+
       } catch (GeneralSecurityException broken) {
         throw new StoreException(
             "secret " + namespace + "/" + name + " holds no authority of ours", broken);
@@ -86,17 +82,6 @@ public final class AuthoritySecret {
       throw new StoreException(
           "secret " + namespace + "/" + name + " holds no authority of ours", broken);
     }
-  }
-
-  /** What ended without an answer has no code of HTTP's, but -1. */
-  private static boolean mayPass(KubernetesClientException failed) {
-    return failed.getCode() <= 0
-        || failed.getCode() == HTTP_TOO_MANY_REQUESTS
-        || failed.getCode() >= HTTP_INTERNAL_ERROR;
-  }
-
-  private static Throwable rootOf(Throwable failed) {
-    return failed.getCause() == null ? failed : rootOf(failed.getCause());
   }
 
   private CertificateAuthority synchronize(Supplier<CertificateAuthority> otherwise)
