@@ -85,6 +85,6 @@ spec:
             - {{ quote .Release.Namespace }}
           {{- include "ashlar.unprivileged" . | nindent 10 }}
           resources:
-            requests: {cpu: 10m, memory: 128Mi}
+            requests: {cpu: 100m, memory: 128Mi}
 {{- end }}
 {{- end }}
