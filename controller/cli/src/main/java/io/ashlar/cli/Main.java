@@ -13,6 +13,8 @@ import io.ashlar.cli.internal.command.diagnostics.TopCommand;
 import io.ashlar.cli.internal.command.diagnostics.UiCommand;
 import io.ashlar.cli.internal.command.diagnostics.WhoAmI;
 import io.ashlar.cli.internal.command.disk.DiskCommands;
+import io.ashlar.cli.internal.command.migrate.CopyCommand;
+import io.ashlar.cli.internal.command.migrate.MigrateCommand;
 import io.ashlar.cli.internal.command.node.NodeCommands;
 import io.ashlar.cli.internal.command.schedule.ScheduleCommands;
 import io.ashlar.cli.internal.command.snapshot.SnapshotCommands;
@@ -46,6 +48,8 @@ import picocli.CommandLine.Command;
       NodeCommands.class,
       DiskCommands.class,
       ClusterCommands.class,
+      MigrateCommand.class,
+      CopyCommand.class,
       PreflightCommand.class,
       SupportBundleCommand.class,
       WhoAmI.class,

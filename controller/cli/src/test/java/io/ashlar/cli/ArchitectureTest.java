@@ -24,7 +24,8 @@ final class ArchitectureTest {
           .importPackages("io.ashlar.cli");
 
   /**
-   * Of Ashlar's other code it uses only the parsers of sizes, parameters, images and certificates.
+   * Of Ashlar's other code it uses only the parsers of sizes, parameters, images and certificates,
+   * and direct I/O.
    */
   @Test
   void itIsAClientAndNothingElse() {
@@ -38,7 +39,7 @@ final class ArchitectureTest {
                         && !type.getPackageName().startsWith("io.ashlar.cli")
                         && !type.getName()
                             .matches(
-                                "io.ashlar.(model.(ByteSizes|Durations|VolumeParameter.*|ParameterType|Invariants)|tls.Pem|internal.image.*)")))
+                                "io.ashlar.(model.(ByteSizes|Durations|VolumeParameter.*|ParameterType|Invariants)|tls.Pem|sys.FileDescriptorIo|internal.image.*)")))
         .check(CLASSES);
   }
 
@@ -55,6 +56,12 @@ final class ArchitectureTest {
         .definedBy(INTERNAL + ".preflight")
         .layer("bundle")
         .definedBy(INTERNAL + ".bundle")
+        .layer("migrate")
+        .definedBy(INTERNAL + ".migrate")
+        .layer("claim")
+        .definedBy(INTERNAL + ".claim")
+        .layer("copy")
+        .definedBy(INTERNAL + ".copy")
         .layer("view")
         .definedBy(INTERNAL + ".view")
         .layer("transport")
@@ -73,10 +80,16 @@ final class ArchitectureTest {
         .mayOnlyBeAccessedByLayers("command")
         .whereLayer("bundle")
         .mayOnlyBeAccessedByLayers("command")
+        .whereLayer("migrate")
+        .mayOnlyBeAccessedByLayers("command")
+        .whereLayer("claim")
+        .mayOnlyBeAccessedByLayers("command", "migrate")
+        .whereLayer("copy")
+        .mayOnlyBeAccessedByLayers("command")
         .whereLayer("view")
-        .mayOnlyBeAccessedByLayers("command", "preflight")
+        .mayOnlyBeAccessedByLayers("command", "preflight", "copy")
         .whereLayer("transport")
-        .mayOnlyBeAccessedByLayers("command", "preflight", "bundle")
+        .mayOnlyBeAccessedByLayers("command", "preflight", "bundle", "migrate", "claim")
         .whereLayer("generated")
         .mayOnlyBeAccessedByLayers("command", "bundle", "view", "transport")
         .whereLayer("base")

@@ -73,7 +73,8 @@ public final class CompletionCommand implements Runnable {
     if (option != null && option.arity().min() > 0) {
       Optional.ofNullable(option.completionCandidates()).ifPresent(it -> it.forEach(all::add));
     } else {
-      all.addAll(partial.startsWith("-") ? options.keySet() : command.getSubcommands().keySet());
+      all.addAll(
+          partial.startsWith("-") ? options.keySet() : command.getHelp().subcommands().keySet());
     }
     return all.stream().filter(it -> it.startsWith(partial)).sorted().toList();
   }

@@ -84,6 +84,12 @@ public final class ProgressLine implements AutoCloseable {
     }
   }
 
+  /** For a line that no other follows for a while, and that must not be skipped. */
+  public void showNow(String line) {
+    show(line);
+    draw();
+  }
+
   private void draw() {
     if (!latest.equals(shown)) {
       out.print(terminal ? Terminal.overwriteLine(latest) : latest + "\n");

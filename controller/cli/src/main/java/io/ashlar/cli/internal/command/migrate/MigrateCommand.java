@@ -1,0 +1,129 @@
+package io.ashlar.cli.internal.command.migrate;
+
+import static io.ashlar.model.Invariants.require;
+
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.claim.ClaimId;
+import io.ashlar.cli.internal.claim.RemoteObjects;
+import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.Kubernetes;
+import io.ashlar.cli.internal.client.binding.Document;
+import io.ashlar.cli.internal.command.Verb;
+import io.ashlar.cli.internal.migrate.Migration;
+import io.ashlar.cli.internal.migrate.MigrationRequest;
+import io.ashlar.model.ByteSizes;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kubectl ashlar migrate}. */
+@Command(
+    name = "migrate",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Moves a claim to Ashlar, or to another Ashlar class.",
+      "Copies while the workload runs, stops it for a last pass, verifies the copy, binds the same"
+          + " claim name to it, and starts the workload. The old volume is kept. After an"
+          + " interruption, repeat the command. --timeout limits each wait, but not the copying."
+    })
+public final class MigrateCommand extends Verb {
+  @Parameters(paramLabel = "NAMESPACE/CLAIM", description = "The PersistentVolumeClaim.")
+  private String claim;
+
+  @Option(
+      names = "--storage-class",
+      paramLabel = "NAME",
+      description = "An Ashlar class. Default: the only one, the default one, or ashlar.")
+  private String storageClass = "";
+
+  @Option(
+      names = "--size",
+      paramLabel = "SIZE",
+      description = "Of the new volume. Default: the old volume's capacity.")
+  private String size = "";
+
+  @Option(
+      names = "--sector-size",
+      paramLabel = "BYTES",
+      description = "512 or 4096. Default for raw block from another driver: 512.")
+  private String sectorSize = "";
+
+  @Option(
+      names = "--copy-only",
+      description = "End after the first pass, without stopping the workload.")
+  private boolean copyOnly;
+
+  @Option(
+      names = "--rollback",
+      description = "Cancel an unfinished migration, or bind the claim to its old volume again.")
+  private boolean rollback;
+
+  @Option(
+      names = "--image",
+      paramLabel = "IMAGE",
+      description = "Ashlar's image, for the copy pods. Default: that of the node daemons.")
+  private String image = "";
+
+  @Option(names = "--yes", description = "Do not ask before stopping the workload.")
+  private boolean yes;
+
+  @Override
+  protected void run(Api api) throws Failure, InterruptedException {
+    ClaimId id = ClaimId.parse(claim);
+    require(
+        sectorSize.matches("|512|4096"),
+        "invalid --sector-size '%s': expected 512 or 4096",
+        sectorSize);
+    require(
+        !rollback || (!copyOnly && (storageClass + size + sectorSize).isEmpty()),
+        "--rollback cannot be combined with --storage-class, --size, --sector-size or --copy-only");
+    MigrationRequest request =
+        new MigrationRequest(storageClass, quantity(size), sectorSize, copyOnly);
+    require(api.kubernetes().isPresent(), "migrate needs 'kubectl ashlar'");
+    Kubernetes kubernetes = api.kubernetes().orElseThrow();
+    Migration.Outcome outcome;
+    try (TerminalOperator operator = new TerminalOperator(notes(), yes, timeout())) {
+      Migration migration =
+          new Migration(new RemoteObjects(kubernetes), kubernetes.namespace(), id, image, operator);
+      outcome = rollback ? migration.rollBack() : migration.migrate(request);
+    }
+    print(Document.listOfRecords(List.of(outcome)), text(outcome));
+  }
+
+  /** Rounded up to whole mebibytes. */
+  private static String quantity(String size) {
+    if (size.isEmpty()) {
+      return "";
+    }
+    long mebibytes = Math.ceilDiv(ByteSizes.parse(size), 1 << 20);
+    require(mebibytes > 0, "--size must be positive");
+    return mebibytes % 1024 == 0 ? mebibytes / 1024 + "Gi" : mebibytes + "Mi";
+  }
+
+  private static String text(Migration.Outcome outcome) {
+    String wayBack =
+        outcome.retainedVolume().isEmpty()
+            ? ""
+            : "The old volume, %4$s, is kept. To return to it: kubectl ashlar migrate %1$s"
+                + " --rollback\n";
+    String template =
+        switch (outcome.result()) {
+          case UNCHANGED ->
+              "Claim %1$s is already in the Ashlar class %2$s. --storage-class names another.\n"
+                  + wayBack;
+          case COPIED ->
+              "Claim %1$s is still on its old volume. Repeat the command without --copy-only to"
+                  + " finish.\n";
+          case MIGRATED ->
+              "Claim %1$s is now on volume %3$s. Set storageClassName to %2$s in its manifest.\n"
+                  + wayBack;
+          case CANCELLED -> "The migration of claim %1$s is cancelled, and its copy is deleted.\n";
+          case REVERTED ->
+              "Claim %1$s is on volume %3$s again. Volume %4$s is kept, with what was written to"
+                  + " it.\n";
+        };
+    return template.formatted(
+        outcome.claim(), outcome.storageClass(), outcome.volume(), outcome.retainedVolume());
+  }
+}
