@@ -32,6 +32,8 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- What the programs report. Packages set it to the chart's version. -->
+    <ashlar.version>${project.version}</ashlar.version>
 
     <grpc.version>1.85.1</grpc.version>
     <!-- The newest generator whose executables are published. -->
@@ -364,7 +366,10 @@
           <version>${jar-plugin.version}</version>
           <configuration>
             <!-- The controller reports the version in its manifest. -->
-            <archive><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive>
+            <archive>
+              <manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest>
+              <manifestEntries><Implementation-Version>${ashlar.version}</Implementation-Version></manifestEntries>
+            </archive>
           </configuration>
         </plugin>
         <plugin>
