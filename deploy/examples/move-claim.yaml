@@ -1,5 +1,5 @@
 # Copies the claim "old-data" of any driver to a new Ashlar claim, and compares them. Stop the application first.
-# See docs/guides/import-export.md.
+# "kubectl ashlar migrate" does this under the same claim name: see docs/guides/migrate.md.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: new-data}
