@@ -20,6 +20,7 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -193,5 +194,34 @@ final class ClonesTest {
     assertThatThrownBy(() -> create(volumeNamed("copy")))
         .hasMessageContaining("ALREADY_EXISTS")
         .hasMessageContaining("differs in its source");
+  }
+
+  @Test
+  void aCloneIsEncryptedLikeItsSourceUnlessItAsksNotToBe() {
+    String key = Base64.getEncoder().encodeToString(new byte[32]);
+    id =
+        create(
+                volumeNamed("secret")
+                    .putParameters("ashlar.io/encryption", "true")
+                    .putSecrets("encryption-key", key))
+            .getVolumeId();
+
+    assertThatThrownBy(() -> create(clone("keyless"))).hasMessageContaining("UNAUTHENTICATED");
+    assertThatThrownBy(
+            () ->
+                create(
+                    clone("plain")
+                        .putParameters("ashlar.io/encryption", "false")
+                        .putSecrets("encryption-key", key)))
+        .hasMessageContaining("the source is encrypted");
+    String copy = create(clone("copy").putSecrets("encryption-key", key)).getVolumeId();
+    assertThat(
+            cluster
+                .node(1)
+                .volumes()
+                .get(GetVolumeRequest.newBuilder().setVolumeId(copy).build())
+                .getKey()
+                .getText())
+        .startsWith("ashlar:");
   }
 }

@@ -15,13 +15,16 @@ record DataKeys(WrappingKeys keys) {
   /**
    * A clone shares blocks with its source, and so inherits its data key. The caller must hold the
    * wrapping key too.
+   *
+   * @param requested empty to follow the source, as for the unlabelled claims of backup tools
    */
   Optional<WrappedKey> forNew(
       Map<String, String> secrets,
       Optional<SnapshotContent> source,
       Optional<WrappedKey> ofBackup,
-      boolean encrypted) {
+      Optional<Boolean> requested) {
     Optional<WrappedKey> inherited = source.flatMap(it -> it.volume().key()).or(() -> ofBackup);
+    boolean encrypted = requested.orElse(inherited.isPresent());
     if ((source.isPresent() || inherited.isPresent()) && inherited.isPresent() != encrypted) {
       throw Checks.invalid(
           "the source is %s, and the new volume must match it (ashlar.io/encryption)",

@@ -58,8 +58,11 @@ final class NewVolumeSettings {
             labels);
   }
 
-  boolean encryption() {
-    return effective.encryption();
+  /** Empty if nothing asks for it or against it. */
+  Optional<Boolean> encryption() {
+    String key = VolumeParameter.ENCRYPTION.key();
+    return Optional.of(effective.encryption())
+        .filter(on -> on || parameters.containsKey(key) || labels.containsKey(key));
   }
 
   /**

@@ -30,6 +30,8 @@ record Parameters(
     Compression compression,
     boolean encryption,
     Map<String, String> settings) {
+  private static final String POD_PLACEMENT = VolumeParameter.PREFIX + "pod-placement";
+
   /** Parameters of a class, normalised. */
   static SortedMap<String, String> ofClass(Map<String, String> parameters) {
     Checks.requireSmall("parameters", parameters);
@@ -46,7 +48,8 @@ record Parameters(
   /** Those of a claim's labels that are volume parameters, normalised. */
   static SortedMap<String, String> ofClaim(Map<String, String> labels) {
     SortedMap<String, String> ours = new TreeMap<>(labels);
-    ours.keySet().removeIf(key -> !VolumeParameter.hasPrefix(key));
+    // Operators such as CloudNativePG copy their pods' labels to the claims.
+    ours.keySet().removeIf(key -> !VolumeParameter.hasPrefix(key) || key.equals(POD_PLACEMENT));
     return ParameterParser.normalise("label", ours);
   }
 

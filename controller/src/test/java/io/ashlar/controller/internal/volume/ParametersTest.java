@@ -167,4 +167,9 @@ final class ParametersTest {
     assertRefused(
         Map.of("ashlar.io/failure-mode", "hard", "ashlar.io/failureMode", "soft"), "two spellings");
   }
+
+  @Test
+  void aPodsPlacementLabelOnAClaimIsIgnored() {
+    assertThat(Parameters.ofClaim(Map.of("ashlar.io/pod-placement", "false"))).isEmpty();
+  }
 }
