@@ -2,6 +2,7 @@ package io.ashlar.controller.nodes;
 
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.Scheduling;
+import io.ashlar.internal.labels.NodeLabel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ParameterType;
 import java.util.Map;
@@ -26,10 +27,14 @@ public record NodeStatus(NodeRecord record, boolean reachable, Map<String, Strin
     return Optional.ofNullable(record.topology().getOrDefault(key, labels.get(key)));
   }
 
-  /** Whether it has all of these topology segments. */
+  /** Whether it has all of these topology segments, in which a long name may be shortened. */
   public boolean isIn(Map<String, String> segments) {
     return segments.entrySet().stream()
-        .allMatch(it -> label(it.getKey()).equals(Optional.of(it.getValue())));
+        .allMatch(
+            it ->
+                label(it.getKey())
+                    .filter(own -> NodeLabel.of(own).equals(NodeLabel.of(it.getValue())))
+                    .isPresent());
   }
 
   /** Attaches volumes, but stores no replicas. */

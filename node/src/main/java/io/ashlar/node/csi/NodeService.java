@@ -24,6 +24,7 @@ import io.ashlar.csi.v1.NodeUnstageVolumeRequest;
 import io.ashlar.csi.v1.NodeUnstageVolumeResponse;
 import io.ashlar.csi.v1.Topology;
 import io.ashlar.csi.v1.VolumeHealth;
+import io.ashlar.internal.labels.NodeLabel;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.VolumeAttacher;
 import io.ashlar.node.mount.FileSystems;
@@ -291,7 +292,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
             .setAccessibleTopology(
                 Topology.newBuilder()
                     .putAllSegments(options.topology())
-                    .putSegments(CsiNodeOptions.NODE_KEY, options.node().value()))
+                    .putSegments(CsiNodeOptions.NODE_KEY, NodeLabel.of(options.node().value())))
             .build());
     observer.onCompleted();
   }

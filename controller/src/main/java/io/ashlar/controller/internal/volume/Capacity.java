@@ -2,6 +2,7 @@ package io.ashlar.controller.internal.volume;
 
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.nodes.NodeDirectory;
+import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.placement.Candidate;
 import io.ashlar.controller.placement.Candidates;
 import io.ashlar.controller.placement.Placement;
@@ -12,6 +13,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.internal.labels.NodeLabel;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -41,7 +43,7 @@ public record Capacity(long availableBytes, long volumeBytesMax) {
     SpacePolicy space = cluster.placement().space();
     Parameters parameters = parameters(classParameters);
     cluster.nodes().readScheduling();
-    if (node.isPresent() && lacksPlugin(cluster.nodes(), node.get())) {
+    if (node.isPresent() && lacksPlugin(cluster.nodes(), named(cluster.nodes(), node.get()))) {
       return new Capacity(0, 0);
     }
     List<Long> headrooms =
@@ -82,6 +84,17 @@ public record Capacity(long availableBytes, long volumeBytesMax) {
     return selected.size() < parameters.failureMode().copiesToWrite(parameters.replicas())
         ? storage
         : selected;
+  }
+
+  /** A topology segment has a long name in its shortened form. */
+  private static NodeId named(NodeDirectory nodes, NodeId segment) {
+    return nodes.find(segment).isPresent()
+        ? segment
+        : nodes.all().stream()
+            .map(NodeStatus::id)
+            .filter(id -> NodeLabel.of(id.value()).equals(segment.value()))
+            .findFirst()
+            .orElse(segment);
   }
 
   /**
