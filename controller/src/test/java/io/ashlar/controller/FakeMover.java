@@ -10,6 +10,7 @@ import io.ashlar.control.v1.ListManifestsRequest;
 import io.ashlar.control.v1.ManifestRef;
 import io.ashlar.control.v1.ManifestText;
 import io.ashlar.control.v1.ReadManifestRequest;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
   public volatile Function<JobSpec, State> outcome = _ -> State.DONE;
 
   public volatile long totalBytes = 1;
+  public volatile boolean unreachable;
 
   private final Map<String, JobSpec> jobs = new ConcurrentHashMap<>();
 
@@ -84,6 +86,10 @@ public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
 
   @Override
   public void listManifests(ListManifestsRequest request, StreamObserver<ManifestRef> observer) {
+    if (unreachable) {
+      observer.onError(Status.UNAVAILABLE.withDescription("connection refused").asException());
+      return;
+    }
     manifests
         .values()
         .forEach(

@@ -17,7 +17,8 @@ public enum ParameterType {
   IOPS("a number from 10, or 0 for no limit"),
   BANDWIDTH("a size from 1Mi to 1Ti, or 0 for no limit"),
   SQUASH("none, root, rootuid or all"),
-  TEXT("any text");
+  TEXT("any text"),
+  TARGET("the name of a backup target, or none");
 
   private final String expected;
 
@@ -53,6 +54,10 @@ public enum ParameterType {
       case BANDWIDTH -> limit(lower.replaceFirst("/s$", ""), ByteSizes::parse, 1 << 20);
       case SQUASH -> matching(lower, "none|root|rootuid|all");
       case TEXT -> Optional.of(text);
+      case TARGET ->
+          matching(
+              lower.replaceFirst("^(false|off|no|)$", "none"),
+              "[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
     };
   }
 

@@ -84,6 +84,11 @@ public enum VolumeParameter {
       ParameterType.SQUASH,
       "none",
       "Which users of a shared volume are mapped to user and group 65534."),
+  RESTORE_FROM(
+      Support.IMMUTABLE,
+      ParameterType.TARGET,
+      "none",
+      "Restores a new claim from the newest backup of the same namespace and name in this target."),
   NOCACHE(Support.IGNORED, ParameterType.TEXT, "", "There is no per-volume read cache."),
   SPOT_INSTANCES(
       Support.IGNORED, ParameterType.TEXT, "", "Use node-selector to avoid spot instances."),

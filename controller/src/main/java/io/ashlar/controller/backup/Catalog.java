@@ -2,6 +2,7 @@ package io.ashlar.controller.backup;
 
 import static io.ashlar.model.Invariants.require;
 
+import com.google.common.cache.CacheBuilder;
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.backup.internal.Standby;
 import io.ashlar.controller.state.RefusedException;
@@ -18,9 +19,11 @@ import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -34,6 +37,11 @@ public final class Catalog implements AutoCloseable {
   final Records<BackupRecord> backups;
   final Records<TargetRecord> targets;
   final Records<ScheduleRecord> schedules;
+
+  /** New volumes that wait for a listing, so that their retries do not start another one. */
+  final Set<String> listingRequestedFor =
+      Collections.newSetFromMap(
+          CacheBuilder.newBuilder().maximumSize(10_000).<String, Boolean>build().asMap());
 
   private volatile int loadedEra = -1;
 

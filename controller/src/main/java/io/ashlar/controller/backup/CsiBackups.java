@@ -37,6 +37,12 @@ public record CsiBackups(BackupContext context) implements BackupHandler {
             CsiCalls.deadline(context.services()));
   }
 
+  @Override
+  public Optional<VolumeRecord> restoreClaim(CreateVolumeRequest request) {
+    return new ClaimRestores(context)
+        .restore(CsiCalls.volumeRequest(request), CsiCalls.deadline(context.services()));
+  }
+
   private SnapshotBackups backups() {
     return new SnapshotBackups(context);
   }

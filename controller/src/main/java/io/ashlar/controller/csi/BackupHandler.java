@@ -19,4 +19,13 @@ public interface BackupHandler {
 
   /** Returns only a volume that is completely restored. */
   VolumeRecord restore(CreateVolumeRequest request);
+
+  /**
+   * Restores a new claim from its own backup, if its class asks for that and there is one.
+   *
+   * @return empty if the volume is to be created as usual
+   */
+  default Optional<VolumeRecord> restoreClaim(CreateVolumeRequest request) {
+    return Optional.empty();
+  }
 }

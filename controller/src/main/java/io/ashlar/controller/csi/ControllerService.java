@@ -151,9 +151,14 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
     VolumeRecord created =
         backupsFor(request.getVolumeContentSource().getSnapshot().getSnapshotId())
             .map(it -> it.restore(request))
+            .or(() -> backups.flatMap(it -> it.restoreClaim(request)))
             .orElseGet(
                 () -> services.volumes().create(CsiCalls.volumeRequest(request), deadline()));
-    respond(observer, CreateVolumeResponse.newBuilder().setVolume(volume(created)).build());
+    Volume.Builder volume = volume(created).toBuilder();
+    if (!request.hasVolumeContentSource()) {
+      volume.clearContentSource(); // CSI wants the source of the request
+    }
+    respond(observer, CreateVolumeResponse.newBuilder().setVolume(volume).build());
   }
 
   @Override

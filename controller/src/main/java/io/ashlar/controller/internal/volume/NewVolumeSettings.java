@@ -58,6 +58,14 @@ final class NewVolumeSettings {
             labels);
   }
 
+  /** The backup target that fills the volume, unless the request has a source of its own. */
+  Optional<String> restoreTarget() {
+    String key = VolumeParameter.RESTORE_FROM.key();
+    return Optional.ofNullable(labels.getOrDefault(key, parameters.get(key)))
+        .filter(it -> !it.equals(VolumeParameter.RESTORE_FROM.defaultValue()))
+        .filter(_ -> request.source() instanceof VolumeRequest.Empty);
+  }
+
   /** Empty if nothing asks for it or against it. */
   Optional<Boolean> encryption() {
     String key = VolumeParameter.ENCRYPTION.key();

@@ -28,6 +28,7 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeParameter;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +88,11 @@ final class VolumeCreator {
     }
   }
 
+  Optional<String> restoreTarget(VolumeRequest request) {
+    return new NewVolumeSettings(claims, request, validate(request), Optional.empty(), Map.of())
+        .restoreTarget();
+  }
+
   private SortedMap<String, String> validate(VolumeRequest request) {
     Checks.requireName(request.name());
     VolumeUses.requireSupported(request.uses());
@@ -114,6 +120,11 @@ final class VolumeCreator {
             wanted.parameters,
             wanted.template,
             wanted.seed.map(RestoreSeed::defaults).orElse(Map.of()));
+    if (settings.restoreTarget().isPresent() && request.claimName().isEmpty()) {
+      throw Checks.invalid(
+          "%s applies only to Kubernetes claims: use 'ashlar backup restore' for other volumes",
+          VolumeParameter.RESTORE_FROM.key());
+    }
     Optional<SnapshotContent> source = source(request, deadline);
     long sizeBytes =
         source

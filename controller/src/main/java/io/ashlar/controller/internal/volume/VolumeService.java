@@ -59,6 +59,11 @@ public final class VolumeService {
     return creator.create(request, template, Optional.empty(), deadline);
   }
 
+  /** The backup target in which a new claim has to be looked up first. Reads the claim. */
+  public Optional<String> restoreTarget(VolumeRequest request) {
+    return request.claimName().isEmpty() ? Optional.empty() : creator.restoreTarget(request);
+  }
+
   /** Returns an empty volume that cannot be attached until a restore or import has filled it. */
   public VolumeRecord createForRestore(VolumeRequest request, RestoreSeed seed, Deadline deadline) {
     return creator.create(request, Optional.empty(), Optional.of(seed), deadline);
