@@ -5,7 +5,7 @@ metadata:
   name: ashlarschedules.ashlar.io
   annotations:
     # Raise with every change: the controllers apply a definition only if it is newer.
-    ashlar.io/definition-revision: "1"
+    ashlar.io/definition-revision: "2"
 spec:
   group: ashlar.io
   scope: Cluster
@@ -45,6 +45,12 @@ spec:
                 volumes: {type: array, items: {type: string}, description: "Names or ids, instead of claims. A trailing * matches any suffix."}
                 group: {type: boolean, default: false, description: "Take all selected volumes at one instant."}
                 keep: {type: integer, minimum: 1, maximum: 900, default: 7, description: "How many to keep of each volume."}
+                keepHourly: {type: integer, minimum: 0, maximum: 899, description: "Also keep the newest of each of this many hours."}
+                keepDaily: {type: integer, minimum: 0, maximum: 899, description: "Also keep the newest of each of this many days."}
+                keepWeekly: {type: integer, minimum: 0, maximum: 899, description: "Also keep the newest of each of this many weeks."}
+                keepMonthly: {type: integer, minimum: 0, maximum: 899, description: "Also keep the newest of each of this many months."}
+                expireDeleted: {type: string, description: "Delete those of a deleted volume after this time, such as 30d."}
+                skipUnchanged: {type: boolean, description: "Keep no snapshot that equals the previous one."}
                 suspend: {type: boolean, default: false, description: "Neither create nor delete anything."}
             status:
               type: object

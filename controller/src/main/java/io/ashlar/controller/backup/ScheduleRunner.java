@@ -1,38 +1,30 @@
 package io.ashlar.controller.backup;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;
-import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.backup.BackupRecord;
-import io.ashlar.controller.state.backup.Retention;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.model.Membership;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Runs schedules and applies their retention. A run is named after the time it was due, so
  * repeating it after a crash creates nothing twice. Missed runs collapse into one.
  */
 final class ScheduleRunner {
-  private static final DateTimeFormatter STAMP =
-      DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
-  private static final Pattern SUFFIX = Pattern.compile("-[0-9]{8}-[0-9]{6}(-[0-9a-f]{8}|@vol-.*)");
+
   private static final Duration RETRY_WINDOW = Duration.ofMinutes(5);
 
   /** Retention is applied at every run, and this often in between. */
@@ -42,6 +34,10 @@ final class ScheduleRunner {
   private final Catalog catalog;
   private final BackupSnapshots snapshots;
   private final Map<String, Long> expiredMillis = new ConcurrentHashMap<>();
+
+  /** By schedule and volume. Losing an entry costs one more snapshot. */
+  private final Cache<List<String>, Detached> detached =
+      CacheBuilder.newBuilder().maximumSize(100_000).build();
 
   ScheduleRunner(BackupContext context, BackupSnapshots snapshots) {
     this.context = context;
@@ -86,7 +82,7 @@ final class ScheduleRunner {
               || Math.abs(now - expiredMillis.getOrDefault(name, 0L))
                   > EXPIRY_INTERVAL.toMillis())) {
         expiredMillis.put(name, now);
-        expire(name, schedule.spec());
+        next = new ScheduleExpiry(context, name, schedule.spec()).apply(next, now);
       }
       return next;
     } catch (RefusedException | IllegalArgumentException failed) {
@@ -106,7 +102,7 @@ final class ScheduleRunner {
     for (List<VolumeRecord> group :
         spec.group() ? List.of(volumes) : volumes.stream().map(List::of).toList()) {
       try {
-        take(name, spec, name + "-" + STAMP.format(Instant.ofEpochMilli(due)), group);
+        take(name, spec, RunNames.of(name, due), group);
       } catch (RefusedException refused) {
         problems.add(group.getFirst().spec().name() + ": " + refused.getMessage());
         retry |= Movers.isTransient(refused);
@@ -123,11 +119,19 @@ final class ScheduleRunner {
     String name = volumes.size() == 1 ? Backups.nameFor(run, volumes.getFirst()) : run;
     if (spec.target().isEmpty()) {
       if (volumes.size() == 1) {
-        requireNoPendingSnapshot(volumes.getFirst(), schedule, name);
+        VolumeRecord volume = volumes.getFirst();
+        requireNoPendingSnapshot(volume, schedule, name);
+        if (spec.skipUnchanged().isPresent()) {
+          if (isUnchanged(schedule, volume)) {
+            return;
+          }
+          Detached.of(volume, name)
+              .ifPresent(it -> detached.put(List.of(schedule, volume.id().value()), it));
+        }
       }
       snapshots.take(name, volumes.stream().map(it -> it.id().value()).toList());
     } else if (volumes.stream()
-        .flatMap(it -> backups(schedule, spec, it).stream())
+        .flatMap(it -> new ScheduleExpiry(context, schedule, spec).backups(it).stream())
         .anyMatch(it -> it.unfinished() && !it.manifest().name().startsWith(run))) {
       throw new RefusedException(
           Kind.WRONG_STATE, "skipped, because the previous backup is still running");
@@ -144,48 +148,31 @@ final class ScheduleRunner {
    * snapshots.
    */
   private static void requireNoPendingSnapshot(VolumeRecord volume, String schedule, String name) {
-    if (snapshotsOf(schedule, volume)
+    if (RunNames.snapshotsOf(schedule, volume)
         .anyMatch(it -> !SnapshotChanges.isTaken(volume, it) && !it.name().equals(name))) {
       throw new RefusedException(
           Kind.WRONG_STATE, "skipped, because the previous snapshot is still pending");
     }
   }
 
-  private List<BackupRecord> backups(String schedule, ScheduleSpec spec, VolumeRecord volume) {
-    return catalog
-        .ofVolume(volume.id().value(), spec.target())
-        .filter(it -> it.manifest().schedule().equals(schedule))
-        .toList();
+  /**
+   * Of an attached volume, only the snapshot itself shows whether it has changed. A detached one
+   * would need a coordinator for that, but it cannot change without a new attachment.
+   */
+  private boolean isUnchanged(String schedule, VolumeRecord volume) {
+    Detached last = detached.getIfPresent(List.of(schedule, volume.id().value()));
+    return last != null
+        && Detached.of(volume, last.snapshot()).equals(Optional.of(last))
+        && SnapshotChanges.taken(volume, last.snapshot(), false).isPresent();
   }
 
-  private static Stream<VolumeSnapshot> snapshotsOf(String schedule, VolumeRecord volume) {
-    return volume.snapshots().all().stream()
-        .filter(
-            it ->
-                !it.hidden()
-                    && it.name().startsWith(schedule)
-                    && SUFFIX.matcher(it.name().substring(schedule.length())).matches());
-  }
-
-  /** Backups of deleted volumes and of other clusters never expire. */
-  private void expire(String name, ScheduleSpec spec) {
-    for (VolumeRecord volume : context.cluster().volumes().cached().values()) {
-      if (!volume.visible() || !context.cluster().isSure(volume)) {
-        continue;
-      }
-      if (spec.target().isEmpty()) {
-        snapshotsOf(name, volume)
-            .filter(it -> SnapshotChanges.isTaken(volume, it))
-            .map(VolumeSnapshot::number)
-            .sorted(Comparator.reverseOrder())
-            .skip(spec.keep())
-            .forEach(
-                number ->
-                    context.services().snapshots().delete(SnapshotIds.of(volume.id(), number)));
-      } else {
-        Retention.expired(backups(name, spec, volume), spec.keep(), catalog::isUsable)
-            .forEach(new Backups(context)::delete);
-      }
+  /** The state in which a detached volume's snapshot was requested. */
+  private record Detached(String snapshot, long generation, long sizeBytes) {
+    static Optional<Detached> of(VolumeRecord volume, String snapshot) {
+      Membership membership = volume.membership();
+      return membership.attachment().isEmpty() && membership.rollback() == 0
+          ? Optional.of(new Detached(snapshot, membership.generation(), volume.spec().sizeBytes()))
+          : Optional.empty();
     }
   }
 }

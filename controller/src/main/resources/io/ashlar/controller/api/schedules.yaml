@@ -68,4 +68,10 @@ components:
         volumes: {type: array, items: {type: string}, description: "Names or ids, instead of claims. A trailing * matches any suffix."}
         group: {type: boolean, description: "Take all selected volumes at one instant."}
         keep: {type: integer, format: int64, description: "How many to keep of each volume."}
+        keepHourly: {type: integer, format: int64, description: "Also keep the newest of each of this many hours."}
+        keepDaily: {type: integer, format: int64, description: "Also keep the newest of each of this many days."}
+        keepWeekly: {type: integer, format: int64, description: "Also keep the newest of each of this many weeks."}
+        keepMonthly: {type: integer, format: int64, description: "Also keep the newest of each of this many months."}
+        expireDeleted: {type: string, description: "Delete those of a deleted volume after this time, such as 30d."}
+        skipUnchanged: {type: boolean, description: "Keep no snapshot that equals the previous one."}
         suspend: {type: boolean, description: "Neither create nor delete anything."}

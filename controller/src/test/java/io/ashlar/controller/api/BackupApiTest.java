@@ -12,9 +12,12 @@ import io.ashlar.controller.FakeMover;
 import io.ashlar.controller.FakeNode;
 import io.ashlar.controller.TestCluster;
 import io.ashlar.controller.csi.CsiRequests;
+import io.ashlar.model.FeatureLevel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
@@ -40,7 +43,7 @@ final class BackupApiTest {
     cluster = new TestCluster(folder, 1, Duration.ofSeconds(20));
     mover = cluster.node(1).enableMover();
     api = new ApiClient(cluster.apiSocket());
-    awaitField("/cluster", "featureLevel", "2");
+    awaitField("/cluster", "featureLevel", String.valueOf(FeatureLevel.SUPPORTED));
     ok("PUT", "/backup-targets/nfs", "{'url':'file:///backup'}");
     awaitField("/backup-targets/nfs", "state", "available");
   }
@@ -222,6 +225,52 @@ final class BackupApiTest {
   }
 
   @Test
+  void whatAScheduleTookOfADeletedVolumeExpiresOnlyIfAsked() throws Exception {
+    volume("g");
+    String spec = "{'cron':'@every 1s','volumes':['g*'],'keep':1,'keepDaily':2%s}";
+    ok("PUT", "/schedules/local", spec.formatted(""));
+    ok("PUT", "/schedules/remote", spec.formatted(",'target':'nfs'"));
+    String id = api.get("/volumes/g").text("id");
+    await(
+        () -> backupsOf(id) > 0 && snapshots("g").stream().anyMatch(it -> it.startsWith("local-")));
+    ok("DELETE", "/volumes/g", "");
+
+    JsonNode saved =
+        ok("PUT", "/schedules/remote", spec.formatted(",'target':'nfs','expireDeleted':'1ms'"));
+    assertThat(saved.path("spec").path("keepDaily").asInt()).isEqualTo(2);
+    await(() -> backupsOf(id) == 0);
+    assertThat(api.get("/snapshots").body().toString()).contains("local-");
+
+    ok("PUT", "/schedules/local", spec.formatted(",'expireDeleted':'1ms'"));
+    await(() -> !api.get("/snapshots").body().toString().contains("local-"));
+    ok("DELETE", "/schedules/local", "");
+    ok("DELETE", "/schedules/remote", "");
+  }
+
+  private static long backupsOf(String volumeId) {
+    return mover.manifests.values().stream()
+        .filter(it -> it.volume().id().equals(volumeId))
+        .count();
+  }
+
+  @Test
+  void aDetachedVolumeGetsOneSnapshotUntilItIsUsedAgain() throws Exception {
+    volume("h");
+    ok(
+        "PUT",
+        "/schedules/idle",
+        "{'cron':'@every 1s','volumes':['h'],'keep':9,'skipUnchanged':true}");
+    Set<String> runs = new HashSet<>();
+    await(() -> runs.add(api.get("/schedules/idle").text("lastRunAt")) && runs.size() > 4);
+    assertThat(snapshots("h")).hasSize(1);
+
+    publish("h");
+    cluster.node(1).openCoordinator(api.get("/volumes/h").text("id"));
+    await(() -> snapshots("h").size() > 1);
+    ok("DELETE", "/schedules/idle", "");
+  }
+
+  @Test
   void liftingNamespaceIsolationIsAudited() throws Exception {
     ok("PUT", "/backup-targets/nfs", "{'url':'file:///backup','allowCrossNamespaceRestore':true}");
     awaitField("/backup-targets/nfs", "state", "available");
@@ -243,6 +292,9 @@ final class BackupApiTest {
           /schedules/x      | {'cron':'@daily'}                                   | select either
           /schedules/x      | {'cron':'@daily','volumes':['typo']}                | no such volume
           /schedules/x      | {'cron':'@daily','volumes':['*'],'keep':0}          | keep must be
+          /schedules/x      | {'cron':'@daily','volumes':['*'],'keepDaily':-1}    | not be negative
+          /schedules/x      | {'cron':'@daily','volumes':['*'],'expireDeleted':'soon'} | not a time
+          /schedules/x      | {'cron':'@daily','volumes':['*'],'group':true,'skipUnchanged':true} | applies only
           /schedules/x      | {'cron':'@daily','namespace':'shop'}                | without Kubernetes
           /schedules/x      | {'cron':'@daily','volumes':['*'],'target':'absent'} | does not exist
           """)

@@ -6,6 +6,7 @@ import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.model.VolumeId;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 /** Retention expires the oldest snapshots of its own schedule, and nothing else. */
 final class RetentionChecks {
   static final String SCHEDULE = "auto";
+  static final int MONTHS = 2;
 
   private final World world;
   private final int keep;
@@ -44,6 +46,15 @@ final class RetentionChecks {
     return names.stream().filter(it -> it.matches(SCHEDULE + "-\\d{8}-\\d{6}.*")).toList();
   }
 
+  /** The last of each of the newest months. */
+  private static List<String> monthly(List<String> oldestFirst) {
+    Map<String, String> byMonth = new LinkedHashMap<>();
+    oldestFirst
+        .reversed()
+        .forEach(it -> byMonth.putIfAbsent(it.substring(0, (SCHEDULE + "-yyyymm").length()), it));
+    return byMonth.values().stream().limit(MONTHS).toList();
+  }
+
   void check() {
     for (ModelClaim claim : world.claims) {
       if (claim.volume != null && claim.volume.wanted) {
@@ -70,6 +81,12 @@ final class RetentionChecks {
         claim.name,
         now,
         before);
+    Violation.require(
+        now.containsAll(monthly(all)),
+        "retention has deleted a monthly snapshot of %s: %s, was %s",
+        claim.name,
+        now,
+        before);
     world.counters.merge("snapshots_expired", (long) all.size() - now.size(), Long::sum);
   }
 
@@ -81,7 +98,7 @@ final class RetentionChecks {
                 it -> it.name().startsWith(SCHEDULE + "-2") && !SnapshotChanges.isTaken(record, it))
             .count();
     Violation.require(
-        ofSchedule(taken(record)).size() <= keep && pending <= 1,
+        ofSchedule(taken(record)).size() <= keep + MONTHS - 1 && pending <= 1,
         "scheduled snapshots pile up: %s",
         record.snapshots());
   }

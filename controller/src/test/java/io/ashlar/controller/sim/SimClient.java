@@ -97,7 +97,24 @@ public final class SimClient {
 
   void schedule(String name, String cron, int keep) {
     new Schedules(backups)
-        .put(name, new ScheduleSpec(cron, "", "", "", "", List.of("*"), false, keep, false));
+        .put(
+            name,
+            new ScheduleSpec(
+                cron,
+                "",
+                "",
+                "",
+                "",
+                List.of("*"),
+                false,
+                keep,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(RetentionChecks.MONTHS),
+                Optional.empty(),
+                Optional.empty()));
   }
 
   void unschedule(String name) {

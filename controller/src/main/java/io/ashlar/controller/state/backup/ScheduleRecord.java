@@ -5,23 +5,37 @@ import static java.util.Objects.requireNonNullElse;
 import io.ashlar.model.StoredAs;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * A schedule and its last run. Users write only the spec.
  *
  * @param sinceMillis the next run is the first after this time; 0 until the leader has seen it
  * @param message what went wrong in the last run
+ * @param deletedMillis by volume id, when the leader first saw that a volume with snapshots or
+ *     backups of this schedule was deleted
  */
 public record ScheduleRecord(
     @StoredAs("spec") ScheduleSpec spec,
     @StoredAs("sinceMillis") Long sinceMillis,
     @StoredAs(value = "lastRun", since = 2) String lastRun,
-    @StoredAs(value = "message", since = 2) String message) {
+    @StoredAs(value = "message", since = 2) String message,
+    @StoredAs(value = "deletedMillis", since = 3) Map<String, Long> deletedMillis) {
   public ScheduleRecord {
     lastRun = requireNonNullElse(lastRun, "");
     message = requireNonNullElse(message, "");
     sinceMillis = requireNonNullElse(sinceMillis, 0L);
+    deletedMillis = new TreeMap<>(requireNonNullElse(deletedMillis, Map.<String, Long>of()));
+  }
+
+  public ScheduleRecord(ScheduleSpec spec, Long sinceMillis, String lastRun, String message) {
+    this(spec, sinceMillis, lastRun, message, Map.of());
+  }
+
+  public ScheduleRecord withDeleted(Map<String, Long> next) {
+    return new ScheduleRecord(spec, sinceMillis, lastRun, message, next);
   }
 
   public static ScheduleRecord of(ScheduleSpec spec) {
@@ -29,15 +43,15 @@ public record ScheduleRecord(
   }
 
   public ScheduleRecord with(ScheduleSpec next) {
-    return new ScheduleRecord(next, sinceMillis, lastRun, "");
+    return new ScheduleRecord(next, sinceMillis, lastRun, "", deletedMillis);
   }
 
   public ScheduleRecord withMessage(String next) {
-    return new ScheduleRecord(spec, sinceMillis, lastRun, next);
+    return new ScheduleRecord(spec, sinceMillis, lastRun, next, deletedMillis);
   }
 
   public ScheduleRecord countingFrom(long millis) {
-    return new ScheduleRecord(spec, millis, lastRun, "");
+    return new ScheduleRecord(spec, millis, lastRun, "", deletedMillis);
   }
 
   public ScheduleRecord ran(long nowMillis) {
@@ -45,7 +59,8 @@ public record ScheduleRecord(
         spec,
         nowMillis,
         Instant.ofEpochMilli(nowMillis).truncatedTo(ChronoUnit.SECONDS).toString(),
-        message);
+        message,
+        deletedMillis);
   }
 
   /** Empty while it is new, invalid or suspended. */

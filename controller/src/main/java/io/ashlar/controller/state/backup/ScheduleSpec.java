@@ -3,9 +3,12 @@ package io.ashlar.controller.state.backup;
 import static io.ashlar.model.Invariants.require;
 import static java.util.Objects.requireNonNullElse;
 
+import io.ashlar.model.Durations;
 import io.ashlar.model.LabelSelector;
 import io.ashlar.model.StoredAs;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A schedule of backups, or of snapshots if it has no target. docs/guides/backup.md describes the
@@ -20,7 +23,13 @@ public record ScheduleSpec(
     @StoredAs(value = "volumes", since = 2) List<String> volumes,
     @StoredAs("group") Boolean group,
     @StoredAs("keep") Integer keep,
-    @StoredAs("suspend") Boolean suspend) {
+    @StoredAs("suspend") Boolean suspend,
+    @StoredAs(value = "keepHourly", since = 3) Optional<Integer> keepHourly,
+    @StoredAs(value = "keepDaily", since = 3) Optional<Integer> keepDaily,
+    @StoredAs(value = "keepWeekly", since = 3) Optional<Integer> keepWeekly,
+    @StoredAs(value = "keepMonthly", since = 3) Optional<Integer> keepMonthly,
+    @StoredAs(value = "expireDeleted", since = 3) Optional<String> expireDeleted,
+    @StoredAs(value = "skipUnchanged", since = 3) Optional<Boolean> skipUnchanged) {
   private static final int KEEP_MAX = 900;
 
   public ScheduleSpec {
@@ -34,12 +43,67 @@ public record ScheduleSpec(
     suspend = requireNonNullElse(suspend, false);
     keep = requireNonNullElse(keep, 7);
     volumes = List.copyOf(volumes);
+    keepHourly = unless(0, keepHourly);
+    keepDaily = unless(0, keepDaily);
+    keepWeekly = unless(0, keepWeekly);
+    keepMonthly = unless(0, keepMonthly);
+    expireDeleted = unless("", expireDeleted);
+    skipUnchanged = unless(false, skipUnchanged);
+  }
+
+  /** Keeps only the newest {@code keep}. */
+  public ScheduleSpec(
+      String cron,
+      String timeZone,
+      String target,
+      String namespace,
+      String selector,
+      List<String> volumes,
+      Boolean group,
+      Integer keep,
+      Boolean suspend) {
+    this(
+        cron,
+        timeZone,
+        target,
+        namespace,
+        selector,
+        volumes,
+        group,
+        keep,
+        suspend,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** A default is not stored, so that it needs no feature level. */
+  private static <T> Optional<T> unless(T off, Optional<T> value) {
+    return requireNonNullElse(value, Optional.<T>empty()).filter(it -> !it.equals(off));
   }
 
   /** Not in the constructor: an invalid custom resource stays readable, to show its error. */
   public void validate() {
     var _ = times().nextMillis(0);
     require(keep >= 1 && keep <= KEEP_MAX, "keep must be from 1 to %s", KEEP_MAX);
+    List<Integer> tiers =
+        Stream.of(keepHourly, keepDaily, keepWeekly, keepMonthly)
+            .flatMap(Optional::stream)
+            .toList();
+    require(
+        tiers.stream().allMatch(it -> it > 0)
+            && keep + tiers.stream().mapToLong(it -> it).sum() <= KEEP_MAX,
+        "keepHourly, keepDaily, keepWeekly and keepMonthly must not be negative, and with keep must"
+            + " add up to at most %s",
+        KEEP_MAX);
+    var _ = expireDeleted.map(Durations::parse);
+    require(
+        skipUnchanged.isEmpty() || (target.isEmpty() && !group),
+        "skipUnchanged applies only to snapshots that are not of a group: a backup also checks its"
+            + " target, and a group needs all its members");
     require(
         LabelSelector.parse(selector).isPresent(),
         "invalid selector '%s': use the syntax of kubectl -l",

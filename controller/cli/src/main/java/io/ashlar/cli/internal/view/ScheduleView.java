@@ -4,6 +4,9 @@ import io.ashlar.cli.internal.client.binding.ApiObject;
 import io.ashlar.cli.internal.client.generated.Schedule;
 import io.ashlar.cli.internal.client.generated.ScheduleSpec;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Schedules as text. */
 public final class ScheduleView extends FieldsView<Schedule> {
@@ -19,7 +22,7 @@ public final class ScheduleView extends FieldsView<Schedule> {
         schedule.name(),
         spec.cron(),
         spec.target().orElse(""),
-        spec.keep().map(Object::toString).orElse(""),
+        kept(spec),
         schedule.lastRunAt().orElse(""),
         schedule.nextRunAt().orElse(""),
         schedule.message());
@@ -28,5 +31,17 @@ public final class ScheduleView extends FieldsView<Schedule> {
   @Override
   List<ApiObject> parts(Schedule schedule) {
     return List.of(schedule, schedule.spec());
+  }
+
+  /** Such as 60+24h+7d. */
+  private static String kept(ScheduleSpec spec) {
+    return Stream.of(
+            spec.keep().map(Object::toString),
+            spec.keepHourly().map(it -> it + "h"),
+            spec.keepDaily().map(it -> it + "d"),
+            spec.keepWeekly().map(it -> it + "w"),
+            spec.keepMonthly().map(it -> it + "mo"))
+        .flatMap(Optional::stream)
+        .collect(Collectors.joining("+"));
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.cli.internal.command.schedule;
 
+import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.binding.Call;
@@ -12,6 +13,8 @@ import io.ashlar.cli.internal.view.ScheduleView;
 import io.ashlar.cli.internal.view.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -101,15 +104,57 @@ public final class ScheduleCommands extends NamedResource<Schedule> {
     @Option(
         names = "--keep",
         paramLabel = "N",
-        required = true,
-        description = "How many to keep of each volume; older ones are deleted.")
-    private int keep;
+        description = "Keep the newest N of each volume. Required, unless a tier is given: then 1.")
+    private Long keep;
+
+    @Option(
+        names = "--keep-hourly",
+        paramLabel = "N",
+        description = "Also keep the newest of each of N hours.")
+    private Long keepHourly;
+
+    @Option(
+        names = "--keep-daily",
+        paramLabel = "N",
+        description = "Also keep the newest of each of N days.")
+    private Long keepDaily;
+
+    @Option(
+        names = "--keep-weekly",
+        paramLabel = "N",
+        description = "Also keep the newest of each of N weeks.")
+    private Long keepWeekly;
+
+    @Option(
+        names = "--keep-monthly",
+        paramLabel = "N",
+        description = "Also keep the newest of each of N months.")
+    private Long keepMonthly;
+
+    @Option(
+        names = "--expire-deleted",
+        paramLabel = "TIME",
+        description =
+            "Delete those of a deleted volume after this time, such as 30d. Default: never.")
+    private String expireDeleted;
+
+    @Option(
+        names = "--skip-unchanged",
+        description = "Keep no snapshot that equals the previous one.")
+    private Boolean skipUnchanged;
 
     @Option(names = "--suspend", description = "Neither create nor delete anything.")
     private boolean suspend;
 
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
+      if (Stream.of(keep, keepHourly, keepDaily, keepWeekly, keepMonthly)
+          .allMatch(Objects::isNull)) {
+        throw new Failure(
+            ExitCodes.INVALID_USAGE,
+            "the schedule does not say what to keep",
+            "add --keep N, or a tier such as --keep-daily N");
+      }
       ScheduleSpec spec =
           ScheduleSpec.builder()
               .cron(cron)
@@ -118,7 +163,13 @@ public final class ScheduleCommands extends NamedResource<Schedule> {
               .namespace(namespace)
               .selector(selector)
               .group(group)
-              .keep((long) keep)
+              .keep(keep == null ? 1 : keep)
+              .keepHourly(keepHourly)
+              .keepDaily(keepDaily)
+              .keepWeekly(keepWeekly)
+              .keepMonthly(keepMonthly)
+              .expireDeleted(expireDeleted)
+              .skipUnchanged(skipUnchanged)
               .suspend(suspend)
               .volumes(volumes)
               .build();
