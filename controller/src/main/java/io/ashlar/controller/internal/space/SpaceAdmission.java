@@ -101,6 +101,7 @@ public final class SpaceAdmission {
   /** Frees the memory that rebuilds no longer need. To be called periodically. */
   public void trim() {
     running.dropIfExpired();
+    view.dropIfExpired();
   }
 
   /** Whether some pool may not take its copies. Never waits for an admission's write. */

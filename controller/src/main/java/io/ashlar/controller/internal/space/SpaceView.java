@@ -144,6 +144,17 @@ public final class SpaceView {
         && (unchanged || ageNanos < FORECAST_AGE_PER_VOLUME.toNanos() * inputs.volumes().size());
   }
 
+  /** An expired ledger would keep every record that has been replaced since. */
+  void dropIfExpired() {
+    if (building.tryLock()) {
+      try {
+        last = last.filter(it -> clock.nanos() - it.atNanos < LEDGER_AGE_MAX.toNanos());
+      } finally {
+        building.unlock();
+      }
+    }
+  }
+
   private Snapshot snapshot() {
     building.lock();
     try {
