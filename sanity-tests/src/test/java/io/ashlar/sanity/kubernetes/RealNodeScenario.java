@@ -42,6 +42,7 @@ abstract class RealNodeScenario extends KubernetesScenario {
                 "controller.nodeSelector.cpu=native",
                 "node.nodeSelector.storage=ashlar",
                 "node.tag=%x-$(NODE_NAME)".formatted(ProcessHandle.current().pid()),
+                "deviceHolder.resources.requests.cpu=200m", // it starts slowly with a small share
                 "node.busyPolling=false"));
     Map<String, String> variables = new TreeMap<>(GuestWorker.JVM_SETTINGS);
     variables.put("ASHLAR_RECORD_AFTER", "20s");
@@ -75,21 +76,6 @@ abstract class RealNodeScenario extends KubernetesScenario {
 
   final void requireSelectedFrontEnd(Writer writer) throws Exception {
     assertThat(guest.device(volumes.id(writer.volume()))).startsWith(guest.expectedFrontEnd());
-  }
-
-  /** Rolls out new node pods, which the writers must not notice. */
-  final void upgradeUnder(Writer... writers) throws Exception {
-    String daemon = guest.pod("node");
-    List<String> pods = kube.pods("test=writer");
-    installation.beginUpgrade("node.resources.requests.cpu=300m");
-    installation.awaitRollout();
-
-    assertThat(guest.pod("node")).isNotEqualTo(daemon);
-    for (Writer writer : writers) {
-      verify(writer);
-      writer.verifyNoError();
-    }
-    assertThat(kube.pods("test=writer")).isEqualTo(pods);
   }
 
   @AfterEach

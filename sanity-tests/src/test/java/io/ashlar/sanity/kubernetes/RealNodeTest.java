@@ -2,7 +2,8 @@ package io.ashlar.sanity.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.BeforeAll;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -22,14 +23,31 @@ final class RealNodeTest extends RealNodeScenario {
   private final Writer app = writer("app", false).inSubPathWithGroup(GROUP);
   private final Writer raw = writer("raw", true);
 
-  @BeforeAll
-  void install() throws Exception {
-    install(true);
+  private boolean started;
+
+  private void startPods() throws Exception {
+    if (started) {
+      return;
+    }
+    install(false);
+    createClass("single", "ashlar.io/replicas: '0'");
+    app.start("ashlar", "256Mi");
+    raw.start("single", "64Mi");
+    started = true;
+    requireSelectedFrontEnd(app);
+    assertThat(volumes.nodesOfCopies(raw.volume())).containsExactly(GuestWorker.NAME);
+    volumes.awaitInSync(app.volume(), "2/2", SETTLE.toSeconds());
+  }
+
+  @AfterAll
+  void stopPods() throws Exception {
+    kube.kubectl("delete", "deployments", "--selector=test=writer", "--wait=false");
   }
 
   @Test
   @Order(1)
   void memoryPressureAfterTheInstallationSparesTheDaemon() throws Exception {
+    install(true);
     await("the cache is being recorded", () -> !guest.run("pgrep -f '[A]OTCacheOutput'").isEmpty());
     String daemon = kube.daemonPid(GuestWorker.NAME);
     assertThat(
@@ -40,26 +58,31 @@ final class RealNodeTest extends RealNodeScenario {
     assertThat(guest.run("tail /dev/zero || dmesg | grep 'Killed process'")).contains("(tail)");
 
     assertThat(kube.daemonPid(GuestWorker.NAME)).isEqualTo(daemon);
+    guest.copyStartUpCache();
   }
 
   @Test
   @Order(2)
   void podsKeepWritingThroughAnUpgrade() throws Exception {
-    createClass("single", "ashlar.io/replicas: '0'");
-    app.start("ashlar", "256Mi");
-    raw.start("single", "64Mi");
-    requireSelectedFrontEnd(app);
-    assertThat(volumes.nodesOfCopies(raw.volume())).containsExactly(GuestWorker.NAME);
-    volumes.awaitInSync(app.volume(), "2/2", SETTLE.toSeconds());
+    startPods();
+    String daemon = guest.pod("node");
+    List<String> pods = kube.pods("test=writer");
 
-    guest.copyStartUpCache();
+    installation.beginUpgrade("node.resources.requests.cpu=300m");
+    installation.awaitRollout();
 
-    upgradeUnder(app, raw);
+    assertThat(guest.pod("node")).isNotEqualTo(daemon);
+    for (Writer writer : List.of(app, raw)) {
+      verify(writer);
+      writer.verifyNoError();
+    }
+    assertThat(kube.pods("test=writer")).isEqualTo(pods);
   }
 
   @Test
   @Order(3)
   void subPathGrowsOnline() throws Exception {
+    startPods();
     String pod = app.pod();
     kube.kubectl(
         "patch",
@@ -78,6 +101,7 @@ final class RealNodeTest extends RealNodeScenario {
   @Test
   @Order(4)
   void podWithADeadMountIsRestarted() throws Exception {
+    startPods();
     String pod = app.pod();
     guest.run(
         "xfs_io -x -c shutdown $(findmnt -nfo TARGET /dev/ashlar/%s)"
@@ -92,6 +116,7 @@ final class RealNodeTest extends RealNodeScenario {
   @Test
   @Order(5)
   void nodePodIsReplacedDuringALongUnmount() throws Exception {
+    startPods();
     createClass("slow", "ashlar.io/replicas: '1'");
     Writer leaving = writer("leaving", false).start("slow", "256Mi");
     String id = volumes.id(leaving.volume());
@@ -127,6 +152,7 @@ final class RealNodeTest extends RealNodeScenario {
   @Test
   @Order(6)
   void powerLossLosesNoAcknowledgedWrite() throws Exception {
+    startPods();
     guest.powerOff();
     guest.powerOn();
 
@@ -136,7 +162,11 @@ final class RealNodeTest extends RealNodeScenario {
   @Test
   @Order(7)
   void rebootWithoutADrainLosesNoAcknowledgedWrite() throws Exception {
-    assertThat(guest.reboot()).contains("reboot: Restarting system");
+    startPods();
+    assertThat(guest.reboot()).contains("reboot: Restarting system").doesNotContain("I/O error");
+    // Kubernetes keeps the pods that a shutdown has ended.
+    await("the node is back", () -> isReady(GuestWorker.NAME));
+    kube.kubectl("delete", "pods", "--selector=test=writer", "--field-selector=status.phase!=Running,status.phase!=Pending");
 
     verifyBothAfterBoot();
   }
