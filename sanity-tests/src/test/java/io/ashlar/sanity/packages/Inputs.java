@@ -3,7 +3,7 @@ package io.ashlar.sanity.packages;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/** The packages and tools that {@code sanity-tests/checks/66-packages} passes to its tests. */
+/** The packages and tools that the checks pass to their tests. */
 final class Inputs {
   private Inputs() {}
 
@@ -12,6 +12,6 @@ final class Inputs {
     return Path.of(
         Objects.requireNonNull(
             System.getProperty(property),
-            property + " is not set: run deploy/dev/verify packages"));
+            property + " is not set: run the test through deploy/dev/verify"));
   }
 }

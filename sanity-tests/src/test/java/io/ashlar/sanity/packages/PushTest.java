@@ -1,11 +1,9 @@
 package io.ashlar.sanity.packages;
 
-import static io.ashlar.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.sanity.cluster.Commands;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,34 +19,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("server")
 final class PushTest {
   @TempDir private Path work;
-  private Process registry;
+  private Registry registry;
   private String repository;
 
   @BeforeEach
   void startRegistry() throws Exception {
-    Path config =
-        Files.writeString(
-            work.resolve("config.yml"),
-            """
-            version: 0.1
-            storage: {filesystem: {rootdirectory: "%s"}}
-            http: {addr: "127.0.0.1:0"}
-            """
-                .formatted(work.resolve("data")));
-    Path log = work.resolve("log");
-    registry =
-        new ProcessBuilder(Inputs.path("registry").toString(), "serve", config.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    Matcher listening = Pattern.compile("listening on (127\\.0\\.0\\.1:\\d+)").matcher("");
-    await(() -> listening.reset(Files.readString(log)).find());
-    repository = listening.group(1) + "/storage/ashlar";
+    registry = new Registry(Inputs.path("registry"), work, 0, List.of());
+    repository = registry.address() + "/storage/ashlar";
   }
 
   @AfterEach
-  void stopRegistry() throws InterruptedException {
-    registry.destroyForcibly().waitFor();
+  void stopRegistry() {
+    registry.close();
   }
 
   @Test

@@ -119,7 +119,8 @@ final class TarballTest {
     csi(controller, "Detach", second);
     assertThat(second.run("findmnt -l")).doesNotContain("/mnt/data", "/mnt/staging");
     assertThat(controller.run(guide("Mount a volume")).lines()).contains("file");
-    assertThat(controller.run("/opt/ashlar/bin/kubectl-ashlar --version")).matches("ashlar \\d.*");
+    assertThat(controller.run("/opt/ashlar/bin/kubectl-ashlar --version"))
+        .matches("ashlar [0-9.]+");
   }
 
   private void mount(Host node) throws Exception {
