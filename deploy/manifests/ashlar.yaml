@@ -432,6 +432,22 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
 
 ---
+# Source: ashlar/templates/drain-guard.yaml
+# The highest priority that is not critical: a guard takes the next free place on a full node, and displaces no pod.
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata:
+  name: ashlar-drain-guard
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
+value: 1000000000
+preemptionPolicy: Never
+description: For Ashlar's drain guards only.
+
+---
 # Source: ashlar/templates/quota.yaml
 # GKE admits pods of these priorities only where a quota covers them. It limits nothing.
 apiVersion: v1
@@ -469,6 +485,8 @@ spec:
 
 ---
 # Source: ashlar/templates/drain-guard.yaml
+# The controller gives each guard a budget of its own. This one covers the guards of 0.2.0 until an upgrade has replaced
+# them. The percentage is rounded up, and AKS refuses to upgrade a cluster that has a budget of maxUnavailable: 0.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -480,9 +498,11 @@ metadata:
     app.kubernetes.io/version: 0.2.0
     ashlar.io/supported-feature-level: "3"
 spec:
-  maxUnavailable: 0
+  minAvailable: 99%
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: drain-guard}
+    matchExpressions:
+      - {key: ashlar.io/drain-budget, operator: DoesNotExist}
 
 ---
 # Source: ashlar/templates/controller.yaml
@@ -667,6 +687,23 @@ rules:
     verbs: [get, create, update, patch, delete]
 
 ---
+# Source: ashlar/templates/drain-guard.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: ashlar-drain-guard
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
+rules:
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingwebhookconfigurations]
+    resourceNames: [ashlar-drain-guard]
+    verbs: [get, patch]
+
+---
 # Source: ashlar/templates/rbac.yaml
 # What the controllers and their sidecars may do: records of our own, and what Kubernetes CSI asks of its sidecars.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -793,6 +830,21 @@ rules:
     verbs: [update, patch]
 
 ---
+# Source: ashlar/templates/drain-guard.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: ashlar-drain-guard
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-drain-guard}
+subjects:
+  - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
+
+---
 # Source: ashlar/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -826,6 +878,14 @@ rules:
   - apiGroups: [apps]
     resources: [deployments]
     verbs: [get, list, watch, create, patch, delete]
+  - apiGroups: [policy]
+    resources: [poddisruptionbudgets]
+    verbs: [list, watch, create, patch, delete]
+  # No such pod exists. The request tests whether the API server reaches the webhook below.
+  - apiGroups: [""]
+    resources: [pods/eviction]
+    resourceNames: [ashlar-drain-guard-webhook-probe]
+    verbs: [create]
 
 ---
 # Source: ashlar/templates/openshift.yaml
@@ -1665,6 +1725,33 @@ webhooks:
           object.spec.volumes.exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral))
 
 ---
+# Source: ashlar/templates/drain-guard.yaml
+# Tells the controllers which of several cordoned nodes is being drained. The budgets, not this webhook, deny the eviction.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata:
+  name: ashlar-drain-guard
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.2.0
+    ashlar.io/supported-feature-level: "3"
+webhooks:
+  - name: drain-guard.ashlar.io
+    admissionReviewVersions: [v1]
+    sideEffects: NoneOnDryRun
+    failurePolicy: Ignore
+    timeoutSeconds: 2
+    # The controllers fill in caBundle.
+    clientConfig:
+      service: {name: ashlar-pod-placement, namespace: ashlar, path: /note-evictions}
+    rules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods/eviction], scope: Namespaced}
+    matchConditions:
+      - name: of-a-guard
+        expression: request.namespace == "ashlar" && request.name.startsWith("ashlar-drain-guard-")
+
+---
 # Source: ashlar/templates/driver.yaml
 apiVersion: storage.k8s.io/v1
 kind: CSIDriver
@@ -1701,6 +1788,8 @@ metadata:
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.2.0
     ashlar.io/supported-feature-level: "3"
+  annotations:
+    ashlar.io/eviction-webhook: ashlar-drain-guard
 template:
   metadata:
     labels:
@@ -1713,11 +1802,13 @@ template:
     serviceAccountName: ashlar-drain-guard
     automountServiceAccountToken: false
     enableServiceLinks: false
-    priorityClassName: system-node-critical
+    priorityClassName: ashlar-drain-guard
     
     terminationGracePeriodSeconds: 0
-    # Karpenter does not wait for pods that tolerate its NoSchedule taint. The guard bypasses the scheduler instead.
-    tolerations: [{operator: Exists, effect: NoExecute}]
+    # The controller adds the node's own NoSchedule taints.
+    tolerations:
+      - {operator: Exists, effect: NoExecute}
+      - {key: node.kubernetes.io/memory-pressure, operator: Exists, effect: NoSchedule}
     securityContext:
       runAsNonRoot: true
       runAsUser: 65532
@@ -1731,8 +1822,6 @@ template:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true
           capabilities: {drop: [ALL]}
-        resources:
-          requests: {cpu: 1m, memory: 4Mi}
 
 ---
 # Source: ashlar/templates/crd-protection.yaml

@@ -7,6 +7,16 @@ metadata:
   labels: {{- include "ashlar.labels" . | nindent 4 }}
 automountServiceAccountToken: false
 ---
+# The highest priority that is not critical: a guard takes the next free place on a full node, and displaces no pod.
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata:
+  name: ashlar-drain-guard
+  labels: {{- include "ashlar.labels" . | nindent 4 }}
+value: 1000000000
+preemptionPolicy: Never
+description: For Ashlar's drain guards only.
+---
 # The controller runs this pod on every node with replicas, and removes it when the node can be drained safely.
 apiVersion: v1
 kind: PodTemplate
@@ -14,6 +24,10 @@ metadata:
   name: ashlar-drain-guard
   namespace: {{ .Release.Namespace }}
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+  {{- if include "ashlar.enabled" .Values.podPlacement }}
+  annotations:
+    ashlar.io/eviction-webhook: ashlar-drain-guard
+  {{- end }}
 template:
   metadata:
     labels:
@@ -23,11 +37,13 @@ template:
     serviceAccountName: ashlar-drain-guard
     automountServiceAccountToken: false
     enableServiceLinks: false
-    priorityClassName: {{ .Values.priorityClassName.node }}
+    priorityClassName: ashlar-drain-guard
     {{- include "ashlar.pullSecrets" . | nindent 4 }}
     terminationGracePeriodSeconds: 0
-    # Karpenter does not wait for pods that tolerate its NoSchedule taint. The guard bypasses the scheduler instead.
-    tolerations: [{operator: Exists, effect: NoExecute}]
+    # The controller adds the node's own NoSchedule taints.
+    tolerations:
+      - {operator: Exists, effect: NoExecute}
+      - {key: node.kubernetes.io/memory-pressure, operator: Exists, effect: NoSchedule}
     securityContext:
       runAsNonRoot: true
       runAsUser: 65532
@@ -37,9 +53,9 @@ template:
         {{- include "ashlar.image" . | nindent 8 }}
         command: [sleep, infinity]
         {{- include "ashlar.unprivileged" . | nindent 8 }}
-        resources:
-          requests: {cpu: 1m, memory: 4Mi}
 ---
+# The controller gives each guard a budget of its own. This one covers the guards of 0.2.0 until an upgrade has replaced
+# them. The percentage is rounded up, and AKS refuses to upgrade a cluster that has a budget of maxUnavailable: 0.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -47,9 +63,11 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels: {{- include "ashlar.labels" . | nindent 4 }}
 spec:
-  maxUnavailable: 0
+  minAvailable: 99%
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: drain-guard}
+    matchExpressions:
+      - {key: ashlar.io/drain-budget, operator: DoesNotExist}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -64,6 +82,14 @@ rules:
   - apiGroups: [apps]
     resources: [deployments]
     verbs: [get, list, watch, create, patch, delete]
+  - apiGroups: [policy]
+    resources: [poddisruptionbudgets]
+    verbs: [list, watch, create, patch, delete]
+  # No such pod exists. The request tests whether the API server reaches the webhook below.
+  - apiGroups: [""]
+    resources: [pods/eviction]
+    resourceNames: [ashlar-drain-guard-webhook-probe]
+    verbs: [create]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -116,4 +142,47 @@ metadata:
 spec:
   policyName: ashlar-drain-guard
   validationActions: [Deny]
+{{- if include "ashlar.enabled" .Values.podPlacement }}
+---
+# Tells the controllers which of several cordoned nodes is being drained. The budgets, not this webhook, deny the eviction.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata:
+  name: ashlar-drain-guard
+  labels: {{- include "ashlar.labels" . | nindent 4 }}
+webhooks:
+  - name: drain-guard.ashlar.io
+    admissionReviewVersions: [v1]
+    sideEffects: NoneOnDryRun
+    failurePolicy: Ignore
+    timeoutSeconds: 2
+    # The controllers fill in caBundle.
+    clientConfig:
+      service: {name: ashlar-pod-placement, namespace: {{ .Release.Namespace }}, path: /note-evictions}
+    rules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods/eviction], scope: Namespaced}
+    matchConditions:
+      - name: of-a-guard
+        expression: request.namespace == "{{ .Release.Namespace }}" && request.name.startsWith("ashlar-drain-guard-")
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: ashlar-drain-guard
+  labels: {{- include "ashlar.labels" . | nindent 4 }}
+rules:
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingwebhookconfigurations]
+    resourceNames: [ashlar-drain-guard]
+    verbs: [get, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: ashlar-drain-guard
+  labels: {{- include "ashlar.labels" . | nindent 4 }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-drain-guard}
+subjects:
+  - {kind: ServiceAccount, name: ashlar-controller, namespace: {{ .Release.Namespace }}}
+{{- end }}
 {{- end }}

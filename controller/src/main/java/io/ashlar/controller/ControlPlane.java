@@ -107,7 +107,7 @@ final class ControlPlane {
             platform,
             config.times().nodeSilence(),
             config.times().replaceGrace(),
-            backend.orchestrator().map(Orchestrator::machines));
+            backend.orchestrator().map(it -> StoredDefaults.open(store).appliedTo(it.machines())));
     NodeLinks links = connect.apply(nodes);
     channels = links.channels();
     cluster = cluster(storeClock, nodes, links.agents());
@@ -154,7 +154,8 @@ final class ControlPlane {
             this::metadataStatus,
             stats,
             () -> new VolumeLookup(cluster, services.records(), claims),
-            Optional.of(backups));
+            Optional.of(backups),
+            tasks.unguarded()::overdue);
   }
 
   private Cluster cluster(StoreClock storeClock, NodeDirectory nodes, NodeAgents agents) {

@@ -140,7 +140,9 @@ final class KubernetesBackend implements Backend {
   public Optional<PodPlacement> placePods(
       PodPlacement.Options options, ReplicaLocations locations) {
     return trust.map(
-        it -> new PodPlacement(client, config.namespace(), it.authority(), options, locations::of));
+        it ->
+            orchestrator.startWebhooks(
+                client, config.namespace(), it.authority(), options, locations::of));
   }
 
   @Override

@@ -6,8 +6,10 @@ import io.ashlar.controller.failover.PodFailover;
 import io.ashlar.controller.health.HealthMonitor;
 import io.ashlar.controller.health.PoolWarnings;
 import io.ashlar.controller.health.RolloutGate;
+import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.internal.observe.LossRecorder;
 import io.ashlar.controller.internal.observe.ReplicaSurvey;
+import io.ashlar.controller.internal.observe.UnguardedNodes;
 import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.internal.space.CopyWatchdog;
 import io.ashlar.controller.internal.volume.ClaimLabelSync;
@@ -42,6 +44,7 @@ final class PeriodicTasks {
   private final BiConsumer<String, HealthReport> status;
   private final Runnable usage;
   private final RolloutGate rollouts;
+  private final UnguardedNodes unguarded;
   private final boolean rebalance;
 
   /** Empty if pods are never deleted. */
@@ -57,6 +60,7 @@ final class PeriodicTasks {
     status = backend.showHealth(cluster.health());
     usage = () -> backend.showUsage(() -> stats.usageOf(cluster.volumes().cached().all()));
     rollouts = new RolloutGate(cluster, clock);
+    unguarded = new UnguardedNodes(cluster, orchestrator.flatMap(Orchestrator::guards), clock);
     rebalance = automation.rebalance();
     detector =
         orchestrator
@@ -72,6 +76,10 @@ final class PeriodicTasks {
     return rollouts;
   }
 
+  UnguardedNodes unguarded() {
+    return unguarded;
+  }
+
   /** The work of every controller. */
   void observe(Periodic periodic) {
     periodic.every(TICK, "node-records", cluster.nodes()::readScheduling);
@@ -81,6 +89,7 @@ final class PeriodicTasks {
     cluster.nodes().observations().onDue(node -> surveys.kick(node.value()));
     periodic.onClose(surveys::close);
     periodic.every(TICK, "rollout-gate", rollouts::step);
+    periodic.every(TICK.multipliedBy(5), "unguarded-nodes", unguarded::step);
     detector.ifPresent(it -> periodic.every(TICK, "node-loss", it::step));
   }
 
@@ -135,6 +144,7 @@ final class PeriodicTasks {
           "dead-mounts",
           new DeadMountRestarts(cluster, ports.workloads(), events, clock)::step);
     }
+    term.onClose(() -> cluster.nodes().setDrains(Drains.NONE));
     ports
         .guards()
         .ifPresent(

@@ -39,7 +39,7 @@ final class ArchitectureTest {
                         && !type.getPackageName().startsWith("io.ashlar.cli")
                         && !type.getName()
                             .matches(
-                                "io.ashlar.(model.(ByteSizes|Durations|VolumeParameter.*|ParameterType|Invariants)|tls.Pem|sys.FileDescriptorIo|internal.image.*)")))
+                                "io.ashlar.(model.(ByteSizes|Durations|VolumeParameter.*|ParameterType|Invariants)|tls.Pem|sys.FileDescriptorIo|internal.(image|labels).*)")))
         .check(CLASSES);
   }
 

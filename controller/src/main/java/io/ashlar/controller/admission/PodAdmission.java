@@ -37,16 +37,9 @@ public final class PodAdmission {
    * @throws IOException if the body is not an AdmissionReview
    */
   String review(byte[] body) throws IOException {
-    JsonNode request = JSON.readTree(body).path("request");
-    if (!request.path("uid").isTextual()) {
-      throw new IOException("request.uid is missing");
-    }
-    ObjectNode review =
-        JSON.createObjectNode()
-            .put("apiVersion", "admission.k8s.io/v1")
-            .put("kind", "AdmissionReview");
-    ObjectNode response =
-        review.putObject("response").put("uid", request.path("uid").asText()).put("allowed", true);
+    AdmissionReview review = AdmissionReview.parse(body);
+    JsonNode request = review.request();
+    ObjectNode response = review.reply().withObjectProperty("response");
     JsonNode spec = request.at("/object/spec");
     try {
       PodAffinities.of(spec, replicas(request.path("namespace").asText(), spec), plugin)
@@ -55,7 +48,7 @@ public final class PodAdmission {
     } catch (UnsupportedOperationException wrongType) {
       log.debug("pod with a malformed affinity is left unchanged", wrongType);
     }
-    return review.toString();
+    return review.reply().toString();
   }
 
   private List<List<String>> replicas(String namespace, JsonNode spec) {

@@ -1,5 +1,6 @@
 package io.ashlar.controller.admission;
 
+import io.ashlar.controller.internal.drain.EvictionProbes;
 import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.http.GuardedHttp;
 import io.ashlar.tls.TlsIdentity;
@@ -12,14 +13,19 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.function.Consumer;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves {@link PodAdmission} over TLS, with a certificate from the cluster's own authority. */
+/**
+ * Serves {@link PodAdmission} and observes evictions over TLS, with a certificate from the
+ * cluster's own authority.
+ */
 public final class WebhookServer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WebhookServer.class);
   private static final String PATH = "/mutate-pods";
+  private static final String EVICTIONS_PATH = "/note-evictions";
   private static final String PASSWORD = "in-memory";
   private static final int WARM_UP_MILLIS = 10_000;
 
@@ -36,6 +42,18 @@ public final class WebhookServer implements AutoCloseable {
       CertificateAuthority authority,
       String dnsName,
       PodAdmission admission) {
+    this(listen, authority, dnsName, admission, _ -> {});
+  }
+
+  /**
+   * @param evictions is told the name of each pod whose eviction is requested
+   */
+  public WebhookServer(
+      InetSocketAddress listen,
+      CertificateAuthority authority,
+      String dnsName,
+      PodAdmission admission,
+      Consumer<String> evictions) {
     this.authority = authority;
     this.dnsName = dnsName;
     tls.setKeyStore(newKeyStore());
@@ -44,11 +62,32 @@ public final class WebhookServer implements AutoCloseable {
         GuardedHttp.on(
             listen,
             tls,
-            config -> config.routes.post(PATH, exchange -> respond(exchange, admission)));
+            config -> {
+              config.routes.post(PATH, exchange -> respond(exchange, admission::review));
+              config.routes.post(
+                  EVICTIONS_PATH, exchange -> respond(exchange, body -> note(body, evictions)));
+            });
     Thread.ofVirtual().name("webhook-warm-up").start(() -> warmUp(listen));
   }
 
-  private static void respond(Context exchange, PodAdmission admission) {
+  private interface Reviewer {
+    String review(byte[] body) throws IOException;
+  }
+
+  private static String note(byte[] body, Consumer<String> evictions) throws IOException {
+    AdmissionReview review = AdmissionReview.parse(body);
+    if (review.evictedPod().filter(pod -> pod.endsWith(EvictionProbes.SUFFIX)).isPresent()) {
+      review.deny(EvictionProbes.STATUS, "the webhook is reachable");
+    }
+    try {
+      review.evictedPod().ifPresent(evictions);
+    } catch (RuntimeException failed) {
+      log.info("eviction not noted, the drain will repeat it error={}", failed.toString());
+    }
+    return review.reply().toString();
+  }
+
+  private static void respond(Context exchange, Reviewer admission) {
     try {
       exchange.result(admission.review(exchange.bodyAsBytes())).contentType("application/json");
     } catch (IOException malformed) {

@@ -61,7 +61,8 @@ public record ApiContext(
             this::metadataStatus,
             stats,
             () -> new VolumeLookup(work.cluster(), services.records(), claims),
-            served);
+            served,
+            List::of);
     return new ApiServices(
         services, statusService, status, trust, channels, stats, reports, claims, pods, served);
   }

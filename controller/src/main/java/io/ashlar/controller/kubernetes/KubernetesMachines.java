@@ -14,25 +14,51 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** {@link Machines} from Node and Lease objects. */
 final class KubernetesMachines implements Machines, AutoCloseable {
   static final String QUARANTINE_TAINT = "ashlar.io/unreachable";
+  static final String CORDON_TAINT = "node.kubernetes.io/unschedulable";
 
   /** Autoscalers announce a drain with a taint instead of a cordon. */
-  private static final Set<String> DRAIN_TAINTS =
+  static final Set<String> DRAIN_TAINTS =
       Set.of("ToBeDeletedByClusterAutoscaler", "karpenter.sh/disrupted", "karpenter.sh/disruption");
 
   private final KubernetesClient client;
   private final boolean drainProtection;
-  private final Projection<Machine> nodes;
+  private final Projection<Known> nodes;
+
+  /**
+   * @param taints the keys of those that keep new pods off the node
+   */
+  private record Known(Machine machine, Set<String> taints) {}
 
   KubernetesMachines(KubernetesClient client, boolean drainProtection) {
     this.client = client;
     this.drainProtection = drainProtection;
     this.nodes =
         new Projection<>(
-            client, client.nodes(), node -> Optional.of(machine(node, drainProtection)));
+            client,
+            client.nodes(),
+            node -> Optional.of(new Known(machine(node, drainProtection), taints(node))));
+  }
+
+  /** The taint of a cordon follows the field with a delay. */
+  private static Set<String> taints(Node node) {
+    return Stream.concat(
+            node.getSpec().getTaints().stream()
+                .filter(taint -> taint.getEffect().equals("NoSchedule"))
+                .map(Taint::getKey),
+            Stream.of(CORDON_TAINT)
+                .filter(_ -> Boolean.TRUE.equals(node.getSpec().getUnschedulable())))
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** The keys of the taints that keep new pods off a node, from the cache. */
+  Set<String> taints(NodeId node) {
+    return nodes.get(node.value()).map(Known::taints).orElse(Set.of());
   }
 
   static Machine machine(Node node, boolean drainProtection) {
@@ -51,7 +77,7 @@ final class KubernetesMachines implements Machines, AutoCloseable {
 
   @Override
   public Optional<Machine> cached(NodeId node) {
-    return nodes.get(node.value());
+    return nodes.get(node.value()).map(Known::machine);
   }
 
   @Override

@@ -3,9 +3,13 @@ package io.ashlar.controller.kubernetes;
 import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.orchestrator.DrainGuards;
 import io.ashlar.controller.orchestrator.Orchestrator;
+import io.ashlar.controller.tls.CertificateAuthority;
+import io.ashlar.model.VolumeId;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Opens and closes the Kubernetes adapters of the {@link Orchestrator} ports. */
 public final class KubernetesOrchestrator implements AutoCloseable {
@@ -40,7 +44,9 @@ public final class KubernetesOrchestrator implements AutoCloseable {
     backupEnvironment =
         new KubernetesBackupEnvironment(client, namespace, bindings, reservedSecrets);
     claims = new KubernetesClaims(client, bindings);
-    guards = guardTemplate.map(name -> new KubernetesDrainGuards(client, namespace, name));
+    guards =
+        guardTemplate.map(
+            name -> new KubernetesDrainGuards(client, namespace, name, machines::taints));
     events = new KubernetesEvents(client, bindings);
     ports =
         new Orchestrator(
@@ -53,6 +59,16 @@ public final class KubernetesOrchestrator implements AutoCloseable {
 
   public Orchestrator ports() {
     return ports;
+  }
+
+  /** Starts the webhooks: for new pods, and for the eviction of drain guards. */
+  public PodPlacement startWebhooks(
+      KubernetesClient client,
+      String namespace,
+      CertificateAuthority authority,
+      PodPlacement.Options options,
+      Function<VolumeId, List<String>> locations) {
+    return new PodPlacement(client, namespace, authority, options, locations, guards);
   }
 
   public BackupEnvironment backupEnvironment() {

@@ -7,7 +7,9 @@ import io.ashlar.controller.admission.WebhookServer;
 import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.model.VolumeId;
 import io.ashlar.tls.Pem;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.WebhookClientConfig;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +30,7 @@ public final class PodPlacement implements AutoCloseable {
   private final CachedClaims claims;
   private final WebhookServer server;
   private final Optional<StrandedPods> stranded;
+  private final Optional<KubernetesDrainGuards> guards;
 
   public record Options(HostPort listen, PluginNodes plugin) {}
 
@@ -38,7 +41,21 @@ public final class PodPlacement implements AutoCloseable {
       CertificateAuthority authority,
       Options options,
       Function<VolumeId, List<String>> locations) {
+    this(client, namespace, authority, options, locations, Optional.empty());
+  }
+
+  /**
+   * @param guards are told of evictions, for which the same server has a second webhook
+   */
+  PodPlacement(
+      KubernetesClient client,
+      String namespace,
+      CertificateAuthority authority,
+      Options options,
+      Function<VolumeId, List<String>> locations,
+      Optional<KubernetesDrainGuards> guards) {
     this.client = client;
+    this.guards = guards;
     caBundle =
         Base64.getEncoder()
             .encodeToString(
@@ -53,7 +70,8 @@ public final class PodPlacement implements AutoCloseable {
             options.listen().address(),
             authority,
             NAME + "." + namespace + ".svc",
-            new PodAdmission(claims, options.plugin()));
+            new PodAdmission(claims, options.plugin()),
+            pod -> guards.ifPresent(it -> it.noteEviction(pod)));
   }
 
   public WebhookServer server() {
@@ -62,10 +80,22 @@ public final class PodPlacement implements AutoCloseable {
 
   /** Makes the API server trust the webhook. Repeated, because a redeployment may reset it. */
   public void publishAuthority() {
-    var configuration =
-        client.admissionRegistration().v1().mutatingWebhookConfigurations().withName(NAME);
-    if (!caBundle.equals(
-        configuration.require().getWebhooks().getFirst().getClientConfig().getCaBundle())) {
+    var admission = client.admissionRegistration().v1();
+    publishAuthority(
+        admission.mutatingWebhookConfigurations().withName(NAME),
+        it -> it.getWebhooks().getFirst().getClientConfig());
+    guards
+        .flatMap(KubernetesDrainGuards::webhook)
+        .ifPresent(
+            name ->
+                publishAuthority(
+                    admission.validatingWebhookConfigurations().withName(name),
+                    it -> it.getWebhooks().getFirst().getClientConfig()));
+  }
+
+  private <R> void publishAuthority(
+      Resource<R> configuration, Function<R, WebhookClientConfig> clientConfig) {
+    if (!caBundle.equals(clientConfig.apply(configuration.require()).getCaBundle())) {
       var patch =
           List.of(
               Map.of("op", "add", "path", "/webhooks/0/clientConfig/caBundle", "value", caBundle));

@@ -1,5 +1,6 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.internal.health.NodeLiveness;
 import io.ashlar.controller.internal.health.Observations;
 import io.ashlar.controller.orchestrator.Machine;
@@ -47,6 +48,7 @@ public final class NodeDirectory implements NodeLiveness {
   private final Optional<Machines> machines;
   private final ReportedFaults faults = new ReportedFaults();
   private final Observations observations;
+  private volatile Drains drains = Drains.NONE;
   private final Map<NodeId, Heard> heard = new ConcurrentSkipListMap<>();
 
   /** The addresses in {@link #heard}; {@link #add} and {@link #remove} change both together. */
@@ -221,6 +223,12 @@ public final class NodeDirectory implements NodeLiveness {
     }
   }
 
+  /** Whether Ashlar's own cordon and drain leave the node alone, whatever the orchestrator's do. */
+  public boolean isActive(NodeId id) {
+    Heard known = heard.get(id);
+    return known != null && known.node().scheduling() == Scheduling.ACTIVE;
+  }
+
   public boolean isDraining(NodeId id) {
     Heard known = heard.get(id);
     return known != null && known.node().scheduling() == Scheduling.DRAINING;
@@ -371,6 +379,15 @@ public final class NodeDirectory implements NodeLiveness {
     return isDeleted(id)
         || (unreachableFor(id).compareTo(replaceGrace) > 0
             && machine(id).filter(Machine::ready).isEmpty());
+  }
+
+  /** Known on the leader only. */
+  public Drains drains() {
+    return drains;
+  }
+
+  public void setDrains(Drains current) {
+    drains = current;
   }
 
   PeerList peers() {

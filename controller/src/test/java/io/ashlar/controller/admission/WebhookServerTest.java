@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.ashlar.controller.tls.CertificateAuthority;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.security.KeyStore;
 import java.time.Instant;
 import java.util.List;
@@ -71,5 +73,20 @@ final class WebhookServerTest implements PodAdmission.Claims {
           HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.ofString(body)).build(),
           HttpResponse.BodyHandlers.ofString());
     }
+  }
+
+  @Test
+  void aDryRunIsNoEviction() throws Exception {
+    String review = "{\"request\": {\"uid\": \"u\", \"name\": \"guard\"%s}}";
+    assertThat(evictedPod(review.formatted(""))).contains("guard");
+    assertThat(evictedPod(review.formatted(", \"dryRun\": true"))).isEmpty();
+    assertThat(
+            evictedPod(
+                review.formatted(", \"object\": {\"deleteOptions\": {\"dryRun\": [\"All\"]}}")))
+        .isEmpty();
+  }
+
+  private static Optional<String> evictedPod(String review) throws IOException {
+    return AdmissionReview.parse(review.getBytes(StandardCharsets.UTF_8)).evictedPod();
   }
 }

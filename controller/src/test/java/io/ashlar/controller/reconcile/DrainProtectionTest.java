@@ -5,17 +5,22 @@ import static io.ashlar.controller.reconcile.CopyBench.VOLUME;
 import static io.ashlar.controller.reconcile.CopyBench.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.controller.internal.observe.UnguardedNodes;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.node.DrainProtection;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.Scheduling;
+import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.Member;
 import io.ashlar.model.ReplicaState;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,8 +49,24 @@ final class DrainProtectionTest {
 
   private void cordon(int... numbers) {
     Arrays.stream(numbers).mapToObj(CopyBench::node).forEach(bench.kube.cordoned::add);
+    settle();
+  }
+
+  private void settle() {
+    protection.step();
     bench.reconcile(KEY);
     protection.step();
+  }
+
+  private void evict(int number) {
+    bench.kube.evictions = Optional.of(Set.of(node(number)));
+    settle();
+  }
+
+  private void pass(Duration time) {
+    bench.pass(time);
+    bench.hear(1, 2, 3);
+    settle();
   }
 
   @Test
@@ -60,7 +81,10 @@ final class DrainProtectionTest {
   void drainingBothNodesWaitsForOneNewReplica() {
     bench.hear(4);
     cordon(1, 2);
-    assertThat(bench.kube.guards).containsOnly(node(1), node(2), node(3));
+    assertThat(bench.kube.guards).containsOnly(node(2));
+    assertThat(bench.members()).hasSize(2);
+    pass(Duration.ofMinutes(2));
+    assertThat(bench.kube.guards).containsOnly(node(2), node(3));
     assertThat(bench.members()).hasSize(3);
     bench.setState(3, ReplicaState.SYNCING);
     bench.setState(3, ReplicaState.IN_SYNC);
@@ -92,6 +116,7 @@ final class DrainProtectionTest {
 
   @Test
   void aBlockedDrainSaysWhyAndCanBeOverriddenOrUndone() {
+    bench.kube.lateGuards.addAll(Set.of(node(1), node(2)));
     cordon(1, 2, 3);
     assertThat(bench.kube.reasons()).containsOnly("DrainBlocked");
     assertThat(bench.kube.notices.getFirst().message())
@@ -145,6 +170,8 @@ final class DrainProtectionTest {
   void aDeletedNodeWhoseDaemonStillRunsTakesNoReplica() {
     bench.kube.deleted.add(node(3));
     cordon(1, 2);
+    pass(Duration.ofMinutes(2));
+    assertThat(bench.kube.reasons()).contains("DrainBlocked");
     assertThat(bench.members()).doesNotContain(node(3));
   }
 
@@ -172,5 +199,54 @@ final class DrainProtectionTest {
     bench.kube.pendingGuards.clear();
     protection.step();
     assertThat(bench.kube.guards).containsOnly(node(2));
+  }
+
+  @Test
+  void ofManyCordonedNodesOnlyTheOneBeingDrainedIsReleased() {
+    bench.kube.evictions = Optional.of(Set.of());
+    cordon(1, 2, 3);
+    assertThat(bench.kube.guards).containsOnly(node(1), node(2));
+    evict(2);
+    assertThat(bench.kube.guards).containsOnly(node(1));
+    pass(Duration.ofMinutes(10));
+    assertThat(bench.kube.guards).containsOnly(node(1));
+    assertThat(bench.volume().value().replicas()).hasSize(2).noneMatch(Member::leaving);
+
+    evict(1);
+    assertThat(bench.kube.guards).contains(node(1));
+    assertThat(bench.kube.reasons()).containsOnly("DrainBlocked");
+  }
+
+  @Test
+  void withoutASpareNodeAReplicaMovesToAGuardedCordonedOne() {
+    String single = VolumeKeys.ofName("other");
+    bench.createOther();
+    bench.kube.evictions = Optional.of(Set.of());
+    bench.kube.cordoned.addAll(Set.of(node(1), node(2), node(3)));
+    bench.nodes.schedule(node(2), Scheduling.CORDONED);
+    evict(1);
+    bench.reconcile(single);
+    assertThat(bench.cluster.volumes().get(single).orElseThrow().value().replicas()).hasSize(1);
+
+    bench.nodes.schedule(node(2), Scheduling.ACTIVE);
+    bench.reconcile(single);
+    assertThat(bench.cluster.volumes().get(single).orElseThrow().value().replicas())
+        .extracting(Member::node)
+        .containsOnly(node(1), node(2));
+    assertThat(bench.kube.guards).contains(node(1));
+  }
+
+  @Test
+  void aGuardThatDoesNotStartIsReported() {
+    UnguardedNodes unguarded =
+        new UnguardedNodes(bench.cluster, Optional.of(bench.kube), () -> bench.now);
+    bench.kube.pendingGuards.add(node(2));
+    unguarded.step();
+    assertThat(unguarded.overdue()).isEmpty();
+    pass(UnguardedNodes.GRACE);
+    unguarded.step();
+    assertThat(unguarded.overdue()).containsOnly(node(2));
+    bench.kube.pendingGuards.clear();
+    assertThat(unguarded.overdue()).isEmpty();
   }
 }

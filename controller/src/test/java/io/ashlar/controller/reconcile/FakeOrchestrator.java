@@ -32,6 +32,8 @@ final class FakeOrchestrator implements Machines, Workloads, DrainGuards, Events
   final List<String> actions = new ArrayList<>();
   final List<Events.Notice> notices = new ArrayList<>();
   final Map<NodeId, Map<String, String>> labels = new HashMap<>();
+  final Set<NodeId> lateGuards = new HashSet<>();
+  Optional<Set<NodeId>> evictions = Optional.empty();
   boolean apiDown;
   private int renewals;
 
@@ -117,7 +119,19 @@ final class FakeOrchestrator implements Machines, Workloads, DrainGuards, Events
 
   @Override
   public void ensure(NodeId node, boolean mayReplace) {
-    guards.add(node);
+    if (guards.add(node) && cordoned.contains(node)) {
+      lateGuards.add(node);
+    }
+  }
+
+  @Override
+  public boolean predatesCordon(NodeId node) {
+    return guards.contains(node) && !lateGuards.contains(node);
+  }
+
+  @Override
+  public Optional<Set<NodeId>> evictions() {
+    return evictions;
   }
 
   @Override

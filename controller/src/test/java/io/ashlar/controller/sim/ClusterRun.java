@@ -43,6 +43,7 @@ final class ClusterRun {
     world = new World(seed, 2);
     world.interleaving = world.pick(List.of(0, 5, 20));
     keep = world.random.nextInt(1, 4);
+    world.kubernetes.reportsEvictions = world.random.nextInt(4) > 0;
     health = new HealthChecks(world);
     retention = new RetentionChecks(world, keep);
     timeline = new Timeline(world, this::checkRound);
@@ -62,6 +63,8 @@ final class ClusterRun {
     for (int episode = 0; episode < EPISODES; episode++) {
       if (world.random.nextInt(12) == 0) {
         restore(backup);
+      } else if (world.random.nextInt(8) == 0) {
+        new PoolUpgrade(world, timeline, faults).run();
       } else {
         disturb();
       }

@@ -104,7 +104,11 @@ final class ConvergenceChecks {
     long bytes = good.stream().mapToLong(ModelReplica::bytes).max().orElseThrow();
     return good.stream().noneMatch(it -> it.node == node)
         && world.kubernetes.isSchedulable(node)
-        && node.usedBytes() + bytes < (1 - AMPLE_FREE_SHARE) * node.capacityBytes;
+        && hasAmpleSpace(node, bytes);
+  }
+
+  static boolean hasAmpleSpace(ModelNode node, long bytes) {
+    return node.usedBytes() + bytes < (1 - AMPLE_FREE_SHARE) * node.capacityBytes;
   }
 
   private static void require(boolean holds, String problem, Supplier<String> state) {

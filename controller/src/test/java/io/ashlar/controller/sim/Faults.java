@@ -45,6 +45,16 @@ final class Faults {
     };
   }
 
+  /** A fault that leaves the nodes alone. */
+  Runnable startInControlPlane() {
+    return switch (world.random.nextInt(4)) {
+      case 0 -> apiOutage();
+      case 1 -> flakyApi();
+      case 2 -> killControllers();
+      default -> expireLease();
+    };
+  }
+
   /** The volume's replicas fail one after the other, and the first one returns. */
   Runnable cascade(ModelClaim focus, Runnable meanwhile) {
     Supplier<List<ModelNode>> holders =
@@ -97,14 +107,12 @@ final class Faults {
   /** As kubectl drain, followed by a reboot or a replacement if the guard lets it finish. */
   private Runnable drain(ModelNode node) {
     timeline.note("drains", node);
-    world.kubernetes.cordoned.add(node.id);
-    world.claims.stream()
-        .filter(claim -> claim.podNode == node)
-        .forEach(claim -> claim.podNode = null);
+    world.kubernetes.drain(node);
     boolean drained =
         timeline.runUntil(
             Duration.ofMinutes(world.random.nextInt(1, 60)),
             () -> !world.kubernetes.guards.contains(node.id));
+    world.kubernetes.evicting.remove(node.id);
     if (drained && world.random.nextBoolean()) {
       return replace(node, "nodes_replaced");
     }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Nodes, pods and drain guards. It shares its API server, and so its outages, with the store. */
@@ -25,6 +26,19 @@ final class ModelKubernetes implements Machines, Workloads, DrainGuards, Events.
   final Set<NodeId> cordoned = new TreeSet<>();
   final Set<NodeId> quarantined = new TreeSet<>();
   final Set<NodeId> guards = new TreeSet<>();
+
+  /** The guards that were created on a cordoned node, whose drain may have ended already. */
+  final Set<NodeId> lateGuards = new TreeSet<>();
+
+  /** The nodes whose guard a drain is trying to evict. */
+  final Set<NodeId> evicting = new TreeSet<>();
+
+  /** The reason of each node's latest drain event. */
+  final Map<NodeId, String> drainEvents = new TreeMap<>();
+
+  /** Whether the webhook reports evictions to the controllers. */
+  boolean reportsEvictions = true;
+
   private final World world;
 
   ModelKubernetes(World world) {
@@ -37,6 +51,20 @@ final class ModelKubernetes implements Machines, Workloads, DrainGuards, Events.
 
   boolean isSchedulable(ModelNode node) {
     return node.up && !cordoned.contains(node.id) && !quarantined.contains(node.id);
+  }
+
+  /** Starts {@code kubectl drain}, which ends when the node has no guard. */
+  void drain(ModelNode node) {
+    cordoned.add(node.id);
+    evicting.add(node.id);
+    world.claims.stream()
+        .filter(claim -> claim.podNode == node)
+        .forEach(claim -> claim.podNode = null);
+  }
+
+  /** Whether no drain can have got past the node's guard. */
+  boolean isHeld(NodeId node) {
+    return guards.contains(node) && !lateGuards.contains(node);
   }
 
   private void request() {
@@ -133,7 +161,22 @@ final class ModelKubernetes implements Machines, Workloads, DrainGuards, Events.
   @Override
   public void ensure(NodeId node, boolean mayReplace) {
     request();
+    if (!cordoned.contains(node)) {
+      lateGuards.remove(node);
+    } else if (!guards.contains(node)) {
+      lateGuards.add(node);
+    }
     guards.add(node);
+  }
+
+  @Override
+  public boolean predatesCordon(NodeId node) {
+    return isHeld(node);
+  }
+
+  @Override
+  public Optional<Set<NodeId>> evictions() {
+    return Optional.<Set<NodeId>>of(new TreeSet<>(evicting)).filter(_ -> reportsEvictions);
   }
 
   @Override
@@ -152,6 +195,9 @@ final class ModelKubernetes implements Machines, Workloads, DrainGuards, Events.
 
   @Override
   public void node(NodeId node, Events.Notice notice) {
+    if (notice.reason().startsWith("Drain")) {
+      drainEvents.put(node, notice.reason());
+    }
     world.count(notice.reason());
   }
 

@@ -18,6 +18,7 @@ final class SafetyChecks {
   /** A replica that moved earlier is protected by the guard of its new node, even if cordoned. */
   private static boolean stays(World world, ModelNode node, boolean moved) {
     return !world.kubernetes.cordoned.contains(node.id)
+        || world.kubernetes.isHeld(node.id)
         || (moved && world.kubernetes.guards.contains(node.id));
   }
 

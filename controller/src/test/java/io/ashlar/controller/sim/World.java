@@ -79,6 +79,7 @@ final class World {
     nodes.remove(node.id);
     deletedNodes.add(node.id);
     kubernetes.cordoned.remove(node.id);
+    kubernetes.evicting.remove(node.id);
     kubernetes.quarantined.remove(node.id);
     claims.stream().filter(claim -> claim.podNode == node).forEach(claim -> claim.podNode = null);
   }

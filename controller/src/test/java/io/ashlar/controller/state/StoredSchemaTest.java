@@ -45,6 +45,7 @@ final class StoredSchemaTest {
     describe("schedule", ScheduleRecord.class, lines);
     describe("age", StoreAge.class, lines);
     describe("features", FeatureRecord.class, lines);
+    describe("defaults", Class.forName("io.ashlar.controller.StoredDefaults"), lines);
     describe("trust", Class.forName("io.ashlar.controller.StoredTrust"), lines);
     describe("cluster", Class.forName("io.ashlar.controller.nodes.ClusterIdentity$Named"), lines);
     assertThat(lines)

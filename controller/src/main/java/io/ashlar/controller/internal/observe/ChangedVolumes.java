@@ -41,6 +41,7 @@ public final class ChangedVolumes implements AutoCloseable {
       long instance,
       Scheduling scheduling,
       Optional<Machine> machine,
+      boolean evacuating,
       Object replicas,
       Map<String, List<VolumeFault>> faults) {}
 
@@ -130,6 +131,7 @@ public final class ChangedVolumes implements AutoCloseable {
         node.record().instance(),
         node.record().scheduling(),
         directory.machine(id),
+        directory.drains().evacuating().contains(id),
         directory.observations().fingerprint(id),
         directory.faults().on(id));
   }

@@ -6,6 +6,7 @@ import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.placement.Candidate;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.placement.PlacementRequest;
+import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records;
 import io.ashlar.env.Clock;
@@ -96,6 +97,58 @@ public final class SpaceAdmission {
   /** Where more replicas of a volume would fit. Claims nothing. */
   public Placement.Plan planReplicas(VolumeRecord volume, PlacementRequest request) {
     return running.read(books -> place(books, volume, request, Map.of()));
+  }
+
+  /** The same if these cordoned nodes took replicas too. */
+  public Placement.Plan planReplicas(
+      VolumeRecord volume, PlacementRequest request, Set<NodeId> cordoned) {
+    return running.read(books -> placeDespiteCordon(books, volume, request, cordoned));
+  }
+
+  /**
+   * Chooses one of these cordoned nodes for one more replica, if it fits on no other node.
+   *
+   * @param claim records the new replica
+   * @return whether a node was chosen
+   */
+  public boolean admitReplica(
+      VolumeRecord volume,
+      PlacementRequest request,
+      Set<NodeId> cordoned,
+      Consumer<Placement.Chosen> claim) {
+    lock.lock();
+    try {
+      Optional<Placement.Chosen> chosen =
+          running.read(
+              books ->
+                  Redundancy.of(books.ledger, volume, Set.of()).inSync() > 0
+                          && place(books, volume, request, Map.of()).chosen().isEmpty()
+                      ? placeDespiteCordon(books, volume, request, cordoned).chosen().stream()
+                          .findFirst()
+                      : Optional.empty());
+      chosen.ifPresent(claim);
+      return chosen.isPresent();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private Placement.Plan placeDespiteCordon(
+      Books books, VolumeRecord volume, PlacementRequest request, Set<NodeId> cordoned) {
+    List<Candidate> candidates =
+        books.ledger.projected(Claim.Kind.COPY, Map.of()).stream()
+            .map(it -> cordoned.contains(it.id()) ? uncordoned(it) : it)
+            .toList();
+    return place(books.ledger, volume, request, candidates);
+  }
+
+  private static Candidate uncordoned(Candidate candidate) {
+    NodeStatus node = candidate.node();
+    return new Candidate(
+        new NodeStatus(
+            node.record().withScheduling(Scheduling.ACTIVE), node.reachable(), node.labels()),
+        candidate.provisionedBytes(),
+        candidate.copies());
   }
 
   /** Frees the memory that rebuilds no longer need. To be called periodically. */

@@ -35,7 +35,9 @@ final class Findings {
               Severity.WARNING,
               "NoStorageNodes",
               "No node provides storage.",
-              "Start a node daemon with a disk, or read its log if it does not register.",
+              "Start a node daemon with a disk, or read its log if it does not register. Spot and"
+                  + " Karpenter nodes store replicas only with the label"
+                  + " ashlar.io/computeonly=false.",
               "ashlar node list"));
     }
     if (!livenessKnown) {

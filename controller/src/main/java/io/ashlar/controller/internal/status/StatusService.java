@@ -34,21 +34,25 @@ public final class StatusService {
   private final NodeStats stats;
   private final Supplier<VolumeLookup> lookups;
   private final Optional<BackupContext> backups;
+  private final Supplier<List<NodeId>> unguarded;
 
   /**
    * @param lookups gives a new lookup for each report
+   * @param unguarded the nodes whose drain guard should run and does not
    */
   public StatusService(
       Cluster cluster,
       Supplier<MetadataStatus> metadata,
       NodeStats stats,
       Supplier<VolumeLookup> lookups,
-      Optional<BackupContext> backups) {
+      Optional<BackupContext> backups,
+      Supplier<List<NodeId>> unguarded) {
     this.cluster = cluster;
     this.metadata = metadata;
     this.stats = stats;
     this.lookups = lookups;
     this.backups = backups;
+    this.unguarded = unguarded;
   }
 
   public Status report() {
@@ -102,6 +106,7 @@ public final class StatusService {
     RecoveredSnapshotFindings.of(records, name, samples.values()).ifPresent(all::add);
     nodes.forEach(
         node -> all.addAll(Findings.ofNode(node, !cluster.volumesOn(node.id()).isEmpty())));
+    all.addAll(NodePoolFindings.of(nodes, unguarded.get(), this::holdsReplicas));
     samples.forEach(
         (node, sample) -> {
           sample.getDisksList().forEach(disk -> Findings.ofDisk(node, disk).ifPresent(all::add));
@@ -114,6 +119,11 @@ public final class StatusService {
     Findings.ofUnrecorded(UnrecordedReplicas.of(cluster)).ifPresent(all::add);
     all.sort(Comparator.comparing(Finding::severity));
     return all;
+  }
+
+  private boolean holdsReplicas(NodeId node) {
+    return cluster.volumesOn(node).stream()
+        .anyMatch(it -> it.value().membership().memberOn(node).isPresent());
   }
 
   private String summary(Severity worst, List<VolumeFindings.Volume> volumes) {

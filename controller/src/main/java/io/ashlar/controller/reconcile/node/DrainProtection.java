@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile.node;
 
+import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.internal.space.GoodReplicas;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.orchestrator.DrainGuards;
@@ -7,32 +8,35 @@ import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Events.Notice;
 import io.ashlar.controller.orchestrator.Machine;
 import io.ashlar.controller.orchestrator.Machines;
-import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.reconcile.Cluster;
-import io.ashlar.controller.reconcile.replica.DrainPolicy;
-import io.ashlar.controller.reconcile.replica.ReplicaAddition;
+import io.ashlar.controller.reconcile.node.DrainObstacles.Obstacle;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.ReplicaState;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a drain guard on every node with replicas, and removes it once the node is cordoned and
- * {@link DrainPolicy} holds. Guards block by default, so a drain also waits while no controller
- * runs. Runs on the leader, in one thread.
+ * Keeps a drain guard on every node with replicas, and removes it once the node is being drained
+ * and {@link DrainPolicy} holds. Any number of drains can rely on uncordoned nodes, but only one at
+ * a time on cordoned ones. Guards block by default, so a drain also waits while no controller runs.
+ * Runs on the leader, in one thread.
  */
 public final class DrainProtection {
   private static final Logger log = LoggerFactory.getLogger(DrainProtection.class);
@@ -45,6 +49,8 @@ public final class DrainProtection {
   private final DrainGuards guards;
   private final Events events;
   private final Clock clock;
+  private final DrainObstacles obstacles;
+  private final DrainTurns turns;
   private final Map<NodeId, Reported> reported = new HashMap<>();
 
   /**
@@ -52,8 +58,6 @@ public final class DrainProtection {
    * drain until its new node is guarded.
    */
   private final Map<NodeId, Set<String>> hosted = new HashMap<>();
-
-  private record Obstacle(Optional<VolumeId> volume, Notice notice) {}
 
   private record Reported(Optional<VolumeId> volume, String reason, long atNanos) {}
 
@@ -64,6 +68,8 @@ public final class DrainProtection {
     this.guards = guards;
     this.events = events;
     this.clock = clock;
+    this.obstacles = new DrainObstacles(cluster);
+    this.turns = new DrainTurns(clock);
   }
 
   public void step() {
@@ -73,49 +79,109 @@ public final class DrainProtection {
     Set<NodeId> guarded = guards.nodes();
     Set<NodeId> nodes = new TreeSet<>(guarded);
     cluster.nodes().all().forEach(node -> nodes.add(node.id()));
-    reported
-        .keySet()
-        .removeIf(node -> !cluster.nodes().isCordoned(node) || !guarded.contains(node));
-    hosted.keySet().removeIf(node -> !cluster.nodes().isCordoned(node) || !guarded.contains(node));
-    boolean drainWaits = guarded.stream().anyMatch(cluster.nodes()::isCordoned);
+    Set<NodeId> cordoned = new TreeSet<>();
+    Set<NodeId> wanted = new TreeSet<>();
     for (NodeId node : nodes) {
-      if (needsGuard(node, guarded.contains(node))) {
-        guards.ensure(node, !drainWaits);
+      Optional<Machine> machine = machines.cached(node).filter(Machine::drainProtected);
+      if (machine.filter(Machine::cordoned).isPresent()) {
+        cordoned.add(node);
+      } else if (machine.isPresent() && holdsData(node)) {
+        wanted.add(node);
       } else if (guarded.contains(node)) {
         guards.remove(node);
         log.info("drain guard removed node={}", node);
       }
     }
+    reported.keySet().removeIf(node -> !cordoned.contains(node) || !guarded.contains(node));
+    hosted.keySet().removeIf(node -> !cordoned.contains(node) || !guarded.contains(node));
+
+    wanted.addAll(stepDrains(cordoned, guarded));
+    boolean drainWaits = guarded.stream().anyMatch(cluster.nodes()::isCordoned);
+    wanted.forEach(node -> guards.ensure(node, !drainWaits));
   }
 
-  private boolean needsGuard(NodeId node, boolean guarded) {
-    Optional<Machine> machine = machines.cached(node).filter(Machine::drainProtected);
-    if (machine.isEmpty()) {
-      return false;
+  private boolean holdsData(NodeId node) {
+    return withReplicaOn(node, cluster.volumesOn(node)).findAny().isPresent()
+        || obstacles.unreadable(node).isPresent();
+  }
+
+  /** Returns the cordoned nodes that need a guard. */
+  private Set<NodeId> stepDrains(Set<NodeId> cordoned, Set<NodeId> guarded) {
+
+    Set<NodeId> held = new TreeSet<>(cordoned);
+    held.removeIf(node -> !guarded.contains(node) || !isHeld(node));
+    // If evictions cannot be observed, every cordon counts as the start of a drain.
+    Set<NodeId> draining = held.isEmpty() ? Set.of() : guards.evictions().orElse(cordoned);
+    Set<NodeId> kept = new TreeSet<>(cordoned);
+    NavigableSet<NodeId> waiting = new TreeSet<>();
+    for (NodeId node : List.copyOf(held)) {
+      if (draining.contains(node) || !holdsData(node)) {
+        if (release(node, new Drains(cordoned, Set.of()), _ -> {})) {
+          held.remove(node);
+          kept.remove(node);
+        } else {
+          waiting.add(node);
+        }
+      }
     }
-    if (!machine.get().cordoned()) {
-      return withReplicaOn(node, cluster.volumesOn(node)).findAny().isPresent()
-          || unreadable(node).isPresent();
+
+    Set<NodeId> unheld = new TreeSet<>(cordoned);
+    unheld.removeAll(held);
+    Drains beforeTurn = new Drains(unheld, held);
+    Optional<NodeId> turn =
+        turns.next(
+            waiting, unheld, node -> blocking(node, beforeTurn).isPresent(), this::isCopying);
+    Drains drains = beforeTurn.evacuate(turn.map(Set::of).orElse(Set.of()));
+    cluster.nodes().setDrains(drains);
+
+    for (NodeId node : List.copyOf(kept)) {
+      if (!guarded.contains(node)) {
+        if (obstacles.find(node, beforeTurn, volumesOf(node), _ -> true).isEmpty()) {
+          kept.remove(node);
+        }
+      } else if (drains.evacuating().contains(node)) {
+        // No drain counts on a node that is not held, so such a node needs no turn.
+        Drains roles = held.contains(node) ? drains : beforeTurn;
+        if (release(node, roles, obstacle -> report(node, obstacle))) {
+          kept.remove(node);
+        }
+      } else if (waiting.contains(node)) {
+        report(
+            node,
+            blocking(node, beforeTurn)
+                .orElseGet(() -> DrainObstacles.turnOf(turn.orElseThrow(), node)));
+      }
     }
-    // The machine may be deleted next, so a removal is confirmed with the disks, then the store.
-    Map<NodeId, Set<Long>> replicas = new HashMap<>();
-    Predicate<Member> confirmed =
-        member ->
-            !guarded
-                || replicas
-                    .computeIfAbsent(member.node(), this::confirmedReplicas)
-                    .contains(member.incarnation());
+    return kept;
+  }
+
+  /** Whether a cordoned node stays until this class removes its guard. */
+  private boolean isHeld(NodeId node) {
+    return guards.isRunning(node) && guards.predatesCordon(node);
+  }
+
+  /** What would block the node's drain at its turn. */
+  private Optional<Obstacle> blocking(NodeId node, Drains drains) {
+    return obstacles
+        .find(node, drains.evacuate(Set.of(node)), volumesOf(node), _ -> true)
+        .filter(Obstacle::blocks);
+  }
+
+  private boolean isCopying(NodeId node) {
+    return volumesOf(node).stream()
+        .flatMap(volume -> volume.replicas().stream())
+        .anyMatch(
+            it -> it.state() == ReplicaState.SYNCING && cluster.nodes().isReachable(it.node()));
+  }
+
+  /** From the cache. */
+  private List<VolumeRecord> volumesOf(NodeId node) {
     Set<String> keys = hosted.computeIfAbsent(node, _ -> new TreeSet<>());
     withReplicaOn(node, cluster.volumesOn(node)).forEach(volume -> keys.add(volume.key()));
-    List<Versioned<VolumeRecord>> cached =
-        keys.stream().flatMap(key -> cluster.volumes().cached().get(key).stream()).toList();
-    Optional<Obstacle> obstacle =
-        obstacle(node, cached, _ -> true).or(() -> obstacle(node, cached, confirmed));
-    if (obstacle.isEmpty() && guarded) {
-      obstacle = obstacle(node, withReplicaOn(node, cluster.volumes().list()).toList(), confirmed);
-    }
-    obstacle.ifPresent(it -> report(node, it));
-    return obstacle.isPresent();
+    return keys.stream()
+        .flatMap(key -> cluster.volumes().cached().get(key).stream())
+        .map(Versioned::value)
+        .toList();
   }
 
   private static Stream<Versioned<VolumeRecord>> withReplicaOn(
@@ -124,118 +190,59 @@ public final class DrainProtection {
         .filter(volume -> volume.value().membership().memberOn(node).isPresent());
   }
 
-  /** The complete replicas of a node that is itself safe from a drain. */
-  private Set<Long> confirmedReplicas(NodeId node) {
-    if (machines
-        .read(node)
-        .filter(it -> !it.cordoned() && (!it.drainProtected() || guards.isRunning(node)))
-        .isEmpty()) {
+  /** The machine may be deleted next, so a removal is confirmed with the disks, then the store. */
+  private boolean release(NodeId node, Drains drains, Consumer<Obstacle> otherwise) {
+    Map<NodeId, Set<Long>> replicas = new TreeMap<>();
+    Set<NodeId> reliedOn = new TreeSet<>();
+    Predicate<Member> confirmed =
+        member ->
+            replicas
+                .computeIfAbsent(member.node(), it -> confirmedReplicas(it, drains, reliedOn))
+                .contains(member.incarnation());
+    List<VolumeRecord> cached = volumesOf(node);
+    Optional<Obstacle> obstacle =
+        obstacles
+            .find(node, drains, cached, _ -> true)
+            .or(() -> obstacles.find(node, drains, cached, confirmed))
+            .or(() -> obstacles.find(node, drains, storedVolumesOf(node), confirmed));
+    obstacle.ifPresent(otherwise);
+    boolean released = obstacle.isEmpty() && guards.release(node, reliedOn);
+    if (released) {
+      log.info("drain guard removed node={}", node);
+    }
+    return released;
+  }
+
+  private List<VolumeRecord> storedVolumesOf(NodeId node) {
+    return withReplicaOn(node, cluster.volumes().list()).map(Versioned::value).toList();
+  }
+
+  /**
+   * The complete replicas of a node that is itself safe from a drain.
+   *
+   * @param reliedOn receives the node if its guard is what makes it safe
+   */
+  private Set<Long> confirmedReplicas(NodeId node, Drains drains, Set<NodeId> reliedOn) {
+    Optional<Machine> safe =
+        machines
+            .read(node)
+            .filter(
+                it ->
+                    it.cordoned()
+                        ? it.drainProtected() && drains.held().contains(node)
+                        : !it.drainProtected() || guards.isRunning(node));
+    if (safe.isEmpty()) {
       return Set.of();
     }
     try {
-      return GoodReplicas.completeOn(cluster, node);
+      Set<Long> complete = GoodReplicas.completeOn(cluster, node);
+      if (safe.get().drainProtected()) {
+        reliedOn.add(node);
+      }
+      return complete;
     } catch (AgentException unknown) {
       return Set.of();
     }
-  }
-
-  private Optional<Obstacle> obstacle(
-      NodeId node, List<Versioned<VolumeRecord>> volumes, Predicate<Member> confirmed) {
-    List<VolumeRecord> atRisk =
-        volumes.stream()
-            .map(Versioned::value)
-            .filter(record -> record.operations().deleting().isEmpty())
-            .filter(
-                record ->
-                    !cluster.isSure(record)
-                        || DrainPolicy.remaining(cluster.nodes(), record)
-                                .filter(Member::inSync)
-                                .filter(confirmed)
-                                .count()
-                            < record.spec().copiesToWrite())
-            .toList();
-    return unreadable(node)
-        .or(() -> atRisk.stream().flatMap(record -> immovable(node, record).stream()).findFirst())
-        .or(() -> atRisk.isEmpty() ? nfsServer(node, volumes) : Optional.empty())
-        .or(
-            () ->
-                atRisk.stream()
-                    .findFirst()
-                    .map(
-                        record ->
-                            new Obstacle(
-                                Optional.of(record.id()),
-                                Events.normal(
-                                    "DrainWaiting",
-                                    "The drain of node %s continues once volume %s has %d in-sync"
-                                        + " replicas on uncordoned nodes with a running drain"
-                                        + " guard. %s",
-                                    node,
-                                    record.spec().name(),
-                                    record.spec().copiesToWrite(),
-                                    override(node)))));
-  }
-
-  private static Optional<Obstacle> nfsServer(NodeId node, List<Versioned<VolumeRecord>> volumes) {
-    return volumes.stream()
-        .map(Versioned::value)
-        .filter(record -> record.shared() && record.attachedTo(node))
-        .findFirst()
-        .map(
-            record ->
-                new Obstacle(
-                    Optional.of(record.id()),
-                    Events.normal(
-                        "DrainWaiting",
-                        "The drain of node %s continues once the NFS server of volume %s has moved."
-                            + " %s",
-                        node,
-                        record.spec().name(),
-                        override(node))));
-  }
-
-  private Optional<Obstacle> unreadable(NodeId node) {
-    return cluster.volumes().unreadable().stream()
-        .filter(record -> record.mayMention("membership", node.value()))
-        .findFirst()
-        .map(
-            record ->
-                new Obstacle(
-                    Optional.empty(),
-                    blocked(
-                        node,
-                        "record " + record.name() + " is unreadable and may have a replica here")));
-  }
-
-  private Optional<Obstacle> immovable(NodeId node, VolumeRecord record) {
-    String why;
-    if (record.exists() && cluster.health().of(record).available() == 0) {
-      why = "has no reachable in-sync replica to copy from";
-    } else if (DrainPolicy.remaining(cluster.nodes(), record).count()
-        < record.spec().copiesToWrite()) {
-      Placement.Plan plan = ReplicaAddition.plan(cluster, record, Set.of());
-      if (!plan.chosen().isEmpty()) {
-        return Optional.empty();
-      }
-      why =
-          "would not stay writable, and no node can take its replica; add a disk, or add or uncordon a node (%.400s)"
-              .formatted(plan.reasons());
-    } else {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new Obstacle(
-            Optional.of(record.id()), blocked(node, "volume " + record.spec().name() + " " + why)));
-  }
-
-  private static Notice blocked(NodeId node, String why) {
-    return Events.warning(
-        "DrainBlocked", "Node %s cannot be drained: %s. %s", node, why, override(node));
-  }
-
-  private static String override(NodeId node) {
-    return "To drain anyway, at the risk of downtime or data loss: kubectl annotate node %s %s=true"
-        .formatted(node, Machine.ALLOW_DRAIN);
   }
 
   private void report(NodeId node, Obstacle obstacle) {

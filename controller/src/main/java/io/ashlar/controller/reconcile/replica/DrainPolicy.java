@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile.replica;
 
+import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.orchestrator.Machine;
 import io.ashlar.controller.state.VolumeRecord;
@@ -8,34 +9,64 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a drain by the orchestrator requires: every volume stays writable on uncordoned nodes. Only
- * as many replicas move as that takes, so a drain for a reboot usually moves none. Stateless.
+ * What a drain by the orchestrator requires: every volume stays writable without the nodes that may
+ * be deleted next. Only as many replicas move as that takes, so a drain for a reboot usually moves
+ * none. Stateless.
  */
 public final class DrainPolicy {
   private DrainPolicy() {}
 
+  /** Whether the node will be drained, now or when it is its turn. */
   public static boolean isEvacuating(NodeDirectory nodes, NodeId node) {
     return nodes.isCordoned(node) && nodes.machine(node).map(Machine::drainProtected).orElse(true);
   }
 
-  /** The replicas that remain if every cordoned node is deleted, whether in sync yet or not. */
-  public static Stream<Member> remaining(NodeDirectory nodes, VolumeRecord record) {
-    return record.replicas().stream()
-        .filter(member -> !member.leaving() && member.state() != ReplicaState.FAILED)
-        .filter(member -> nodes.isReachable(member.node()) && !nodes.isCordoned(member.node()));
+  private static boolean awaitsTurn(NodeDirectory nodes, Drains drains, NodeId node) {
+    return !drains.evacuating().contains(node)
+        && nodes.machine(node).filter(it -> it.cordoned() && it.drainProtected()).isPresent();
   }
 
-  /** The next replica to move off a cordoned node; a stale one first. */
+  /** The replicas that outlast the drains under way, whether in sync yet or not. */
+  public static Stream<Member> remaining(NodeDirectory nodes, VolumeRecord record) {
+    return remaining(nodes, nodes.drains(), record);
+  }
+
+  public static Stream<Member> remaining(NodeDirectory nodes, Drains drains, VolumeRecord record) {
+    return record.replicas().stream()
+        .filter(member -> !member.leaving() && member.state() != ReplicaState.FAILED)
+        .filter(member -> nodes.isReachable(member.node()))
+        .filter(it -> !nodes.isCordoned(it.node()) || awaitsTurn(nodes, drains, it.node()));
+  }
+
+  /** The next replica to move off a node that is being drained; a stale one first. */
   public static Optional<Member> nextToMove(NodeDirectory nodes, VolumeRecord record) {
+    Drains drains = nodes.drains();
     return record.membership().members().stream()
         .filter(member -> !member.leaving() && isEvacuating(nodes, member.node()))
+        .filter(member -> !awaitsTurn(nodes, drains, member.node()))
         .min(Comparator.comparing(Member::inSync))
         .filter(
             _ ->
-                remaining(nodes, record).count() + Math.max(0, record.copiesMissing())
+                remaining(nodes, drains, record).count() + Math.max(0, record.copiesMissing())
                     < record.spec().copiesToWrite());
+  }
+
+  /**
+   * The cordoned nodes that may take a replica that a drain needs and no other node can take. It
+   * moves again at their turn, but a node pool without a spare node could not be replaced
+   * otherwise.
+   */
+  static Set<NodeId> lastResorts(NodeDirectory nodes, Drains drains, VolumeRecord record) {
+    boolean needed =
+        record.replicas().stream().anyMatch(it -> drains.evacuating().contains(it.node()))
+            && remaining(nodes, drains, record).count() < record.spec().copiesToWrite();
+    return needed
+        ? drains.held().stream().filter(nodes::isActive).collect(Collectors.toSet())
+        : Set.of();
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile.replica;
 
+import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.placement.PlacementRequest;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,19 +61,31 @@ public final class ReplicaAddition {
   /** Records a target node that the space ledger admits. Without one, the next sweep retries. */
   public Step begin(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
+    PlacementRequest request = request(record, avoided(record.id()));
+    Consumer<Placement.Chosen> claim =
+        chosen -> cluster.volumes().swap(volume, record.adding(cluster.newMember(chosen)));
+    Set<NodeId> cordoned =
+        DrainPolicy.lastResorts(cluster.nodes(), cluster.nodes().drains(), record);
     boolean admitted =
-        cluster
-            .space()
-            .admitReplica(
-                record,
-                request(record, avoided(record.id())),
-                chosen -> cluster.volumes().swap(volume, record.adding(cluster.newMember(chosen))));
+        cluster.space().admitReplica(record, request, claim)
+            || (!cordoned.isEmpty()
+                && cluster.space().admitReplica(record, request, cordoned, claim));
     return admitted ? Step.AGAIN : Step.DONE;
   }
 
   /** Where one more replica would go. */
   public static Placement.Plan plan(Cluster cluster, VolumeRecord record, Set<NodeId> avoided) {
-    return cluster.space().planReplicas(record, request(record, avoided));
+    return plan(cluster, cluster.nodes().drains(), record, avoided);
+  }
+
+  /** The same if the cordoned nodes had these roles. */
+  public static Placement.Plan plan(
+      Cluster cluster, Drains drains, VolumeRecord record, Set<NodeId> avoided) {
+    PlacementRequest request = request(record, avoided);
+    Set<NodeId> cordoned = DrainPolicy.lastResorts(cluster.nodes(), drains, record);
+    return cordoned.isEmpty()
+        ? cluster.space().planReplicas(record, request)
+        : cluster.space().planReplicas(record, request, cordoned);
   }
 
   private static PlacementRequest request(VolumeRecord record, Set<NodeId> avoided) {

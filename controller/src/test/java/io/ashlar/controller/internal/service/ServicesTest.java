@@ -382,7 +382,8 @@ final class ServicesTest {
             () -> new MetadataStatus(3, List.of(), 0),
             new NodeStats(_ -> Optional.empty()),
             () -> new VolumeLookup(services.cluster(), services.records(), Optional.empty()),
-            Optional.empty());
+            Optional.empty(),
+            List::of);
 
     services.nodes().schedule(NODE, Scheduling.CORDONED);
     Status report = status.report();

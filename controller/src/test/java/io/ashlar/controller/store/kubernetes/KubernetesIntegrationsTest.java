@@ -9,19 +9,25 @@ import io.ashlar.controller.access.Role;
 import io.ashlar.controller.admission.PluginNodes;
 import io.ashlar.controller.kubernetes.ClusterKeySecret;
 import io.ashlar.controller.kubernetes.KubernetesAuthenticator;
+import io.ashlar.controller.kubernetes.KubernetesOrchestrator;
 import io.ashlar.controller.kubernetes.NamedSecrets;
 import io.ashlar.controller.kubernetes.PodPlacement;
+import io.ashlar.controller.orchestrator.DrainGuards;
 import io.ashlar.controller.state.Sha256;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.tls.CertificateAuthority;
+import io.ashlar.model.NodeId;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.DeploymentStatusBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -206,5 +212,41 @@ final class KubernetesIntegrationsTest {
     assertThat(later.authenticate(token)).isEmpty();
     now.signOut(token);
     assertThat(now.authenticate(token)).isEmpty();
+  }
+
+  @Test
+  void aGuardIsReleasedOnlyWhileThoseThatItReliesOnRemain() throws InterruptedException {
+    create(
+        """
+        apiVersion: v1
+        kind: PodTemplate
+        metadata: {name: guard}
+        template: {metadata: {labels: {app: guard}}, spec: {containers: [{name: c, image: i}]}}
+        """);
+    NodeId first = new NodeId("first");
+    NodeId second = new NodeId("second." + "long.".repeat(20) + "name");
+    try (var orchestrator = new KubernetesOrchestrator(client, NAMESPACE, Optional.of("guard"))) {
+      DrainGuards guards = orchestrator.ports().guards().orElseThrow();
+      guards.ensure(first, true);
+      guards.ensure(second, true);
+      assertThat(guards.release(first, Set.of(second))).as("it does not run").isFalse();
+      for (var deployment : client.apps().deployments().inNamespace(NAMESPACE).list().getItems()) {
+        deployment.setStatus(
+            new DeploymentStatusBuilder().withReplicas(1).withReadyReplicas(1).build());
+        client.resource(deployment).updateStatus();
+      }
+      for (int attempt = 0; !(guards.isRunning(first) && guards.isRunning(second)); attempt++) {
+        assertThat(attempt).isLessThan(300);
+        Thread.sleep(100);
+      }
+
+      assertThat(guards.predatesCordon(first)).isTrue();
+      assertThat(guards.release(first, Set.of(first)))
+          .as("it came to be relied on during its release")
+          .isFalse();
+      assertThat(guards.release(first, Set.of(second))).isTrue();
+      assertThat(guards.release(second, Set.of(first))).isFalse();
+      assertThat(client.apps().deployments().inNamespace(NAMESPACE).list().getItems()).hasSize(1);
+    }
   }
 }

@@ -4,16 +4,21 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Kubernetes;
 import io.ashlar.cli.internal.client.binding.Urls;
+import io.ashlar.internal.labels.EphemeralNodes;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Checks whether Ashlar can be installed on a Kubernetes cluster. Writes nothing.
  *
  * @param namespace Ashlar's, or {@code default} as a stand-in until that exists
- * @param nodes the Linux nodes
+ * @param nodes the Linux nodes, without virtual ones
  */
 public record ClusterChecks(Kubernetes kubernetes, String namespace, List<JsonNode> nodes) {
   public static final String CLUSTER = "cluster";
+
+  private static final String REAL_LINUX_NODES =
+      "kubernetes.io/os=linux,type!=virtual-kubelet,eks.amazonaws.com/compute-type!=fargate";
 
   public static ClusterChecks of(Kubernetes kubernetes) throws Failure, InterruptedException {
     boolean exists =
@@ -26,7 +31,7 @@ public record ClusterChecks(Kubernetes kubernetes, String namespace, List<JsonNo
           kubernetes,
           exists ? kubernetes.namespace() : "default",
           kubernetes
-              .get("/api/v1/nodes?labelSelector=" + Urls.encode("kubernetes.io/os=linux"))
+              .get("/api/v1/nodes?labelSelector=" + Urls.encode(REAL_LINUX_NODES))
               .path("items")
               .valueStream()
               .toList());
@@ -68,8 +73,28 @@ public record ClusterChecks(Kubernetes kubernetes, String namespace, List<JsonNo
             ready >= 3 && ready == nodes.size(),
             "%d of %d ready".formatted(ready, nodes.size()),
             "Have all nodes ready, and at least three, so that a lost replica can be rebuilt."),
+        storageNodes(nodes),
         podSecurity(),
         defaultClass());
+  }
+
+  static Check storageNodes(List<JsonNode> nodes) {
+    long ephemeral =
+        nodes.stream()
+            .map(node -> node.at("/metadata/labels"))
+            .filter(
+                it ->
+                    EphemeralNodes.lacksChoice(
+                        key -> Optional.ofNullable(it.path(key).textValue())))
+            .count();
+    return Check.advised(
+        CLUSTER,
+        "storage-nodes",
+        ephemeral == 0 || nodes.size() - ephemeral >= 3,
+        "%d of %d are spot or Karpenter nodes without replicas".formatted(ephemeral, nodes.size()),
+        "Add a pool of three on-demand nodes for the replicas, or label nodes "
+            + EphemeralNodes.COMPUTE_ONLY
+            + "=false.");
   }
 
   public List<Check> kernels() {

@@ -2,6 +2,8 @@ package io.ashlar.cli.internal.preflight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.cli.internal.client.binding.Document;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -38,5 +40,17 @@ final class PreflightTest {
     assertThat(HostChecks.space(17L << 30, 20L << 30).result()).isEqualTo(Check.Result.warning);
     assertThat(HostChecks.space(80L << 30, 500L << 30).result()).isEqualTo(Check.Result.warning);
     assertThat(HostChecks.space(30L << 30, 50L << 30).result()).isEqualTo(Check.Result.ok);
+  }
+
+  @Test
+  void spotNodesAreNoStorageNodes() throws Exception {
+    JsonNode regular = new ObjectMapper().readTree("{}");
+    JsonNode spot =
+        new ObjectMapper()
+            .readTree("{\"metadata\": {\"labels\": {\"cloud.google.com/gke-spot\": \"true\"}}}");
+    assertThat(ClusterChecks.storageNodes(List.of(regular, regular, spot)).result())
+        .isEqualTo(Check.Result.warning);
+    assertThat(ClusterChecks.storageNodes(List.of(regular, regular, regular, spot)).result())
+        .isEqualTo(Check.Result.ok);
   }
 }
