@@ -1,5 +1,8 @@
 package io.ashlar.sanity.kubernetes;
 
+import static io.ashlar.sanity.cluster.Report.line;
+import static io.ashlar.sanity.cluster.Report.say;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -103,5 +106,27 @@ abstract class KubernetesScenario {
     return kube.field(
         "storageclass/ashlar",
         ".metadata.annotations.storageclass\\.kubernetes\\.io/is-default-class");
+  }
+
+  final String drain(String node, int seconds) throws Exception {
+    return kube.kubectl(
+        "drain",
+        node,
+        "--ignore-daemonsets",
+        "--delete-emptydir-data",
+        "--timeout=" + seconds + "s");
+  }
+
+  /** As a node pool does: the new machine has the old name and blank disks. */
+  final void drainAndReplace(String node) throws Exception {
+    say(
+        line(
+            "  %s drained in %.1f s",
+            node, await("the drain ends", () -> drain(node, 110).contains("drained"))));
+    kube.kubectl("delete", "node", node);
+    kube.machine("poweroff", node);
+    kube.machine("wipe", node);
+    kube.machine("start", node);
+    await(node + " has joined", () -> isReady(node));
   }
 }

@@ -1,7 +1,5 @@
 package io.ashlar.sanity.kubernetes;
 
-import static io.ashlar.sanity.cluster.Report.line;
-import static io.ashlar.sanity.cluster.Report.say;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,15 +17,6 @@ final class NodeReplacementTest extends KubernetesScenario {
     ensureInstalled();
   }
 
-  private String drain(String node, int seconds) throws Exception {
-    return kube.kubectl(
-        "drain",
-        node,
-        "--ignore-daemonsets",
-        "--delete-emptydir-data",
-        "--timeout=" + seconds + "s");
-  }
-
   @Test
   void everyNodeIsReplacedInTurn() throws Exception {
     List<Writer> writers = new ArrayList<>();
@@ -43,15 +32,7 @@ final class NodeReplacementTest extends KubernetesScenario {
     kube.kubectl("scale", "deployment", "detached", "detached-single", "--replicas=0");
 
     for (String node : Kube.NODES) {
-      say(
-          line(
-              "  %s drained in %.1f s",
-              node, await("the drain ends", () -> drain(node, 110).contains("drained"))));
-      kube.kubectl("delete", "node", node);
-      kube.machine("poweroff", node);
-      kube.machine("wipe", node);
-      kube.machine("start", node);
-      await(node + " has joined", () -> isReady(node));
+      drainAndReplace(node);
     }
 
     kube.kubectl("scale", "deployment", "detached", "detached-single", "--replicas=1");

@@ -1,0 +1,159 @@
+package io.ashlar.sanity.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What managed node pools have and do: virtual, Karpenter and full nodes, and mass cordons. */
+final class NodePoolTest extends KubernetesScenario {
+  private static final String GUARDS = "ashlar.io/drain-guard";
+
+  @Test
+  void aManagedNodePoolIsUsedAndUpgraded() throws Exception {
+    kube.kubectl("label", "node", "worker3", "karpenter.sh/nodepool=default");
+    addVirtualNode();
+    ensureInstalled();
+    assertThat(kube.kubectl("get", "pods", "-o", "jsonpath={.items[*].spec.nodeName}"))
+        .doesNotContain("virtual");
+    assertThat(kube.field("daemonset/ashlar-node", ".status.desiredNumberScheduled"))
+        .isEqualTo("3");
+    aNodeWithoutThePluginSuitsANewClaim();
+
+    Writer single =
+        new Writer(kube, "single", false)
+            .preferring("worker2")
+            .start("ashlar", "128Mi", "{ashlar.io/replicas: \"0\"}");
+    Writer replicated =
+        new Writer(kube, "replicated", false)
+            .preferring("worker3")
+            .start("ashlar", "128Mi", "{ashlar.io/pod-placement: \"false\"}");
+    assertThat(volumes.nodesOfCopies(replicated.volume())).containsOnly("worker1", "worker2");
+
+    aGuardWaitsForAFullNode(replicated);
+    assertThat(kube.kubectl("get", "pdb", "-o", "jsonpath={.items[*].spec.maxUnavailable}"))
+        .doesNotContain("0");
+    everyNodeIsCordonedAndThenReplaced(single, replicated);
+  }
+
+  /** It has no kubelet, like the template from which an autoscaler judges an empty pool. */
+  private void addVirtualNode() throws Exception {
+    kube.apply(
+        """
+        apiVersion: v1
+        kind: Node
+        metadata:
+          name: virtual
+          labels: {type: virtual-kubelet, kubernetes.io/os: linux, kubernetes.io/arch: %s}
+        status: {capacity: {cpu: 4, memory: 8Gi, pods: 10}}
+        """
+            .formatted(kube.field("node/worker1", ".status.nodeInfo.architecture")));
+  }
+
+  /** An autoscaler adds a node only if the scheduler's filters accept the template. */
+  private void aNodeWithoutThePluginSuitsANewClaim() throws Exception {
+    kube.apply(
+        """
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: scratch}
+        spec:
+          storageClassName: ashlar
+          accessModes: [ReadWriteOnce]
+          resources: {requests: {storage: 128Mi}}
+        ---
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: scratch}
+        spec:
+          nodeSelector: {type: virtual-kubelet}
+          tolerations: [{operator: Exists}]
+          containers: [{name: job, image: "registry.k8s.io/pause:3.10.1"}]
+          volumes: [{name: data, persistentVolumeClaim: {claimName: scratch}}]
+        """);
+    await(
+        "the scheduler has chosen the node",
+        () ->
+            kube.field("pvc/scratch", ".metadata.annotations")
+                .contains("selected-node\":\"virtual"));
+    kube.kubectl("delete", "pod/scratch", "pvc/scratch", "node/virtual", "--wait=false");
+  }
+
+  private void aGuardWaitsForAFullNode(Writer writer) throws Exception {
+    fill("worker3");
+    List<String> admitted = podsOn("worker3", "app=filler");
+    kube.kubectl("label", "node", "worker3", "ashlar.io/computeonly=false");
+    kube.kubectl("label", "pvc", writer.name(), "ashlar.io/replicas=2");
+    volumes.awaitInSync(writer.volume(), "3/3", SETTLE.toSeconds());
+
+    await("the guard is missed", () -> ashlar("status").contains("No drain guard runs on worker3"));
+    assertThat(podsOn("worker3", "app=filler")).isEqualTo(admitted);
+    assertThat(kube.pods(GUARDS)).hasSize(3);
+
+    kube.kubectl("delete", "pod", admitted.getFirst());
+    await("the guard has the free place", () -> podsOn("worker3", GUARDS).size() == 1);
+    kube.kubectl("delete", "deployment", "filler");
+    await("the finding is gone", () -> !ashlar("status").contains("drain guard"));
+    await("the node has emptied", () -> kube.pods("app=filler").isEmpty());
+  }
+
+  /** The pods wait for a missing ConfigMap, so they take a place each and cost no processes. */
+  private void fill(String node) throws Exception {
+    int places = Integer.parseInt(kube.field("node/" + node, ".status.allocatable.pods"));
+    kube.apply(
+        """
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata: {name: filler}
+        spec:
+          replicas: %d
+          selector: {matchLabels: {app: filler}}
+          template:
+            metadata: {labels: {app: filler}}
+            spec:
+              nodeSelector: {kubernetes.io/hostname: %s}
+              automountServiceAccountToken: false
+              terminationGracePeriodSeconds: 0
+              containers:
+                - name: filler
+                  image: registry.k8s.io/pause:3.10.1
+                  volumeMounts: [{name: missing, mountPath: /missing}]
+              volumes: [{name: missing, configMap: {name: missing}}]
+        """
+            .formatted(places, node));
+    await(node + " is full", () -> podsOn(node, "").size() == places);
+  }
+
+  /** With no surge node, and starting with a node that has the only replica of a volume. */
+  private void everyNodeIsCordonedAndThenReplaced(Writer single, Writer replicated)
+      throws Exception {
+    kube.kubectl("label", "--overwrite", "pvc", replicated.name(), "ashlar.io/replicas=1");
+    assertThat(volumes.nodesOfCopies(single.volume())).containsExactly("worker2");
+    kube.kubectl("cordon", "worker1", "worker2", "worker3");
+    for (String node : List.of("worker2", "worker3", "worker1")) {
+      drainAndReplace(node);
+    }
+
+    for (Writer writer : List.of(single, replicated)) {
+      verify(writer);
+      assertThat(writer.acks().all())
+          .as("a blank volume would restart the numbering")
+          .extracting(Acks.Ack::number)
+          .doesNotHaveDuplicates();
+      awaitState(writer.volume(), "Healthy");
+    }
+    installation.awaitReady();
+  }
+
+  private List<String> podsOn(String node, String selector) throws Exception {
+    return kube.kubectl(
+            "get",
+            "pods",
+            "--selector=" + selector,
+            "--field-selector=status.phase!=Failed,spec.nodeName=" + node,
+            "-o",
+            "jsonpath={range .items[*]}{.metadata.name}{\"\\n\"}{end}")
+        .lines()
+        .toList();
+  }
+}
