@@ -166,7 +166,11 @@ final class RealNodeTest extends RealNodeScenario {
     assertThat(guest.reboot()).contains("reboot: Restarting system").doesNotContain("I/O error");
     // Kubernetes keeps the pods that a shutdown has ended.
     await("the node is back", () -> isReady(GuestWorker.NAME));
-    kube.kubectl("delete", "pods", "--selector=test=writer", "--field-selector=status.phase!=Running,status.phase!=Pending");
+    kube.kubectl(
+        "delete",
+        "pods",
+        "--selector=test=writer",
+        "--field-selector=status.phase!=Running,status.phase!=Pending");
 
     verifyBothAfterBoot();
   }
