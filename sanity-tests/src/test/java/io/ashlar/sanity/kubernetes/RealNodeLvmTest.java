@@ -36,7 +36,7 @@ final class RealNodeLvmTest extends RealNodeScenario {
         """);
     assertThat(activatedFrom("/dev/vdc")).as("from an ordinary disk").contains("inner");
     guest.run(
-        "vgchange -an inner; wipefs --all /dev/vdc; udevadm settle; rm -f /run/lvm/*_online/*");
+        "vgchange -an inner; wipefs --all /dev/vdc; udevadm settle");
     await("the pod runs", () -> kube.field("pod/machine", ".status.phase").equals("Running"));
 
     String device = guest.device(volumes.id(kube.field("pvc/machine", ".spec.volumeName")));
@@ -48,6 +48,7 @@ final class RealNodeLvmTest extends RealNodeScenario {
   private String activatedFrom(String device) throws Exception {
     return guest.run(
         """
+        rm -f /run/lvm/*_online/* # LVM activates a group only the first time that it sees it
         dd if=/root/image of=%1$s bs=1M count=1 conv=fsync status=none
         udevadm trigger --settle --action=change %1$s
         udevadm trigger --settle --action=add %1$s
