@@ -35,8 +35,7 @@ final class RealNodeLvmTest extends RealNodeScenario {
         losetup --detach $loop
         """);
     assertThat(activatedFrom("/dev/vdc")).as("from an ordinary disk").contains("inner");
-    guest.run(
-        "vgchange -an inner; wipefs --all /dev/vdc; udevadm settle");
+    guest.run("vgchange -an inner; wipefs --all /dev/vdc; udevadm settle");
     await("the pod runs", () -> kube.field("pod/machine", ".status.phase").equals("Running"));
 
     String device = guest.device(volumes.id(kube.field("pvc/machine", ".spec.volumeName")));

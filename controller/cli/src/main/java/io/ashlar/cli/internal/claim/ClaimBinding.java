@@ -148,8 +148,7 @@ public record ClaimBinding(ObjectApi api) {
     if (claim.isPresent() && !volumes.contains(volumeOf(claim.get()))) {
       throw new Failure(
           ExitCodes.FAILED,
-          "claim %s was created anew, with another volume than %s"
-              .formatted(id, volumes.getFirst()),
+          "claim %s was recreated with a volume other than %s".formatted(id, volumes.getFirst()),
           "The earlier volumes are kept. Stop what uses the new claim, save its data if it has any,"
               + " delete it, and repeat the command.");
     }

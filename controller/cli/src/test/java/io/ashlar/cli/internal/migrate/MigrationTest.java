@@ -92,8 +92,8 @@ final class MigrationTest {
           if (nameIsFree && !volume().equals(source)) {
             // The StatefulSet has made itself an empty claim, which only the user may delete.
             String empty = volume();
-            assertThatThrownBy(this::migrate).hasMessageContaining("was created anew");
-            assertThatThrownBy(this::rollBack).hasMessageContaining("was created anew");
+            assertThatThrownBy(this::migrate).hasMessageContaining("was recreated");
+            assertThatThrownBy(this::rollBack).hasMessageContaining("was recreated");
             assertThat(volume()).isEqualTo(empty);
             assertThat(cluster.data(source)).containsAll(written);
             assertThat(cluster.get(SET).at("/spec/replicas").asInt()).isEqualTo(3);
