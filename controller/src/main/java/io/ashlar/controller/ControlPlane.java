@@ -31,6 +31,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.VolumeReconciler;
 import io.ashlar.controller.state.ControllerRecord;
 import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.controller.store.LeaderElection;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.StoreClock;
 import io.ashlar.controller.telemetry.NodeStats;
@@ -78,12 +79,13 @@ final class ControlPlane {
   private final ControllerConfig config;
   private final Platform platform;
   private final Parts parts;
+  private final LeaderElection election;
   private final FeatureGate features;
   private final Metadata metadata;
   private final FeatureNegotiation negotiation;
 
   /**
-   * Starts the background work.
+   * Starts the background work, except that of a leader.
    *
    * @param parts receives what has to be closed, also if the start fails
    */
@@ -127,7 +129,7 @@ final class ControlPlane {
     controllers = startPresence();
     nodesService = nodesService(store);
     leader = leaderRole();
-    parts.add(backend.election().stand(leader));
+    election = backend.election();
     keys = parts.add(new IntegrationTasks(config, backend, cluster, leader::leads)).keys();
     volumesService = new VolumesService(metadata.volumes, nodes, storeClock, keys.cluster());
     services =
@@ -156,6 +158,12 @@ final class ControlPlane {
             () -> new VolumeLookup(cluster, services.records(), claims),
             Optional.of(backups),
             tasks.unguarded()::overdue);
+  }
+
+  /** Call once nodes can connect: a leader that cannot hear them would take them for lost. */
+  void standForElection() {
+    cluster.nodes().listening();
+    parts.add(election.stand(leader));
   }
 
   private Cluster cluster(StoreClock storeClock, NodeDirectory nodes, NodeAgents agents) {

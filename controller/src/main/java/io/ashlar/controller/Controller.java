@@ -92,6 +92,7 @@ public final class Controller implements AutoCloseable {
                 tls,
                 controlServices(plane, reports, trust),
                 new CallInterceptor(new StatusMapper(), CallObserver.NONE)));
+    plane.standForElection();
     http =
         parts.add(
             new HttpEndpoint(

@@ -40,6 +40,7 @@ public final class SimController {
             platform,
             _ -> new ControlPlane.NodeLinks(agents, _ -> Optional.empty()),
             parts);
+    plane.standForElection();
     client = new SimClient(plane.services, plane.backups, plane.status);
   }
 

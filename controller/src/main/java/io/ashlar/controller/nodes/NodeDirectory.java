@@ -64,9 +64,9 @@ public final class NodeDirectory implements NodeLiveness {
   private final Set<NodeId> silentSoFar = ConcurrentHashMap.newKeySet();
 
   /** When nodes that this controller has never heard of count as having spoken last. */
-  private final long findUsNanos;
+  private volatile long findUsNanos;
 
-  private final long heardAllAtNanos;
+  private volatile long heardAllAtNanos;
   private final CountDownLatch allHeard = new CountDownLatch(1);
   private volatile Consumer<NodeId> onReturn = node -> {};
 
@@ -106,6 +106,15 @@ public final class NodeDirectory implements NodeLiveness {
     if (silentSoFar.isEmpty()) {
       allHeard.countDown();
     }
+  }
+
+  /** Restarts the grace periods. A slow start can use them up before any node can connect. */
+  public synchronized void listening() {
+    long before = findUsNanos;
+    findUsNanos = clock.nanos() + TIME_TO_FIND_US.toNanos();
+    heardAllAtNanos = clock.nanos() + TIME_TO_BE_HEARD.toNanos();
+    heard.replaceAll(
+        (_, known) -> known.atNanos() == before ? new Heard(known.node(), findUsNanos) : known);
   }
 
   /** Told, on the caller's thread, when a node registers or speaks again after a silence. */

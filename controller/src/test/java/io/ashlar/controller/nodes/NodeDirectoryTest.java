@@ -73,6 +73,19 @@ final class NodeDirectoryTest {
   }
 
   @Test
+  void aSlowStartDoesNotUseUpTheTimeToFindTheController() {
+    freshController().register(node());
+    NodeDirectory nodes = freshController();
+    after(30);
+    nodes.listening();
+    assertThat(nodes.haveSpoken()).isFalse();
+    after(15);
+    assertThat(nodes.isReachable(NODE)).isTrue();
+    after(1);
+    assertThat(nodes.isReachable(NODE)).isFalse();
+  }
+
+  @Test
   void oneThatIsGoneForGoodIsForgottenByAllControllersAndMayComeBack() {
     NodeDirectory nodes = freshController();
     NodeDirectory other = freshController();
