@@ -71,11 +71,10 @@ final class NodePoolTest extends KubernetesScenario {
           containers: [{name: job, image: "registry.k8s.io/pause:3.10.1"}]
           volumes: [{name: data, persistentVolumeClaim: {claimName: scratch}}]
         """);
+    // The provisioner withdraws the scheduler's choice at once, as no plugin ever registers here.
     await(
         "the scheduler has chosen the node",
-        () ->
-            kube.field("pvc/scratch", ".metadata.annotations")
-                .contains("selected-node\":\"virtual"));
+        () -> events("scratch", "ProvisioningFailed").contains("selected CSINode virtual"));
     kube.kubectl("delete", "pod/scratch", "pvc/scratch", "node/virtual", "--wait=false");
   }
 
