@@ -37,7 +37,8 @@ controller:
   # Enough for about 2,000 volumes. See "Controller sizing" in docs/reference/limits.md.
   heap: 160m
   resources:
-    requests: {cpu: 50m, memory: 256Mi}
+    # A busy node divides its CPU by request, and a controller needs about ten CPU seconds to start.
+    requests: {cpu: 200m, memory: 256Mi}
     limits: {memory: 512Mi}
   nodeSelector: {}
   tolerations: []
@@ -65,7 +66,7 @@ sidecars:
   # Longest wait of a sidecar for one CSI call; the work goes on after it.
   timeout: 60s
   resources:
-    requests: {cpu: 10m, memory: 32Mi}
+    requests: {cpu: 20m, memory: 32Mi}
 
 node:
   # Where a node keeps its state and, without deviceFilter, its part of the pool.
@@ -138,7 +139,7 @@ pool:
 
 deviceHolder:
   resources:
-    requests: {cpu: 5m, memory: 32Mi}
+    requests: {cpu: 50m, memory: 32Mi}
 
 # Needed for ReadWriteMany and ReadOnlyMany. Idle on a node that has no such volume.
 nfsGateway:

@@ -136,13 +136,16 @@ final class FailureStories {
     Writer later = new Writer(kube, "later", false).start("ashlar", "128Mi");
     double seconds = (System.nanoTime() - start) / 1e9;
     say(line("  a new volume was written to %.1f s after", seconds));
+    try {
+      volumes.awaitInSync(later.volume(), "2/2", 30);
+      conclude("while both controllers were replaced", since);
+    } finally {
+      later.delete();
+    }
     // Two pods come up, not all of the chart's; a slow machine is slow with both.
     if (seconds > Math.max(NEW_CONTROLLERS_SECONDS_MAX, installation.readySeconds() * 1.5)) {
       throw new IOException("the nodes or the sidecars were slow to find the new controllers");
     }
-    volumes.awaitInSync(later.volume(), "2/2", 30);
-    conclude("while both controllers were replaced", since);
-    later.delete();
     installation.awaitReady();
   }
 

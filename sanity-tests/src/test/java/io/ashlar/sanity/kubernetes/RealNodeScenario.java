@@ -42,7 +42,6 @@ abstract class RealNodeScenario extends KubernetesScenario {
                 "controller.nodeSelector.cpu=native",
                 "node.nodeSelector.storage=ashlar",
                 "node.tag=%x-$(NODE_NAME)".formatted(ProcessHandle.current().pid()),
-                "deviceHolder.resources.requests.cpu=200m", // it starts slowly with a small share
                 "node.busyPolling=false"));
     Map<String, String> variables = new TreeMap<>(GuestWorker.JVM_SETTINGS);
     variables.put("ASHLAR_RECORD_AFTER", "20s");
