@@ -281,7 +281,7 @@ metadata:
   name: ashlarschedules.ashlar.io
   annotations:
     # Raise with every change: the controllers apply a definition only if it is newer.
-    ashlar.io/definition-revision: "1"
+    ashlar.io/definition-revision: "2"
 spec:
   group: ashlar.io
   scope: Cluster
@@ -321,6 +321,12 @@ spec:
                 volumes: {type: array, items: {type: string}, description: "Names or ids, instead of claims. A trailing * matches any suffix."}
                 group: {type: boolean, default: false, description: "Take all selected volumes at one instant."}
                 keep: {type: integer, minimum: 1, maximum: 900, default: 7, description: "How many to keep of each volume."}
+                keepHourly: {type: integer, minimum: 0, maximum: 899, description: "Also keep the newest of each of this many hours."}
+                keepDaily: {type: integer, minimum: 0, maximum: 899, description: "Also keep the newest of each of this many days."}
+                keepWeekly: {type: integer, minimum: 0, maximum: 899, description: "Also keep the newest of each of this many weeks."}
+                keepMonthly: {type: integer, minimum: 0, maximum: 899, description: "Also keep the newest of each of this many months."}
+                expireDeleted: {type: string, description: "Delete those of a deleted volume after this time, such as 30d."}
+                skipUnchanged: {type: boolean, description: "Keep no snapshot that equals the previous one."}
                 suspend: {type: boolean, default: false, description: "Neither create nor delete anything."}
             status:
               type: object
@@ -441,7 +447,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 value: 1000000000
 preemptionPolicy: Never
@@ -458,7 +464,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   hard: {pods: "1G"}
@@ -476,7 +482,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   maxUnavailable: 1
@@ -495,7 +501,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   minAvailable: 99%
@@ -514,7 +520,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 
 ---
@@ -529,7 +535,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 automountServiceAccountToken: false
 
@@ -543,7 +549,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 automountServiceAccountToken: false
 
@@ -558,7 +564,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 automountServiceAccountToken: false
 
@@ -573,7 +579,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 automountServiceAccountToken: false
 
@@ -589,7 +595,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 
 ---
@@ -602,7 +608,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 
 ---
@@ -614,7 +620,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
     # The controllers mark it as the default unless the cluster has one.
     ashlar.io/default-class: auto
@@ -636,7 +642,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 rules:
   # The role itself, which the controllers check with a SubjectAccessReview.
@@ -666,7 +672,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 rules:
   # The role itself, which the controllers check with a SubjectAccessReview.
@@ -695,7 +701,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 rules:
   - apiGroups: [admissionregistration.k8s.io]
@@ -713,7 +719,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 rules:
   # Records.
@@ -838,7 +844,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-drain-guard}
 subjects:
@@ -853,7 +859,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-controller}
 subjects:
@@ -869,7 +875,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 rules:
   - apiGroups: [""]
@@ -898,7 +904,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 rules:
   - apiGroups: [security.openshift.io]
@@ -917,7 +923,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 rules:
   - apiGroups: [security.openshift.io]
@@ -935,7 +941,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 rules:
   # Who leads, among the controllers and among each kind of sidecar.
@@ -983,7 +989,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 rules:
   # An upgrade leaves device holders and NFS gateways running. The controllers label them as up to date, or "helm --wait"
@@ -1010,7 +1016,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-drain-guard}
 subjects:
@@ -1026,7 +1032,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-scc-nonroot-v2}
 subjects:
@@ -1043,7 +1049,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-scc-privileged}
 subjects:
@@ -1061,7 +1067,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-controller}
 subjects:
@@ -1077,7 +1083,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-upgrade}
 subjects:
@@ -1094,7 +1100,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
@@ -1112,7 +1118,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
@@ -1133,7 +1139,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
@@ -1150,7 +1156,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   selector:
@@ -1162,7 +1168,7 @@ spec:
         app.kubernetes.io/component: device-holder
         app.kubernetes.io/instance: ashlar
         app.kubernetes.io/name: ashlar
-        app.kubernetes.io/version: 0.2.0
+        app.kubernetes.io/version: 0.3.0
         ashlar.io/supported-feature-level: "3"
     spec:
       serviceAccountName: ashlar-device-holder
@@ -1197,7 +1203,7 @@ spec:
         - operator: Exists
       containers:
         - name: device-holder
-          image: ashlar.io/ashlar:0.2.0
+          image: ashlar.io/ashlar:0.3.0
           imagePullPolicy: IfNotPresent
           args: [device-holder, --socket, /run/ashlar/holder.sock]
           securityContext:
@@ -1206,7 +1212,7 @@ spec:
             capabilities: {drop: [ALL]}
           resources:
             requests:
-              cpu: 5m
+              cpu: 50m
               memory: 32Mi
           volumeMounts:
             - {name: run, mountPath: /run/ashlar}
@@ -1226,7 +1232,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   selector:
@@ -1238,7 +1244,7 @@ spec:
         app.kubernetes.io/component: nfs-gateway
         app.kubernetes.io/instance: ashlar
         app.kubernetes.io/name: ashlar
-        app.kubernetes.io/version: 0.2.0
+        app.kubernetes.io/version: 0.3.0
         ashlar.io/supported-feature-level: "3"
     spec:
       serviceAccountName: ashlar-nfs-gateway
@@ -1271,7 +1277,7 @@ spec:
         - operator: Exists
       containers:
         - name: nfs-gateway
-          image: ashlar.io/ashlar:0.2.0
+          image: ashlar.io/ashlar:0.3.0
           imagePullPolicy: IfNotPresent
           args:
             - nfs-gateway
@@ -1322,7 +1328,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   selector:
@@ -1337,7 +1343,7 @@ spec:
         app.kubernetes.io/component: node
         app.kubernetes.io/instance: ashlar
         app.kubernetes.io/name: ashlar
-        app.kubernetes.io/version: 0.2.0
+        app.kubernetes.io/version: 0.3.0
         ashlar.io/supported-feature-level: "3"
     spec:
       serviceAccountName: ashlar-node
@@ -1372,7 +1378,7 @@ spec:
         - operator: Exists
       containers:
         - name: node
-          image: ashlar.io/ashlar:0.2.0
+          image: ashlar.io/ashlar:0.3.0
           imagePullPolicy: IfNotPresent
           args:
             - node
@@ -1473,7 +1479,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   replicas: 2
@@ -1485,7 +1491,7 @@ spec:
         app.kubernetes.io/component: controller
         app.kubernetes.io/instance: ashlar
         app.kubernetes.io/name: ashlar
-        app.kubernetes.io/version: 0.2.0
+        app.kubernetes.io/version: 0.3.0
         ashlar.io/supported-feature-level: "3"
     spec:
       serviceAccountName: ashlar-controller
@@ -1529,7 +1535,7 @@ spec:
         - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
       containers:
         - name: controller
-          image: ashlar.io/ashlar:0.2.0
+          image: ashlar.io/ashlar:0.3.0
           imagePullPolicy: IfNotPresent
           args:
             - controller
@@ -1594,7 +1600,7 @@ spec:
             limits:
               memory: 512Mi
             requests:
-              cpu: 50m
+              cpu: 200m
               memory: 256Mi
           volumeMounts:
             - {name: csi, mountPath: /csi}
@@ -1629,7 +1635,7 @@ spec:
             capabilities: {drop: [ALL]}
           resources:
             requests:
-              cpu: 10m
+              cpu: 20m
               memory: 32Mi
           volumeMounts:
             - {name: csi, mountPath: /csi}
@@ -1655,7 +1661,7 @@ spec:
             capabilities: {drop: [ALL]}
           resources:
             requests:
-              cpu: 10m
+              cpu: 20m
               memory: 32Mi
           volumeMounts:
             - {name: csi, mountPath: /csi}
@@ -1682,7 +1688,7 @@ spec:
             capabilities: {drop: [ALL]}
           resources:
             requests:
-              cpu: 10m
+              cpu: 20m
               memory: 32Mi
           volumeMounts:
             - {name: csi, mountPath: /csi}
@@ -1700,7 +1706,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 webhooks:
   - name: pod-placement.ashlar.io
@@ -1734,7 +1740,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 webhooks:
   - name: drain-guard.ashlar.io
@@ -1763,7 +1769,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   attachRequired: true
@@ -1786,7 +1792,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
   annotations:
     ashlar.io/eviction-webhook: ashlar-drain-guard
@@ -1795,7 +1801,7 @@ template:
     labels:
       app.kubernetes.io/name: ashlar
       app.kubernetes.io/instance: ashlar
-      app.kubernetes.io/version: 0.2.0
+      app.kubernetes.io/version: 0.3.0
       ashlar.io/supported-feature-level: "3"
       app.kubernetes.io/component: drain-guard
   spec:
@@ -1815,7 +1821,7 @@ template:
       seccompProfile: {type: RuntimeDefault}
     containers:
       - name: guard
-        image: ashlar.io/ashlar:0.2.0
+        image: ashlar.io/ashlar:0.3.0
         imagePullPolicy: IfNotPresent
         command: [sleep, infinity]
         securityContext:
@@ -1834,7 +1840,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
   annotations: {helm.sh/resource-policy: keep}
 spec:
@@ -1867,7 +1873,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   failurePolicy: Fail
@@ -1906,7 +1912,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   failurePolicy: Fail
@@ -1939,7 +1945,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   # Without the level, nothing is known to be too old.
@@ -1986,7 +1992,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   failurePolicy: Fail
@@ -2018,7 +2024,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
   annotations: {helm.sh/resource-policy: keep}
 spec:
@@ -2037,7 +2043,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   policyName: ashlar-drain-guard
@@ -2052,7 +2058,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   policyName: ashlar-records
@@ -2067,7 +2073,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   policyName: ashlar-rollback
@@ -2083,7 +2089,7 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 spec:
   policyName: ashlar-upgrade
