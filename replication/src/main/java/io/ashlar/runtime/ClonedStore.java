@@ -369,4 +369,9 @@ final class ClonedStore implements ReplicaStore {
   public long storedBytes() {
     return own.storedBytes();
   }
+
+  @Override
+  public Map<Integer, Long> reclaimableBytes() {
+    return own.reclaimableBytes();
+  }
 }

@@ -31,6 +31,7 @@ import io.ashlar.store.replica.TailScan;
 import io.ashlar.store.segment.Segments;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 
 /**
@@ -350,5 +351,10 @@ public final class LogReplica implements ReplicaStore {
   @Override
   public long storedBytes() {
     return content.map().storedUnits() * NodeWord.UNIT_BYTES;
+  }
+
+  @Override
+  public Map<Integer, Long> reclaimableBytes() {
+    return owner.census().reclaimableBytes(state);
   }
 }

@@ -47,6 +47,7 @@ public final class LogStore implements StoreEngine {
   private final EngineStatus status;
   private final ReplicaTable table;
   private final LogIo io;
+  private final SnapshotCensus census;
   private final TreeMap<VolumeId, LogReplica> replicas = new TreeMap<>();
   private final TreeSet<VolumeId> creating = new TreeSet<>();
   private final Recovery.Stats opened;
@@ -63,6 +64,7 @@ public final class LogStore implements StoreEngine {
     this.table = new ReplicaTable(budget, found.nextNumber());
     this.engine = new Engine(disk, pool, timers, found, options, table, this::fail);
     this.io = new LogIo(disk, pool, timers, engine, budget, table, status);
+    this.census = new SnapshotCensus(engine.cache, timers, status);
     found.contents().forEach(this::adopt);
     engine.reclaimer.restore(found.deadNodes());
     timers.after(0, () -> begin(found));
@@ -103,6 +105,10 @@ public final class LogStore implements StoreEngine {
   /** The amount of log that recovery replayed, for logging. */
   public String opened() {
     return String.format("segments=%s entries=%s", opened.segments(), opened.entries());
+  }
+
+  SnapshotCensus census() {
+    return census;
   }
 
   MapCache cache() {

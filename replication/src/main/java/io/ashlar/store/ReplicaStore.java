@@ -5,6 +5,7 @@ import io.ashlar.block.TailEntry;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 
 /**
@@ -130,6 +131,14 @@ public interface ReplicaStore {
 
   /** Data blocks that only snapshots reference. */
   long snapshotBlocks();
+
+  /**
+   * The disk bytes that deleting one snapshot would free, by its number. Does no I/O: a snapshot
+   * that has yet to be measured is left out, and is measured in the background.
+   */
+  default Map<Integer, Long> reclaimableBytes() {
+    return Map.of();
+  }
 
   /**
    * An extent that needs repair from another replica, in round-robin order; empty if none is known.

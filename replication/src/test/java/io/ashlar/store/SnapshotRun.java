@@ -8,9 +8,12 @@ import io.ashlar.model.Address;
 import io.ashlar.model.Snapshot;
 import io.ashlar.sim.SimRng;
 import io.ashlar.store.SnapshotModel.Written;
+import io.ashlar.store.map.NodeWord;
+import io.ashlar.store.map.VolumeMap;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
@@ -82,6 +85,8 @@ final class SnapshotRun {
       case 4 -> writeLate();
       case 5 -> readSomething();
       case 6 -> sync();
+      case 7 -> replica.reclaimableBytes(); // starts scans that race with the rest
+
       default -> write();
     }
     for (int steps = rng.nextInt(8); steps > 0; steps--) {
@@ -262,6 +267,31 @@ final class SnapshotRun {
     }
     model.checkNow(fixture.read(replica, 0, BLOCKS));
     checkSpace();
+    checkReclaimable();
+  }
+
+  /** Deleting a snapshot frees what was predicted, whether that was scanned or kept current. */
+  private void checkReclaimable() {
+    Map<Integer, Long> predicted = replica.reclaimableBytes();
+    while (predicted.size() < snapshots.size()) {
+      assertThat(fixture.events.step()).as("the scan continues").isTrue();
+      predicted = replica.reclaimableBytes();
+    }
+    if (!snapshots.isEmpty()) {
+      List<Snapshot> next = new ArrayList<>(snapshots);
+      Snapshot deleted = next.remove(rng.nextInt(next.size()));
+      long before = storedBytes();
+      keep(next);
+      fixture.settle();
+      assertThat(before - storedBytes())
+          .as("freed by %s", deleted)
+          .isEqualTo(predicted.get(deleted.number()));
+    }
+  }
+
+  private long storedBytes() {
+    return ((LogReplica) replica).content().maps().stream().mapToLong(VolumeMap::storedUnits).sum()
+        * NodeWord.UNIT_BYTES;
   }
 
   private void checkSpace() {

@@ -1,5 +1,7 @@
 package io.ashlar.controller.nodes;
 
+import com.google.common.primitives.ImmutableIntArray;
+import com.google.common.primitives.ImmutableLongArray;
 import io.ashlar.control.HostPort;
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.control.v1.FormatState;
@@ -12,6 +14,7 @@ import io.ashlar.control.v1.VolumeView;
 import io.ashlar.controller.internal.health.Corruption;
 import io.ashlar.controller.internal.health.Inventory;
 import io.ashlar.controller.internal.health.ObservedReplica;
+import io.ashlar.controller.internal.health.SnapshotSpace;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.Publication;
@@ -78,7 +81,10 @@ final class ControlMapping {
         info.getMappedBytes(),
         info.getStoredBytes(),
         info.getSnapshotBytes(),
-        new Corruption(info.getCorruptBlocks(), info.getCorruptAddressesList()));
+        new Corruption(info.getCorruptBlocks(), info.getCorruptAddressesList()),
+        new SnapshotSpace(
+            ImmutableIntArray.copyOf(info.getMeasuredSnapshotsList()),
+            ImmutableLongArray.copyOf(info.getReclaimableBytesList())));
   }
 
   static Copy copy(NodeId node, ReplicaInfo info) {

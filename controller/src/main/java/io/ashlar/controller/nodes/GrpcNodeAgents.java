@@ -117,7 +117,10 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
   @Override
   public Inventory inventory(NodeId node, long changedSince) throws AgentException {
     ListReplicasRequest request =
-        ListReplicasRequest.newBuilder().setChangedSince(changedSince).build();
+        ListReplicasRequest.newBuilder()
+            .setChangedSince(changedSince)
+            .setSnapshotSpace(true)
+            .build();
     return ControlMapping.inventory(
         call(node, "listing replicas", stub -> stub.listReplicas(request)));
   }

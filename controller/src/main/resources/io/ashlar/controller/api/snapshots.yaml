@@ -87,6 +87,7 @@ components:
         volumeName: {type: string}
         volumeDeleted: {type: boolean, description: "The volume was deleted; its copies are kept for its snapshots."}
         sizeBytes: {type: integer, description: Of the volume at that time.}
+        reclaimableBytes: {type: integer, description: "The disk space that deleting only this snapshot would free on each replica, after compression. Up to 20 seconds old; missing until a replica has measured it."}
         created: {type: string, format: date-time, description: When it was asked for.}
         group: {type: string, description: Of the snapshots that are of the same moment; missing if there are none.}
         recovered: {type: boolean, description: "True if it lost its name in a metadata recovery, else missing. Its creation time is that of the recovery."}

@@ -10,6 +10,7 @@ import io.ashlar.model.Version;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -34,6 +35,14 @@ public final class VolumeMap {
   private long letGo;
   private long storedUnits;
   private boolean sealed;
+
+  /**
+   * Disk usage of the blocks above {@code countedAbove} in the extents below {@code countedEnd}.
+   */
+  private long countedUnits;
+
+  private long countedAbove;
+  private long countedEnd;
 
   /**
    * @param replica its number on this disk
@@ -102,6 +111,49 @@ public final class VolumeMap {
     storedUnits = kept.storedUnits();
     sealed = kept.sealed();
     shards.putAll(kept.shards());
+    restartCount();
+  }
+
+  // ---- counting the blocks above a version
+
+  /**
+   * The disk usage of the blocks above a version, in units of 16 bytes; empty until {@link
+   * #countExtent} has covered the map. Updates keep it current from then on, until another version
+   * is asked for.
+   */
+  public OptionalLong unitsAbove(long version) {
+    return nextUncounted(version) < 0 ? OptionalLong.of(countedUnits) : OptionalLong.empty();
+  }
+
+  /** The next extent that {@link #unitsAbove} lacks, or -1. */
+  public long nextUncounted(long version) {
+    if (version != countedAbove) {
+      countedAbove = version;
+      restartCount();
+    }
+    long next = countedEnd == Long.MAX_VALUE ? -1 : nextExtentAbove(version, countedEnd);
+    countedEnd = next < 0 ? Long.MAX_VALUE : next;
+    return next;
+  }
+
+  /** Counts a pinned extent, unless the count has restarted since it was the next one. */
+  public void countExtent(long extent) {
+    if (extent != countedEnd) {
+      return;
+    }
+    countedEnd++;
+    Leaf leaf = leaf(extent);
+    for (int i = 0; leaf != null && i < EXTENT_BLOCKS; i++) {
+      if (Place.isData(leaf.place(i)) && leaf.version(i) > countedAbove) {
+        countedUnits += leaf.liveUnits(i);
+      }
+    }
+  }
+
+  /** Also needed when blocks leave the map unread. */
+  private void restartCount() {
+    countedUnits = 0;
+    countedEnd = 0;
   }
 
   public Collection<Shard> shards() {
@@ -399,6 +451,9 @@ public final class VolumeMap {
   private void addLive(Leaf leaf, int i, int sign) {
     int units = sign * leaf.liveUnits(i);
     storedUnits += units;
+    if (leaf.number() < countedEnd && leaf.version(i) > countedAbove) {
+      countedUnits += units;
+    }
     cache.store().blockLive(leaf.page(i), units);
   }
 
@@ -425,6 +480,7 @@ public final class VolumeMap {
   /** Marks all blocks of a leaf as lost and corrects the block count. */
   void markLost(Leaf leaf, long word) {
     leaf.markLost();
+    restartCount();
     mappedBlocks += EXTENT_BLOCKS - NodeWord.mappedBlocks(word);
     cache.markDirty(leaf);
   }
@@ -432,6 +488,7 @@ public final class VolumeMap {
   /** Marks all leaves of an interior page as lost; only the version in the root survives. */
   void markLost(InteriorPage mid, long word) {
     mid.fill(mid.shard.version(mid.index), NodeWord.LOST);
+    restartCount();
     mappedBlocks -= NodeWord.mappedBlocks(word);
     cache.markDirty(mid);
   }
@@ -560,6 +617,7 @@ public final class VolumeMap {
   private void reclaimSubtree(boolean leaf, long number, long word) {
     if (NodeWord.isNode(word)) {
       mappedBlocks -= NodeWord.mappedBlocks(word);
+      restartCount();
       long name = Address.of(snapshot, number);
       cache.store().reclaim(new DeadNode(replica, leaf, sealed, name, word));
     }
@@ -652,6 +710,7 @@ public final class VolumeMap {
       }
     }
     shards.clear();
+    restartCount();
     mappedBlocks = 0;
   }
 

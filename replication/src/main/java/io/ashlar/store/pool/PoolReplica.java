@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
@@ -565,5 +566,15 @@ public final class PoolReplica implements ReplicaStore {
   @Override
   public long storedBytes() {
     return reads.storedBytes();
+  }
+
+  @Override
+  public Map<Integer, Long> reclaimableBytes() {
+    List<Map<Integer, Long>> ofParts =
+        parts.all().stream().map(LogReplica::reclaimableBytes).toList();
+    Map<Integer, Long> total = new TreeMap<>();
+    ofParts.forEach(part -> part.forEach((number, bytes) -> total.merge(number, bytes, Long::sum)));
+    ofParts.forEach(part -> total.keySet().retainAll(part.keySet()));
+    return total;
   }
 }

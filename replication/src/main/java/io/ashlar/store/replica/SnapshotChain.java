@@ -1,6 +1,7 @@
 package io.ashlar.store.replica;
 
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.Version;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.map.Keeper;
 import io.ashlar.store.map.MapCache;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -84,6 +86,8 @@ public final class SnapshotChain implements Keeper {
         };
     Layer layer = new Layer(snapshot, new VolumeMap(cache, replica, number, older));
     all.put(number, layer);
+    // While the map is empty, its count is complete without a scan.
+    var _ = layer.map.nextUncounted(sharedUpTo(layer));
     return layer.map;
   }
 
@@ -113,6 +117,20 @@ public final class SnapshotChain implements Keeper {
 
   public Optional<Layer> newest() {
     return Optional.ofNullable(newestBelow(Integer.MAX_VALUE));
+  }
+
+  /** Blocks of this snapshot's map up to this version belong to an older snapshot too. */
+  public long sharedUpTo(Layer layer) {
+    Layer older = newestBelow(layer.snapshot.number());
+    return older == null ? Version.NONE : older.snapshot.version();
+  }
+
+  /** The disk usage that deleting this snapshot would free; empty while its map is not counted. */
+  public OptionalLong exclusiveUnits(Layer layer) {
+    long shared = sharedUpTo(layer);
+    return shared == Version.NONE
+        ? OptionalLong.of(layer.map.storedUnits())
+        : layer.map.unitsAbove(shared);
   }
 
   /** Whether an older one may need what is in the map of this one. */

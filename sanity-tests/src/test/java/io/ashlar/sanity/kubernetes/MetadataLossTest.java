@@ -21,7 +21,7 @@ final class MetadataLossTest extends KubernetesScenario {
     assertThat(volumes.field(id, ".status.record.key.text")).startsWith("cluster:");
     ashlar("snapshot", "create", "monday", "--volume", running.volume());
     ashlar("snapshot", "create", "tuesday", "--volume", id);
-    String snapshots = ashlar("snapshot", "list");
+    String snapshots = snapshots();
     loseClaim(secret);
 
     String crds = kube.top().resolve("deploy/helm/ashlar/crds").toString();
@@ -47,7 +47,7 @@ final class MetadataLossTest extends KubernetesScenario {
     running.verifyNoError();
     assertThat(secret.volume()).isEqualTo(id);
     // Last, because the listing names the bound claims.
-    assertThat(ashlar("snapshot", "list")).isEqualTo(snapshots);
+    assertThat(snapshots()).isEqualTo(snapshots);
   }
 
   /** As with a rebuilt control plane: the volume stays, and its Kubernetes objects are gone. */
@@ -69,5 +69,10 @@ final class MetadataLossTest extends KubernetesScenario {
     await(
         "the old controllers are gone",
         () -> kube.pods(selector).stream().noneMatch(old::contains));
+  }
+
+  /** Without the last column, which is blank until a node has reported. */
+  private String snapshots() throws Exception {
+    return ashlar("snapshot", "list").replaceAll("(?m) +(-|[0-9.]+ \\w*B)$", "");
   }
 }

@@ -39,7 +39,7 @@ final class ClusterRecoverTest {
   @Test
   void recoversTheLatestDataAndTheSnapshots() throws Exception {
     createWithTheReleaseAndUpgrade();
-    String snapshots = ashlar("snapshot", "list");
+    String snapshots = snapshots();
     cluster.act("poweroff", "node2");
     for (CsiVolume volume : volumes) {
       write(volume, "second");
@@ -63,7 +63,7 @@ final class ClusterRecoverTest {
     say(result);
     assertThat(result).contains("encrypted-false", "encrypted-true", "recovered");
     assertThat(ashlar("cluster", "recover", "--yes")).contains("No replica there lacks a record");
-    assertThat(ashlar("snapshot", "list")).isEqualTo(snapshots);
+    assertThat(snapshots()).isEqualTo(snapshots);
     for (CsiVolume volume : volumes) {
       assertThat(readOnStaleNode(volume)).isEqualTo("second");
       ashlar("volume", "rollback", volume.id(), "of-" + volume.id(), "--yes");
@@ -134,5 +134,10 @@ final class ClusterRecoverTest {
 
   private String ashlar(String... arguments) throws Exception {
     return cluster.cli(top, arguments);
+  }
+
+  /** Without the last column, which is blank until a node has reported. */
+  private String snapshots() throws Exception {
+    return ashlar("snapshot", "list").replaceAll("(?m) +(-|[0-9.]+ \\w*B)$", "");
   }
 }

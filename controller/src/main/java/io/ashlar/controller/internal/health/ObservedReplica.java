@@ -19,4 +19,29 @@ public record ObservedReplica(
     long mappedBytes,
     long storedBytes,
     long snapshotBytes,
-    Corruption corruption) {}
+    Corruption corruption,
+    SnapshotSpace snapshotSpace) {
+  /** With no measured snapshots. */
+  public ObservedReplica(
+      VolumeId volume,
+      long incarnation,
+      int promisedEpoch,
+      boolean incomplete,
+      boolean shardMissing,
+      long mappedBytes,
+      long storedBytes,
+      long snapshotBytes,
+      Corruption corruption) {
+    this(
+        volume,
+        incarnation,
+        promisedEpoch,
+        incomplete,
+        shardMissing,
+        mappedBytes,
+        storedBytes,
+        snapshotBytes,
+        corruption,
+        SnapshotSpace.UNKNOWN);
+  }
+}

@@ -286,6 +286,35 @@ public final class SnapshotService {
     return taken.volume().id() + "@" + "0".repeat(7 - number.length()) + number;
   }
 
+  /**
+   * The disk space that deleting only this snapshot would free on each replica, as last reported.
+   * Empty until an in-sync replica has measured it.
+   */
+  public Optional<Long> reclaimableBytes(TakenSnapshot taken) {
+    VolumeRecord volume = taken.volume();
+    // The last snapshot of a deleted volume takes the replicas with it.
+    boolean last = volume.snapshots().sourceDeleted() && volume.snapshots().all().size() == 1;
+    return volume.membership().members().stream()
+        .filter(
+            member -> member.inSync() && cluster.nodes().observations().isCurrent(member.node()))
+        .flatMap(
+            member ->
+                cluster
+                    .nodes()
+                    .observations()
+                    .replica(member.node().value(), volume.id().value())
+                    .filter(it -> it.incarnation() == member.incarnation() && !it.incomplete())
+                    .stream())
+        .flatMap(
+            replica ->
+                replica
+                    .snapshotSpace()
+                    .of(taken.snapshot().number())
+                    .map(bytes -> last ? bytes + replica.storedBytes() : bytes)
+                    .stream())
+        .findFirst();
+  }
+
   public SnapshotContent requireContent(String snapshotId) {
     return SnapshotIds.parse(snapshotId)
         .flatMap(this::findContent)

@@ -1,5 +1,7 @@
 package io.ashlar.node.internal.rpc;
 
+import com.google.common.primitives.ImmutableIntArray;
+import com.google.common.primitives.ImmutableLongArray;
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.control.v1.ListReplicasReply;
 import io.ashlar.control.v1.ListReplicasRequest;
@@ -37,12 +39,26 @@ final class ReplicaInventory {
       List<Long> corrupt) {}
 
   private record Sample(
-      Condition condition, long mappedBytes, long storedBytes, long snapshotBytes) {
+      Condition condition,
+      long mappedBytes,
+      long storedBytes,
+      long snapshotBytes,
+      SnapshotSpace space) {
     boolean differsSignificantly(Sample old) {
       long bytes = storedBytes + snapshotBytes;
       long change = Math.abs(bytes - old.storedBytes - old.snapshotBytes);
       return !condition.equals(old.condition)
           || change >= Math.max(SIGNIFICANT_BYTES, bytes / SIGNIFICANT_FRACTION);
+    }
+  }
+
+  /** Lists of primitives, since a node can have tens of thousands of snapshots. */
+  private record SnapshotSpace(ImmutableIntArray numbers, ImmutableLongArray bytes) {
+    static final SnapshotSpace NONE = of(Map.of());
+
+    static SnapshotSpace of(Map<Integer, Long> bytes) {
+      return new SnapshotSpace(
+          ImmutableIntArray.copyOf(bytes.keySet()), ImmutableLongArray.copyOf(bytes.values()));
     }
   }
 
@@ -74,14 +90,22 @@ final class ReplicaInventory {
    * @param exact also record insignificant changes
    */
   void sample(boolean exact) {
+    sample(exact, false);
+  }
+
+  private void sample(boolean exact, boolean measureSnapshots) {
     boolean significant = announcedVersion == 0;
     if (entries.keySet().removeIf(volume -> replicas.replica(volume).isEmpty())) {
       oldestBase = ++version;
       significant = true;
     }
     for (ReplicaMachine machine : replicas.all()) {
-      Sample now = sample(machine);
       Entry old = entries.get(machine.meta().volume());
+      SnapshotSpace known = old == null ? SnapshotSpace.NONE : old.sample.space;
+      Sample now =
+          sample(
+              machine,
+              measureSnapshots ? SnapshotSpace.of(store(machine).reclaimableBytes()) : known);
       boolean differs = old == null || now.differsSignificantly(old.sample);
       if (differs || (exact && !now.equals(old.sample))) {
         entries.put(machine.meta().volume(), new Entry(now, ++version));
@@ -93,7 +117,7 @@ final class ReplicaInventory {
     }
   }
 
-  private Sample sample(ReplicaMachine machine) {
+  private Sample sample(ReplicaMachine machine, SnapshotSpace space) {
     ReplicaStore store = store(machine);
     return new Sample(
         new Condition(
@@ -105,12 +129,13 @@ final class ReplicaInventory {
             store.corruptBlocks()),
         store.mappedBlocks() * Blocks.BLOCK_BYTES,
         store.storedBytes(),
-        store.snapshotBlocks() * Blocks.BLOCK_BYTES);
+        store.snapshotBlocks() * Blocks.BLOCK_BYTES,
+        space);
   }
 
   /** The replicas as they are now, without coordinators. */
   ListReplicasReply.Builder list(ListReplicasRequest request) {
-    sample(true);
+    sample(true, request.getSnapshotSpace());
     long since = request.getChangedSince();
     boolean changesOnly = since >= oldestBase && since <= version;
     ListReplicasReply.Builder reply =
@@ -121,6 +146,10 @@ final class ReplicaInventory {
         ReplicaInfo.Builder info = info(machine, entry.sample);
         if (request.getDetailed()) {
           info.addAllSnapshots(MembershipMapping.messages(store(machine).snapshots()));
+        }
+        if (request.getSnapshotSpace()) {
+          entry.sample.space.numbers.forEach(info::addMeasuredSnapshots);
+          entry.sample.space.bytes.forEach(info::addReclaimableBytes);
         }
         reply.addReplicas(info);
       }

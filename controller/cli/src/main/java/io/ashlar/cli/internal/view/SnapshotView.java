@@ -7,7 +7,7 @@ import java.util.List;
 public final class SnapshotView implements View<Snapshot> {
   @Override
   public List<String> columns() {
-    return List.of("NAME", "ID", "VOLUME", "SIZE", "CREATED", "CLAIM");
+    return List.of("NAME", "ID", "VOLUME", "SIZE", "CREATED", "CLAIM", "RECLAIMABLE");
   }
 
   @Override
@@ -18,7 +18,8 @@ public final class SnapshotView implements View<Snapshot> {
         volume(snapshot),
         Sizes.text(snapshot.sizeBytes()),
         snapshot.created(),
-        Claims.nameOr(snapshot.claim(), "-"));
+        Claims.nameOr(snapshot.claim(), "-"),
+        Sizes.text(snapshot.reclaimableBytes()));
   }
 
   private static String volume(Snapshot snapshot) {
@@ -32,6 +33,11 @@ public final class SnapshotView implements View<Snapshot> {
         .add("Id", snapshot.id())
         .add("Volume", volume(snapshot))
         .add("Size", Sizes.text(snapshot.sizeBytes()))
+        .add(
+            "Reclaimable",
+            snapshot.reclaimableBytes().isPresent()
+                ? Sizes.text(snapshot.reclaimableBytes()) + " per replica"
+                : "not measured yet")
         .add("Created", snapshot.created())
         .text();
   }

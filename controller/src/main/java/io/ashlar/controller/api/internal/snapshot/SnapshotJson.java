@@ -1,6 +1,7 @@
 package io.ashlar.controller.api.internal.snapshot;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.internal.volume.VolumeLookup;
@@ -24,9 +25,10 @@ record SnapshotJson(
     String created,
     String group,
     ClaimName claim,
-    Boolean recovered) {
+    Boolean recovered,
+    Long reclaimableBytes) {
 
-  static SnapshotJson of(TakenSnapshot taken, VolumeLookup volumes) {
+  static SnapshotJson of(TakenSnapshot taken, VolumeLookup volumes, SnapshotService snapshots) {
     return new SnapshotJson(
         taken.id(),
         taken.snapshot().name(),
@@ -37,6 +39,7 @@ record SnapshotJson(
         Instant.ofEpochMilli(taken.snapshot().createdMillis()).toString(),
         taken.snapshot().isOfGroup() ? taken.snapshot().group() : null,
         volumes.claim(taken.volume()).orElse(null),
-        RecoveredSnapshots.isRecovered(taken.snapshot()) ? true : null);
+        RecoveredSnapshots.isRecovered(taken.snapshot()) ? true : null,
+        snapshots.reclaimableBytes(taken).orElse(null));
   }
 }

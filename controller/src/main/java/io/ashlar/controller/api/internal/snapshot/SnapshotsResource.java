@@ -88,7 +88,7 @@ public final class SnapshotsResource implements Resource {
 
   private List<SnapshotJson> json(List<TakenSnapshot> taken) {
     VolumeLookup volumes = context.lookup();
-    return taken.stream().map(it -> SnapshotJson.of(it, volumes)).toList();
+    return taken.stream().map(it -> SnapshotJson.of(it, volumes, snapshots)).toList();
   }
 
   private void create(Context exchange) {
@@ -128,6 +128,6 @@ public final class SnapshotsResource implements Resource {
 
   private void answer(Context exchange, TakenSnapshot taken) {
     AuditLog.noteVolume(exchange, taken.volume().id().value());
-    Json.respond(exchange, 200, Json.TYPE, SnapshotJson.of(taken, context.lookup()));
+    Json.respond(exchange, 200, Json.TYPE, SnapshotJson.of(taken, context.lookup(), snapshots));
   }
 }
