@@ -836,6 +836,33 @@ rules:
     verbs: [update, patch]
 
 ---
+# Source: ashlar/templates/undo-rbac.yaml
+# What the controllers need to restore a claim from the trash, and to rewind one.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: ashlar-undo
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.3.0
+    ashlar.io/supported-feature-level: "3"
+rules:
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [create]
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [get]
+  # A rewind stops and starts the claim's workloads. The scale subresource cannot change what they run.
+  - apiGroups: [apps]
+    resources: [deployments, replicasets, statefulsets]
+    verbs: [get]
+  - apiGroups: [apps]
+    resources: [deployments/scale, replicasets/scale, statefulsets/scale]
+    verbs: [get, update]
+
+---
 # Source: ashlar/templates/drain-guard.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -862,6 +889,21 @@ metadata:
     app.kubernetes.io/version: 0.3.0
     ashlar.io/supported-feature-level: "3"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-controller}
+subjects:
+  - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
+
+---
+# Source: ashlar/templates/undo-rbac.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: ashlar-undo
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.3.0
+    ashlar.io/supported-feature-level: "3"
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-undo}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
 

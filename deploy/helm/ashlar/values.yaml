@@ -205,6 +205,10 @@ podSecurityCheck:
 # Makes the scheduler check capacity before it places a pod with a new claim. Node pools then cannot scale up from zero.
 storageCapacity: false
 
+trash:
+  # How long a deleted volume can be restored, such as 24h. Empty for no trash. The parameter ashlar.io/keep-deleted overrides it.
+  keepDeleted: ""
+
 # Moves replicas gradually when a zone returns or a node joins.
 rebalance:
   enabled: true

@@ -150,3 +150,9 @@ securityContext:
       - serviceAccountToken: {path: token, audience: ashlar-vault, expirationSeconds: 3600}
       - configMap: {name: ashlar-vault}
 {{- end }}
+
+{{/* How long deleted volumes stay in the trash; empty for no trash. */}}
+{{- define "ashlar.keepDeleted" -}}
+{{- $time := dig "keepDeleted" "" (.Values.trash | default dict) | default "" | toString -}}
+{{- if ne $time "0" }}{{ $time }}{{ end -}}
+{{- end -}}

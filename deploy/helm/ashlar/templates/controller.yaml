@@ -100,6 +100,9 @@ spec:
             {{- if include "ashlar.enabled" .Values.drainProtection }}
             - --drain-guard-template=ashlar-drain-guard
             {{- end }}
+            {{- with include "ashlar.keepDeleted" . }}
+            - --keep-deleted={{ . }}
+            {{- end }}
             {{- if not (include "ashlar.enabled" .Values.rebalance) }}
             - --rebalance=false
             {{- end }}

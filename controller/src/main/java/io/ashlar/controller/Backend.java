@@ -4,6 +4,7 @@ import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.admission.ReplicaLocations;
 import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.backup.StandaloneEnvironment;
+import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.keys.ClusterKeyStore;
 import io.ashlar.controller.kubernetes.PodPlacement;
@@ -74,6 +75,10 @@ interface Backend extends AutoCloseable {
 
   /** Verifies users of the orchestrator. */
   default Optional<Authenticator> authenticator() {
+    return Optional.empty();
+  }
+
+  default Optional<ClaimObjects> claimObjects() {
     return Optional.empty();
   }
 

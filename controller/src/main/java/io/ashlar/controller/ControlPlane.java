@@ -14,6 +14,7 @@ import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.internal.space.SpaceAdmission;
 import io.ashlar.controller.internal.status.MetadataStatus;
 import io.ashlar.controller.internal.status.StatusService;
+import io.ashlar.controller.internal.volume.TrashPolicy;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.keys.WrappingKeys;
 import io.ashlar.controller.nodes.ClusterIdentity;
@@ -139,7 +140,8 @@ final class ControlPlane {
                 leader,
                 parts.add(new VolumeWatch(metadata.volumes)),
                 backend.claims(),
-                keys),
+                keys,
+                new TrashPolicy(config.automation().keepDeleted(), backend.claimObjects())),
             config.times().callWait());
     backups =
         new BackupContext(

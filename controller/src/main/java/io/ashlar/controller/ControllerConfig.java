@@ -82,13 +82,15 @@ public record ControllerConfig(
    * @param drainGuardTemplate the PodTemplate of drain guards; empty for no drain protection
    * @param rebalance whether replicas move when a zone returns or a node joins
    * @param featureLevelSoak how long all daemons support a higher feature level before it rises
+   * @param keepDeleted how long a deleted volume stays in the trash, unless it has its own setting
    */
   public record Automation(
       int maxFeatureLevel,
       boolean podFailover,
       Optional<String> drainGuardTemplate,
       boolean rebalance,
-      Duration featureLevelSoak) {
+      Duration featureLevelSoak,
+      Duration keepDeleted) {
     public static final Automation DEFAULT =
         new Automation(FeatureLevel.SUPPORTED, true, Optional.empty(), true);
 
@@ -98,6 +100,21 @@ public record ControllerConfig(
         Optional<String> drainGuardTemplate,
         boolean rebalance) {
       this(maxFeatureLevel, podFailover, drainGuardTemplate, rebalance, Duration.ZERO);
+    }
+
+    public Automation(
+        int maxFeatureLevel,
+        boolean podFailover,
+        Optional<String> drainGuardTemplate,
+        boolean rebalance,
+        Duration featureLevelSoak) {
+      this(
+          maxFeatureLevel,
+          podFailover,
+          drainGuardTemplate,
+          rebalance,
+          featureLevelSoak,
+          Duration.ZERO);
     }
 
     public Automation {

@@ -277,6 +277,14 @@ final class ControllerOptions {
       description = "Move replicas gradually when a zone returns or a node joins.")
   private boolean rebalance;
 
+  @Option(
+      names = "--keep-deleted",
+      paramLabel = "TIME",
+      defaultValue = "0s",
+      converter = Time.class,
+      description = "How long deleted volumes stay in the trash, unless they set keep-deleted.")
+  private Duration keepDeleted;
+
   /** Adapts {@link Durations} to picocli. */
   static final class Time implements ITypeConverter<Duration> {
     @Override
@@ -310,7 +318,8 @@ final class ControllerOptions {
             podFailover,
             Optional.ofNullable(drainGuardTemplate),
             rebalance,
-            featureLevelSoak),
+            featureLevelSoak,
+            keepDeleted),
         integrations());
   }
 

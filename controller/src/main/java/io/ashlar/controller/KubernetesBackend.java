@@ -4,6 +4,7 @@ import io.ashlar.controller.ControllerConfig.BackendConfig;
 import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.admission.ReplicaLocations;
 import io.ashlar.controller.backup.BackupEnvironment;
+import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.keys.ClusterKeyStore;
 import io.ashlar.controller.kubernetes.AuthoritySecret;
@@ -163,6 +164,11 @@ final class KubernetesBackend implements Backend {
   @Override
   public Optional<Authenticator> authenticator() {
     return Optional.of(new KubernetesAuthenticator(client, Instant::now));
+  }
+
+  @Override
+  public Optional<ClaimObjects> claimObjects() {
+    return Optional.of(orchestrator.claimObjects());
   }
 
   @Override

@@ -10,9 +10,12 @@ import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.internal.observe.LossRecorder;
 import io.ashlar.controller.internal.observe.ReplicaSurvey;
 import io.ashlar.controller.internal.observe.UnguardedNodes;
+import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.internal.space.CopyWatchdog;
+import io.ashlar.controller.internal.space.TrashCollector;
 import io.ashlar.controller.internal.volume.ClaimLabelSync;
+import io.ashlar.controller.internal.volume.RewindReconciler;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.reconcile.Cluster;
@@ -39,6 +42,7 @@ final class PeriodicTasks {
   private final Cluster cluster;
   private final Clock clock;
   private final Optional<Orchestrator> orchestrator;
+  private final Optional<ClaimObjects> claimObjects;
   private final EventLog eventLog;
   private final Events events;
   private final BiConsumer<String, HealthReport> status;
@@ -55,6 +59,7 @@ final class PeriodicTasks {
     this.cluster = cluster;
     this.clock = cluster.platform();
     orchestrator = backend.orchestrator();
+    claimObjects = backend.claimObjects();
     eventLog = new EventLog(orchestrator.map(Orchestrator::events), cluster.platform());
     events = new Events(Optional.of(eventLog));
     status = backend.showHealth(cluster.health());
@@ -109,8 +114,17 @@ final class PeriodicTasks {
     term.every(TICK.dividedBy(2), "copy-watchdog", new CopyWatchdog(cluster, events, clock)::step);
     term.every(TICK, "pool-warnings", new PoolWarnings(cluster.nodes(), events, clock)::step);
     term.every(TICK, "recovery-catalog", new CatalogPublisher(cluster, events)::step);
+    term.every(TICK.dividedBy(2), "trash", new TrashCollector(cluster, events)::step);
+    leadRewinds(term);
     leadShares(term);
     orchestrator.ifPresent(it -> lead(term, it));
+  }
+
+  private void leadRewinds(Periodic term) {
+    RewindReconciler rewinds = new RewindReconciler(cluster, claimObjects, events);
+    ReconcileLoop loop = new ReconcileLoop("rewind", rewinds::step, cluster.platform());
+    term.onClose(loop::close);
+    term.every(TICK, "rewinds", () -> rewinds.active().forEach(loop::kick));
   }
 
   private void leadShares(Periodic term) {

@@ -25,7 +25,8 @@ final class ControllerOptionsTest {
                 + " reservePercent=5], api=ApiConfig[socket=/var/lib/ashlar/controller/api.sock,"
                 + " remote=Optional.empty], keyFile=Optional.empty,"
                 + " automation=Automation[maxFeatureLevel=3, podFailover=true,"
-                + " drainGuardTemplate=Optional.empty, rebalance=true, featureLevelSoak=PT0S],"
+                + " drainGuardTemplate=Optional.empty, rebalance=true, featureLevelSoak=PT0S,"
+                + " keepDeleted=PT0S],"
                 + " integrations=Integrations[clusterKeySecret=Optional.empty,"
                 + " vaultLoginDir=Optional.empty, podPlacement=Optional.empty]]");
   }

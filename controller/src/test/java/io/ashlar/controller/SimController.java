@@ -1,6 +1,7 @@
 package io.ashlar.controller;
 
 import io.ashlar.control.HostPort;
+import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.nodes.NodeAgents;
@@ -31,8 +32,9 @@ public final class SimController {
       LeaderElection election,
       Orchestrator orchestrator,
       NodeAgents agents,
-      Duration replaceGrace) {
-    Backend backend = new SimBackend(store, election, Optional.of(orchestrator));
+      Duration replaceGrace,
+      Optional<ClaimObjects> claimObjects) {
+    Backend backend = new SimBackend(store, election, Optional.of(orchestrator), claimObjects);
     plane =
         new ControlPlane(
             config(name, replaceGrace),
@@ -63,7 +65,10 @@ public final class SimController {
   }
 
   private record SimBackend(
-      ClusterStore store, LeaderElection election, Optional<Orchestrator> orchestrator)
+      ClusterStore store,
+      LeaderElection election,
+      Optional<Orchestrator> orchestrator,
+      Optional<ClaimObjects> claimObjects)
       implements Backend {
     @Override
     public ClaimSource claims() {

@@ -18,7 +18,8 @@ public enum ParameterType {
   BANDWIDTH("a size from 1Mi to 1Ti, or 0 for no limit"),
   SQUASH("none, root, rootuid or all"),
   TEXT("any text"),
-  TARGET("the name of a backup target, or none");
+  TARGET("the name of a backup target, or none"),
+  DURATION("a time such as 90m, 24h or 7d, or 0");
 
   private final String expected;
 
@@ -54,6 +55,7 @@ public enum ParameterType {
       case BANDWIDTH -> limit(lower.replaceFirst("/s$", ""), ByteSizes::parse, 1 << 20);
       case SQUASH -> matching(lower, "none|root|rootuid|all");
       case TEXT -> Optional.of(text);
+      case DURATION -> duration(lower);
       case TARGET ->
           matching(
               lower.replaceFirst("^(false|off|no|)$", "none"),
@@ -84,5 +86,14 @@ public enum ParameterType {
 
   private static Optional<String> matching(String text, String pattern) {
     return Optional.of(text).filter(it -> it.matches(pattern));
+  }
+
+  private static Optional<String> duration(String text) {
+    try {
+      return Optional.of(
+          text.matches("0|none|off|false|no") || Durations.parse(text).isZero() ? "0s" : text);
+    } catch (IllegalArgumentException invalid) {
+      return Optional.empty();
+    }
   }
 }

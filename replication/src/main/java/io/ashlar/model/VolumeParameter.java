@@ -89,6 +89,12 @@ public enum VolumeParameter {
       ParameterType.TARGET,
       "none",
       "Restores a new claim from the newest backup of the same namespace and name in this target."),
+  KEEP_DELETED(
+      Support.MUTABLE,
+      ParameterType.DURATION,
+      "",
+      "Keeps the volume in the trash for this long after its deletion. Overrides the cluster's"
+          + " setting."),
   NOCACHE(Support.IGNORED, ParameterType.TEXT, "", "There is no per-volume read cache."),
   SPOT_INSTANCES(
       Support.IGNORED, ParameterType.TEXT, "", "Use node-selector to avoid spot instances."),

@@ -19,7 +19,9 @@ import io.ashlar.cli.internal.command.node.NodeCommands;
 import io.ashlar.cli.internal.command.schedule.ScheduleCommands;
 import io.ashlar.cli.internal.command.snapshot.SnapshotCommands;
 import io.ashlar.cli.internal.command.volume.ParameterHelp;
+import io.ashlar.cli.internal.command.volume.TrashCommands;
 import io.ashlar.cli.internal.command.volume.VolumeCommands;
+import io.ashlar.cli.internal.command.volume.VolumeRewind;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,6 +45,7 @@ import picocli.CommandLine.Command;
       UiCommand.class,
       VolumeCommands.class,
       SnapshotCommands.class,
+      TrashCommands.class,
       BackupCommands.class,
       ScheduleCommands.class,
       NodeCommands.class,
@@ -94,12 +97,18 @@ public final class Main {
       leading += words.get(leading).contains("=") ? 1 : 2;
     }
     List<String> rotated = new ArrayList<>(words);
+    if (Collections.indexOfSubList(words, List.of("volume", "rewind")) == leading) {
+      // After that command, --as names the new claim.
+      rotated.subList(0, leading).replaceAll(it -> it.replaceFirst("^--as(?==|$)", "--as-user"));
+    }
     Collections.rotate(rotated, -Math.min(leading, words.size()));
     return rotated;
   }
 
   static CommandLine commandLine() {
     CommandLine root = ParameterHelp.addTo(new CommandLine(new Main()));
+    VolumeRewind.takeOverAs(
+        root.getSubcommands().get("volume").getSubcommands().get("rewind").getCommandSpec());
     configureHelp(root);
     return root.setCommandName(Program.name()).setExecutionExceptionHandler(new FailureHandler());
   }

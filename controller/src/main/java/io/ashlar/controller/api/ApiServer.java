@@ -23,6 +23,8 @@ import io.ashlar.controller.api.internal.snapshot.SnapshotsResource;
 import io.ashlar.controller.api.internal.volume.AttachmentsResource;
 import io.ashlar.controller.api.internal.volume.IoResource;
 import io.ashlar.controller.api.internal.volume.PowerLossResource;
+import io.ashlar.controller.api.internal.volume.RewindResource;
+import io.ashlar.controller.api.internal.volume.TrashResource;
 import io.ashlar.controller.api.internal.volume.VolumesResource;
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.Backups;
@@ -149,6 +151,8 @@ public final class ApiServer implements AutoCloseable {
     all.add(new WhatIfResource(context));
     all.add(new AttachmentsResource(context));
     all.add(new PowerLossResource(context));
+    all.add(new TrashResource(context));
+    all.add(new RewindResource(context));
     all.add(new DisksResource(context));
     all.add(new IoResource(context));
     all.add(new EventsResource(context));

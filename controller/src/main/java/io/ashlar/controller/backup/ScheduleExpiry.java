@@ -122,7 +122,7 @@ record ScheduleExpiry(BackupContext context, String name, ScheduleSpec spec) {
     ListMultimap<String, Runnable> found = MultimapBuilder.treeKeys().arrayListValues().build();
     Set<String> alive = new HashSet<>();
     for (VolumeRecord volume : context.cluster().volumes().cached().values()) {
-      if (!volume.deleted() || !context.cluster().isSure(volume)) {
+      if (!volume.deleted() || volume.trashed() || !context.cluster().isSure(volume)) {
         alive.add(volume.id().value());
       } else if (spec.target().isEmpty()) {
         RunNames.snapshotsOf(name, volume)
@@ -144,7 +144,7 @@ record ScheduleExpiry(BackupContext context, String name, ScheduleSpec spec) {
     return context
         .cluster()
         .volume(new VolumeId(volume))
-        .filter(it -> !it.value().deleted())
+        .filter(it -> !it.value().deleted() || it.value().trashed())
         .isEmpty();
   }
 }

@@ -19,7 +19,7 @@ final class Bindings implements AutoCloseable {
   private final Projection<Binding> bindings;
 
   private record Binding(
-      VolumeId volume, ObjectReference claim, Optional<SecretReference> stageSecret) {}
+      String name, VolumeId volume, ObjectReference claim, Optional<SecretReference> stageSecret) {}
 
   Bindings(KubernetesClient client) {
     this.client = client;
@@ -34,6 +34,7 @@ final class Bindings implements AutoCloseable {
         .map(
             id ->
                 new Binding(
+                    volume.getMetadata().getName(),
                     id,
                     claim,
                     Optional.ofNullable(volume.getSpec().getCsi().getNodeStageSecretRef())));
@@ -57,6 +58,11 @@ final class Bindings implements AutoCloseable {
         .get(persistentVolume)
         .filter(it -> claimUid.equals(it.claim().getUid()))
         .map(Binding::volume);
+  }
+
+  /** From the cache: the name of the volume's PersistentVolume. */
+  Optional<String> persistentVolumeOf(VolumeId volume) {
+    return bindings.all().filter(it -> it.volume().equals(volume)).map(Binding::name).findFirst();
   }
 
   /** Blocks. Empty if the claim is not bound to an Ashlar volume. */

@@ -1,11 +1,16 @@
 package io.ashlar.controller.kubernetes;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Maps;
 import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.model.VolumeId;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -19,21 +24,47 @@ final class KubernetesClaims implements Claims, AutoCloseable {
   private final Bindings bindings;
   private final Projection<Entry> claims;
 
-  private record Entry(String persistentVolume, String uid, ClaimState state) {}
+  /** By uid. A claim is gone by the time that its volume is deleted. */
+  private final Cache<String, Metadata> deleted =
+      CacheBuilder.newBuilder().maximumSize(10_000).expireAfterWrite(Duration.ofHours(1)).build();
+
+  private record Entry(String persistentVolume, String uid, ClaimState state, Metadata metadata) {}
+
+  /** The labels and annotations that users and their tools have set. */
+  record Metadata(Map<String, String> labels, Map<String, String> annotations) {
+    static Metadata of(ObjectMeta meta) {
+      return new Metadata(
+          Map.copyOf(meta.getLabels()),
+          Map.copyOf(
+              Maps.filterKeys(meta.getAnnotations(), key -> !key.contains("kubernetes.io/"))));
+    }
+  }
 
   KubernetesClaims(KubernetesClient client, Bindings bindings) {
     this.client = client;
     this.bindings = bindings;
     this.claims =
         new Projection<>(
-            client, client.persistentVolumeClaims().inAnyNamespace(), KubernetesClaims::entry);
+            client,
+            client.persistentVolumeClaims().inAnyNamespace(),
+            KubernetesClaims::entry,
+            it -> deleted.put(it.uid(), it.metadata()));
   }
 
   private static Optional<Entry> entry(PersistentVolumeClaim claim) {
     ObjectMeta meta = claim.getMetadata();
     ClaimState state = new ClaimState(meta.getNamespace(), meta.getName(), meta.getLabels());
     return Optional.ofNullable(claim.getSpec().getVolumeName())
-        .map(volume -> new Entry(volume, meta.getUid(), state));
+        .map(volume -> new Entry(volume, meta.getUid(), state, Metadata.of(meta)));
+  }
+
+  /** From the cache; also for an hour after this controller has seen the claim deleted. */
+  Optional<Metadata> metadataOf(ObjectReference claim) {
+    return claims
+        .get(claim.getNamespace() + "/" + claim.getName())
+        .filter(it -> it.uid().equals(claim.getUid()))
+        .map(Entry::metadata)
+        .or(() -> Optional.ofNullable(claim.getUid()).map(deleted::getIfPresent));
   }
 
   private Optional<VolumeId> volume(Entry claim) {

@@ -1,6 +1,7 @@
 package io.ashlar.controller.kubernetes;
 
 import io.ashlar.controller.backup.BackupEnvironment;
+import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.orchestrator.DrainGuards;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.tls.CertificateAuthority;
@@ -19,6 +20,7 @@ public final class KubernetesOrchestrator implements AutoCloseable {
   private final Optional<KubernetesDrainGuards> guards;
   private final KubernetesEvents events;
   private final Orchestrator ports;
+  private final ClaimObjects claimObjects;
   private final BackupEnvironment backupEnvironment;
 
   /**
@@ -44,6 +46,7 @@ public final class KubernetesOrchestrator implements AutoCloseable {
     backupEnvironment =
         new KubernetesBackupEnvironment(client, namespace, bindings, reservedSecrets);
     claims = new KubernetesClaims(client, bindings);
+    claimObjects = new KubernetesClaimObjects(client, bindings, claims);
     guards =
         guardTemplate.map(
             name -> new KubernetesDrainGuards(client, namespace, name, machines::taints));
@@ -69,6 +72,10 @@ public final class KubernetesOrchestrator implements AutoCloseable {
       PodPlacement.Options options,
       Function<VolumeId, List<String>> locations) {
     return new PodPlacement(client, namespace, authority, options, locations, guards);
+  }
+
+  public ClaimObjects claimObjects() {
+    return claimObjects;
   }
 
   public BackupEnvironment backupEnvironment() {

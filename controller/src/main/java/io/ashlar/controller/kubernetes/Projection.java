@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.client.dsl.Informable;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -23,12 +24,23 @@ final class Projection<V> implements AutoCloseable {
    */
   <R extends HasMetadata> Projection(
       KubernetesClient client, Informable<R> resources, Function<R, Optional<V>> reduce) {
+    this(client, resources, reduce, _ -> {});
+  }
+
+  /**
+   * @param deleted receives the last value of each deleted object
+   */
+  <R extends HasMetadata> Projection(
+      KubernetesClient client,
+      Informable<R> resources,
+      Function<R, Optional<V>> reduce,
+      Consumer<V> deleted) {
     informer =
         Informers.start(
             client,
             resources,
             (key, resource) -> values.compute(key, (_, _) -> reduce.apply(resource).orElse(null)),
-            values::remove);
+            key -> Optional.ofNullable(values.remove(key)).ifPresent(deleted));
   }
 
   /** By {@code name}, or {@code namespace/name}. */

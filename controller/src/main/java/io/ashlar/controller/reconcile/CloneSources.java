@@ -4,6 +4,7 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.UnreadableRecord;
@@ -23,11 +24,12 @@ public final class CloneSources {
   }
 
   /**
-   * Whether a clone or a pending rollback still reads the snapshot. A deleted volume is never
+   * Whether a clone or a pending rollback still reads the snapshot. A purged volume is never
    * attached again, so its rollback does not count.
    */
   public boolean isNeeded(VolumeRecord volume, int snapshot) {
-    return (volume.visible() && volume.membership().rollback() == snapshot)
+    return ((volume.visible() || volume.trashed()) && volume.membership().rollback() == snapshot)
+        || Rewind.needs(volume, snapshot)
         || madeFrom(volume.id(), snapshot).anyMatch(VolumeRecord::needsSource);
   }
 

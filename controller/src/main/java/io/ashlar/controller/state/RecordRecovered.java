@@ -1,6 +1,8 @@
 package io.ashlar.controller.state;
 
 import io.ashlar.controller.state.internal.RecoveredSnapshots;
+import io.ashlar.controller.state.internal.Rewind;
+import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRecovery.Copy;
@@ -28,10 +30,11 @@ public final class RecordRecovered {
             old.spec().sizeBytes(), copies.stream().mapToLong(Copy::sizeBytes).max().orElse(0));
     VolumeRecord formatted = formatted(old, copies);
     VolumeRecord right =
-        formatted
-            .withSnapshots(book(formatted, membership.snapshots(), nowMillis))
-            .withEra(era)
-            .withMembership(membership);
+        TrashEntry.recovered(
+            Rewind.recovered(formatted)
+                .withSnapshots(book(formatted, membership.snapshots(), nowMillis))
+                .withEra(era)
+                .withMembership(membership));
     if (right.snapshots().sourceDeleted() && right.snapshots().all().isEmpty()) {
       return right.deleting("");
     }

@@ -20,7 +20,7 @@ public final class RecoveredRollback {
     int snapshot = old.membership().rollback();
     Membership membership = recovered.membership();
     // A snapshot is retained until its rollback ends, and a running coordinator knows the outcome.
-    if (membership.snapshot(snapshot).isEmpty() || !recovered.visible()) {
+    if (membership.snapshot(snapshot).isEmpty() || !(recovered.visible() || recovered.trashed())) {
       return recovered;
     }
     boolean kept = membership.rollback() == snapshot;

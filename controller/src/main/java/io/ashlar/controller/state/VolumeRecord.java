@@ -2,13 +2,16 @@ package io.ashlar.controller.state;
 
 import static io.ashlar.model.Invariants.check;
 
+import com.google.common.collect.Sets;
 import io.ashlar.controller.state.Operations.Adding;
 import io.ashlar.controller.state.Operations.Creating;
 import io.ashlar.controller.state.Operations.Deleting;
 import io.ashlar.controller.state.Operations.Expanding;
 import io.ashlar.controller.state.Operations.Fencing;
 import io.ashlar.controller.state.internal.DataLoss;
+import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.SnapshotTerms;
+import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.IoLimits;
@@ -52,7 +55,9 @@ public record VolumeRecord(
     @StoredAs("source") Optional<ContentSource> source,
     @StoredAs("era") Integer era,
     @StoredAs(value = "share", since = Share.LEVEL) Optional<Share> share,
-    @StoredAs(value = "loss", since = DataLoss.LEVEL) Optional<DataLoss> loss)
+    @StoredAs(value = "loss", since = DataLoss.LEVEL) Optional<DataLoss> loss,
+    @StoredAs(value = "trash", since = TrashEntry.LEVEL) Optional<TrashEntry> trash,
+    @StoredAs(value = "rewind", since = Rewind.LEVEL) Optional<Rewind> rewind)
     implements Indexed {
 
   public VolumeRecord {
@@ -62,9 +67,11 @@ public record VolumeRecord(
     era = Objects.requireNonNullElse(era, 0);
     share = Objects.requireNonNullElse(share, Optional.empty());
     loss = Objects.requireNonNullElse(loss, Optional.empty());
+    trash = Objects.requireNonNullElse(trash, Optional.empty());
+    rewind = Objects.requireNonNullElse(rewind, Optional.empty());
   }
 
-  /** With no recorded loss. */
+  /** With no recorded loss, trash entry or rewind. */
   public VolumeRecord(
       VolumeId id,
       VolumeSpec spec,
@@ -91,6 +98,8 @@ public record VolumeRecord(
         source,
         era,
         share,
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -157,7 +166,7 @@ public record VolumeRecord(
 
   /** Created and not being deleted: what users see. */
   public boolean visible() {
-    return exists() && !snapshots.sourceDeleted();
+    return exists() && !deleted();
   }
 
   /**
@@ -169,7 +178,12 @@ public record VolumeRecord(
 
   /** For users it is not there any more, though its data may be. */
   public boolean deleted() {
-    return operations.deleting().isPresent() || snapshots.sourceDeleted();
+    return operations.deleting().isPresent() || snapshots.sourceDeleted() || trash.isPresent();
+  }
+
+  /** Deleted, but it can be restored. */
+  public boolean trashed() {
+    return trash.isPresent() && exists();
   }
 
   /** Those that are to leave do not count; below 0 if there are too many. */
@@ -201,7 +215,11 @@ public record VolumeRecord(
 
   @Override
   public Set<String> secondaryTerms() {
-    return SnapshotTerms.of(id, snapshots);
+    Set<String> terms = SnapshotTerms.of(id, snapshots);
+    if (trashed()) {
+      return Sets.union(terms, Set.of(TrashEntry.TERM));
+    }
+    return Rewind.unfinished(this).isPresent() ? Sets.union(terms, Set.of(Rewind.TERM)) : terms;
   }
 
   public boolean holds(long replica, long incarnation) {
@@ -422,6 +440,14 @@ public record VolumeRecord(
     return with(copy -> copy.loss = Optional.of(next).filter(it -> !it.equals(DataLoss.NONE)));
   }
 
+  public VolumeRecord withTrash(Optional<TrashEntry> next) {
+    return with(copy -> copy.trash = next);
+  }
+
+  public VolumeRecord withRewind(Rewind next) {
+    return with(copy -> copy.rewind = Optional.of(next));
+  }
+
   private VolumeRecord with(Consumer<Builder> change) {
     Builder copy = new Builder();
     change.accept(copy);
@@ -442,6 +468,8 @@ public record VolumeRecord(
     Integer era = era();
     Optional<Share> share = share();
     Optional<DataLoss> loss = loss();
+    Optional<TrashEntry> trash = trash();
+    Optional<Rewind> rewind = rewind();
 
     VolumeRecord build() {
       return new VolumeRecord(
@@ -457,7 +485,9 @@ public record VolumeRecord(
           source,
           era,
           share,
-          loss);
+          loss,
+          trash,
+          rewind);
     }
   }
 }

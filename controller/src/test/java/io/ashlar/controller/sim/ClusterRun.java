@@ -55,6 +55,7 @@ final class ClusterRun {
   private void checkRound() {
     health.check();
     retention.check();
+    world.trash.checkRound();
   }
 
   void run() {
@@ -110,6 +111,9 @@ final class ClusterRun {
       return;
     }
     ModelClaim focus = world.pick(world.claims);
+    if (world.random.nextInt(5) == 0) {
+      users.deleteSeveral();
+    }
     List<Runnable> endings = new ArrayList<>();
     boolean cascade = world.random.nextInt(8) == 0;
     if (cascade) {
@@ -131,6 +135,7 @@ final class ClusterRun {
   private void restore(SimStore.Backup backup) {
     timeline.note("restored_stores", "");
     world.controllers.killAll();
+    world.trash.forgetAll();
     world.store.restore(backup);
     world.controllers.startAll();
     health.forgetLosses();
@@ -149,6 +154,7 @@ final class ClusterRun {
     timeline.runUntilCalm();
     ConvergenceChecks checks = new ConvergenceChecks(world);
     checks.check(world.controllers.any());
+    world.trash.checkCalm(world.controllers.any());
     long changes = world.store.changes;
     operator.handleLosses();
     if (world.store.changes != changes) {
@@ -158,7 +164,7 @@ final class ClusterRun {
     world.records().stream().filter(VolumeRecord::visible).forEach(retention::checkBounded);
   }
 
-  /** Nothing moves unless an expired snapshot has freed space. */
+  /** Nothing moves unless an expired snapshot or volume has freed space. */
   private void rest() {
     Map<String, Long> before = new TreeMap<>(world.counters);
     timeline.run(Duration.ofDays(world.random.nextInt(5, 25)));
@@ -166,7 +172,9 @@ final class ClusterRun {
     Predicate<String> unchanged =
         counter -> Objects.equals(before.get(counter), world.counters.get(counter));
     Violation.require(
-        unchanged.test("replicas_created") || !unchanged.test("snapshots_expired"),
+        unchanged.test("replicas_created")
+            || !unchanged.test("snapshots_expired")
+            || !unchanged.test("trash_expired"),
         "replicas move in a calm cluster: %s",
         world.nodes.values());
   }
@@ -175,7 +183,11 @@ final class ClusterRun {
   private void uninstall() {
     timeline.note("uninstalls", "");
     world.controllers.any().client().unschedule(RetentionChecks.SCHEDULE);
-    world.claims.forEach(claim -> claim.deleted = true);
+    world.trash.claims().forEach(world.trash::purge);
+    for (ModelClaim claim : world.claims) {
+      claim.deleted = true;
+      claim.keepDeleted = Duration.ZERO;
+    }
     timeline.runUntilCalm();
     for (Collection collection : List.of(Collection.VOLUMES, Collection.GRAVES)) {
       Violation.require(

@@ -100,7 +100,7 @@ final class ConvergenceChecks {
     }
   }
 
-  private boolean couldTake(ModelNode node, List<ModelReplica> good) {
+  boolean couldTake(ModelNode node, List<ModelReplica> good) {
     long bytes = good.stream().mapToLong(ModelReplica::bytes).max().orElseThrow();
     return good.stream().noneMatch(it -> it.node == node)
         && world.kubernetes.isSchedulable(node)

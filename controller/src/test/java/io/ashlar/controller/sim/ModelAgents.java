@@ -70,6 +70,7 @@ class ModelAgents implements NodeAgents {
     ModelNode node = reach(id);
     ModelReplica found = node.replicas.get(volume);
     if (found != null && found.incarnation == incarnation) {
+      world.trash.checkPurges();
       SafetyChecks.beforeDeleting(found);
       node.remove(found);
     }

@@ -1,8 +1,10 @@
 package io.ashlar.controller.sim;
 
 import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.model.FailureMode;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -22,6 +24,12 @@ final class ModelClaim {
 
   boolean wantsPod;
   boolean deleted;
+
+  /** Zero if its volume does not go to the trash. */
+  Duration keepDeleted = Duration.ZERO;
+
+  /** Whether its snapshots are deleted when it goes to the trash, as with a namespace. */
+  boolean dropsSnapshots;
 
   /** Null until it is provisioned. */
   Truth volume;
@@ -57,6 +65,13 @@ final class ModelClaim {
   }
 
   private void detachRestoredAttachment() {
+    if (!deleted && world.record(name).filter(VolumeRecord::trashed).isPresent()) {
+      world
+          .controllers
+          .any()
+          .client()
+          .restore(volume.id); // the store has forgotten the first restore
+    }
     world
         .record(name)
         .flatMap(record -> record.membership().attachment())
@@ -93,7 +108,11 @@ final class ModelClaim {
     try {
       volume =
           world.truth(
-              world.controllers.any().client().create(name, sizeBytes, replicas, failureMode));
+              world
+                  .controllers
+                  .any()
+                  .client()
+                  .create(name, sizeBytes, replicas, failureMode, keepDeleted));
       volume.growthBytes = (long) (sizeBytes * world.random.nextDouble());
       world.count("claims");
     } catch (RefusedException refused) {
@@ -152,8 +171,18 @@ final class ModelClaim {
 
   /** Its user deletes the snapshots too, which would otherwise keep the replicas. */
   private void delete() {
-    volume.wanted = false;
-    world.controllers.any().client().deleteWithSnapshots(volume.id);
+    SimClient client = world.controllers.any().client();
+    if (keepDeleted.isZero()) {
+      volume.wanted = false;
+      client.deleteWithSnapshots(volume.id);
+    } else {
+      world.trash.deleting(this);
+      client.delete(volume.id);
+      if (dropsSnapshots) {
+        snapshots.clear();
+        client.deleteSnapshots(volume.id);
+      }
+    }
     world.claims.remove(this);
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.controller.sim;
 
 import io.ashlar.controller.SimController;
+import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.nodes.NodeAgents;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.state.RefusedException;
@@ -22,6 +23,7 @@ final class ModelControllers {
   UnaryOperator<ClusterStore> stores = UnaryOperator.identity();
   Supplier<NodeAgents> agents;
   Supplier<Orchestrator> orchestrator;
+  Optional<ClaimObjects> claimObjects = Optional.empty();
 
   private final World world;
   private final List<Slot> slots = new ArrayList<>();
@@ -108,7 +110,8 @@ final class ModelControllers {
               election,
               orchestrator.get(),
               agents.get(),
-              replaceGrace);
+              replaceGrace,
+              claimObjects);
     } catch (ClusterStore.StoreException failed) {
       slot.process.alive = false;
     }

@@ -30,6 +30,11 @@ final class Operator {
 
   /** Promotes an outdated replica where the status offers one, and gives the other volumes up. */
   void handleLosses() {
+    for (ModelClaim claim : world.trash.damaged(world.controllers.any())) {
+      timeline.note("volumes_given_up", claim.name);
+      world.trash.forget(claim);
+      forceDelete(claim.volume.id);
+    }
     for (ModelClaim claim : List.copyOf(world.claims)) {
       VolumeRecord record = world.record(claim.name).orElseThrow();
       Cluster cluster = world.controllers.any().cluster();

@@ -56,8 +56,9 @@ final class RetentionChecks {
   }
 
   void check() {
+    scheduled.keySet().removeIf(world.trash::contains);
     for (ModelClaim claim : world.claims) {
-      if (claim.volume != null && claim.volume.wanted) {
+      if (claim.volume != null && claim.volume.wanted && !world.trash.contains(claim.volume.id)) {
         world.record(claim.name).ifPresent(record -> check(claim, taken(record)));
       }
     }

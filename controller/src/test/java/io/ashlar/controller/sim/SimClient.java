@@ -16,6 +16,7 @@ import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,8 +41,17 @@ public final class SimClient {
   }
 
   VolumeId create(String name, long sizeBytes, int replicas, String failureMode) {
+    return create(name, sizeBytes, replicas, failureMode, Duration.ZERO);
+  }
+
+  VolumeId create(
+      String name, long sizeBytes, int replicas, String failureMode, Duration keepDeleted) {
     Map<String, String> parameters =
-        Map.of("ashlar.io/replicas", "" + replicas, "ashlar.io/failure-mode", failureMode);
+        new TreeMap<>(
+            Map.of("ashlar.io/replicas", "" + replicas, "ashlar.io/failure-mode", failureMode));
+    if (!keepDeleted.isZero()) {
+      parameters.put("ashlar.io/keep-deleted", keepDeleted.toSeconds() + "s");
+    }
     return services
         .volumes()
         .create(
@@ -75,8 +85,26 @@ public final class SimClient {
     services.snapshots().create(volume.value(), name, services.deadline());
   }
 
-  void deleteWithSnapshots(VolumeId volume) {
+  void delete(VolumeId volume) {
     services.volumes().delete(volume.value(), ANY_REVISION, services.deadline());
+  }
+
+  void restore(VolumeId volume) {
+    var _ = services.trash().restore(volume.value(), Optional.empty());
+  }
+
+  void rewind(VolumeId volume, String to) {
+    var _ = services.rewinds().begin(volume.value(), to);
+  }
+
+  /** Also from the trash. */
+  void deleteWithSnapshots(VolumeId volume) {
+    delete(volume);
+    services.trash().purge(volume.value(), false, services.deadline());
+    deleteSnapshots(volume);
+  }
+
+  void deleteSnapshots(VolumeId volume) {
     services.cluster().volume(volume).stream()
         .flatMap(it -> it.value().snapshots().all().stream())
         .forEach(

@@ -1,6 +1,7 @@
 package io.ashlar.controller.sim;
 
 import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.ClusterStore;
 import java.time.Duration;
 import java.util.List;
@@ -33,11 +34,59 @@ final class Users {
             world.pick(List.of(0, 1, 1, 1, 2)),
             world.pick(List.of("soft", "soft", "hard", "alwayson")));
     claim.wantsPod = true;
+    claim.keepDeleted =
+        world.pick(
+            List.of(
+                Duration.ZERO, Duration.ofMinutes(10), Duration.ofDays(20), Duration.ofDays(90)));
+    claim.dropsSnapshots = world.random.nextInt(4) > 0;
     world.claims.add(claim);
     timeline.note("user_creates", claim.name);
   }
 
+  /**
+   * Deletes several claims in turn, as with a namespace, while the other applications keep writing.
+   */
+  void deleteSeveral() {
+    for (ModelClaim claim : List.copyOf(world.claims)) {
+      if (claim.volume != null && !claim.keepDeleted.isZero() && world.random.nextBoolean()) {
+        timeline.note("user_deletes", claim.name);
+        claim.deleted = true;
+        timeline.run(Duration.ofSeconds(5));
+      }
+    }
+    world.claims.stream()
+        .filter(it -> it.volume != null)
+        .forEach(it -> it.volume.growthBytes += it.sizeBytes);
+  }
+
+  /** Restores one of the volumes in the trash. It may be purged first. */
+  private void restore() {
+    List<ModelClaim> candidates = world.trash.claims();
+    if (candidates.isEmpty()) {
+      return;
+    }
+    ModelClaim claim = world.pick(candidates);
+    timeline.note("user_restores", claim.name);
+    timeline.runUntil(
+        Duration.ofSeconds(40),
+        () -> {
+          try {
+            world.controllers.any().client().restore(claim.volume.id);
+          } catch (RefusedException | ClusterStore.StoreException later) {
+            world.count("requests_repeated");
+          }
+          if (world.record(claim.name).filter(VolumeRecord::visible).isEmpty()) {
+            return false;
+          }
+          world.trash.restored(claim);
+          return true;
+        });
+  }
+
   void act() {
+    if (world.random.nextInt(6) == 0) {
+      restore();
+    }
     List<ModelClaim> bound =
         world.claims.stream().filter(it -> it.volume != null && !it.deleted).toList();
     if (bound.isEmpty() || (world.claims.size() < CLAIMS_MAX && world.random.nextInt(5) == 0)) {

@@ -44,6 +44,7 @@ final class World {
 
   final Set<NodeId> deletedNodes = new TreeSet<>();
   final List<ModelClaim> claims = new ArrayList<>();
+  final TrashChecks trash = new TrashChecks(this);
   final Map<String, Long> counters = new TreeMap<>();
   final Set<Long> replicaIds = new HashSet<>();
 

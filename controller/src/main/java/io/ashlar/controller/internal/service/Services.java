@@ -11,6 +11,9 @@ import io.ashlar.controller.internal.snapshot.GroupSnapshotService;
 import io.ashlar.controller.internal.snapshot.SnapshotIndex;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.internal.volume.ClaimSource;
+import io.ashlar.controller.internal.volume.RewindService;
+import io.ashlar.controller.internal.volume.TrashPolicy;
+import io.ashlar.controller.internal.volume.TrashService;
 import io.ashlar.controller.internal.volume.VolumeService;
 import io.ashlar.controller.keys.WrappingKeys;
 import io.ashlar.controller.reconcile.Attention;
@@ -29,6 +32,8 @@ public record Services(
     GroupSnapshotService groupSnapshots,
     AttachmentService attachments,
     NodeOperations nodes,
+    TrashService trash,
+    RewindService rewinds,
     Duration timeout) {
   /** What the services are built on. */
   public record Ports(
@@ -36,7 +41,18 @@ public record Services(
       Attention attention,
       VolumeWatch watch,
       ClaimSource claims,
-      WrappingKeys keys) {}
+      WrappingKeys keys,
+      TrashPolicy trash) {
+    /** With no trash and no orchestrator. */
+    public Ports(
+        Cluster cluster,
+        Attention attention,
+        VolumeWatch watch,
+        ClaimSource claims,
+        WrappingKeys keys) {
+      this(cluster, attention, watch, claims, keys, TrashPolicy.OFF);
+    }
+  }
 
   /**
    * @param callWait the longest that a request waits; below a millisecond, none ever does
@@ -48,15 +64,26 @@ public record Services(
     SnapshotIndex index = new SnapshotIndex(cluster, ports.watch());
     SnapshotService snapshots = new SnapshotService(cluster, records, reconciliation, index);
     SharedAttachments shared = new SharedAttachments(cluster, records);
+    VolumeService volumes =
+        new VolumeService(
+            cluster,
+            records,
+            reconciliation,
+            snapshots,
+            shared,
+            ports.claims(),
+            ports.keys(),
+            ports.trash());
     return new Services(
         ports,
         records,
-        new VolumeService(
-            cluster, records, reconciliation, snapshots, shared, ports.claims(), ports.keys()),
+        volumes,
         snapshots,
         new GroupSnapshotService(cluster, records, reconciliation, index, snapshots),
         new AttachmentService(cluster, records, reconciliation, shared),
         new NodeOperations(cluster),
+        new TrashService(cluster, records, volumes, snapshots, ports.trash().claims()),
+        new RewindService(cluster, records, volumes, ports.trash().claims()),
         callWait);
   }
 
@@ -64,7 +91,16 @@ public record Services(
   public Services waiting(Duration longest) {
     return longest.compareTo(timeout) < 0
         ? new Services(
-            ports, records, volumes, snapshots, groupSnapshots, attachments, nodes, longest)
+            ports,
+            records,
+            volumes,
+            snapshots,
+            groupSnapshots,
+            attachments,
+            nodes,
+            trash,
+            rewinds,
+            longest)
         : this;
   }
 

@@ -117,7 +117,8 @@ public final class SnapshotService {
         .orElse(record);
   }
 
-  static void requirePossible(VolumeRecord record) {
+  /** Refuses if the volume cannot take another snapshot now. */
+  public static void requirePossible(VolumeRecord record) {
     RestoreChanges.requireConsistent(record);
     if (record.membership().rollback() != 0) {
       throw new RefusedException(

@@ -62,7 +62,7 @@ public final class StatusService {
     Function<VolumeRecord, String> name = lookups.get()::displayName;
     SpaceFindings space = new SpaceFindings(cluster.space().view(), nodes, name);
     List<VolumeFindings.Volume> volumes =
-        records.stream().map(it -> assess(it, name, space)).toList();
+        records.stream().filter(it -> !it.trashed()).map(it -> assess(it, name, space)).toList();
     List<Finding> findings = findings(records, volumes, nodes, space, name);
     Severity worst = findings.isEmpty() ? Severity.INFO : findings.getFirst().severity();
     Map<String, Long> byState =
@@ -113,6 +113,9 @@ public final class StatusService {
           Findings.ofFrontEnd(node, sample.getFrontEndWarning()).ifPresent(all::add);
         });
     all.addAll(VolumeFindings.of(volumes));
+    all.addAll(
+        TrashFindings.of(
+            records.stream().filter(VolumeRecord::trashed).toList(), cluster.health()::of));
     if (cluster.nodes().isLivenessKnown()) {
       all.addAll(space.all());
     }

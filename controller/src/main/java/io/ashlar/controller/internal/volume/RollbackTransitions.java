@@ -74,7 +74,7 @@ final class RollbackTransitions {
         .withSnapshots(record.snapshots().withRollbackInDoubt(false));
   }
 
-  private static boolean isInUse(VolumeRecord record) {
+  static boolean isInUse(VolumeRecord record) {
     return record.share().isPresent()
         || record.membership().attachment().isPresent()
         || record.operations().fencing().isPresent();

@@ -245,6 +245,13 @@ final class VolumeCreator {
     VolumeSpec old = existing.spec();
     VolumeRequest request = wanted.request;
     String name = request.name();
+    if (existing.trashed()) {
+      throw new RefusedException(
+          Kind.CONFLICT,
+          "volume '%s' is in the trash: restore or purge it with 'ashlar trash', or use another"
+              + " name",
+          name);
+    }
     if (existing.snapshots().sourceDeleted()
         && existing.snapshots().all().stream().allMatch(VolumeSnapshot::hidden)) {
       throw new RefusedException(

@@ -12,6 +12,8 @@ import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.Rewind;
+import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.controller.store.Records.Versioned;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,9 +26,12 @@ final class VolumeDeleter {
   private final Cluster cluster;
   private final VolumeRecords records;
   private final Reconciliation reconciliation;
+  private final TrashPolicy trash;
 
-  VolumeDeleter(Cluster cluster, VolumeRecords records, Reconciliation reconciliation) {
+  VolumeDeleter(
+      Cluster cluster, VolumeRecords records, Reconciliation reconciliation, TrashPolicy trash) {
     this.cluster = cluster;
+    this.trash = trash;
     this.records = records;
     this.reconciliation = reconciliation;
   }
@@ -40,7 +45,7 @@ final class VolumeDeleter {
     String key = found.get().key();
     // A retry carries the revision from before the first attempt.
     OptionalLong expected = found.get().value().deleted() ? OptionalLong.empty() : atRevision;
-    var _ = records.update(volumeId, expected, record -> deleting(RestoreChanges.released(record)));
+    var _ = records.update(volumeId, expected, this::deleting);
     var _ =
         reconciliation.awaitWhile(
             key,
@@ -79,12 +84,19 @@ final class VolumeDeleter {
   }
 
   private static boolean isUndeleted(VolumeRecord record, String volumeId) {
-    return record.id().value().equals(volumeId) && !record.snapshots().sourceDeleted();
+    return record.id().value().equals(volumeId)
+        && !record.snapshots().sourceDeleted()
+        && !record.trashed();
   }
 
-  private static VolumeRecord deleting(VolumeRecord record) {
-    if (record.operations().deleting().isPresent() || record.snapshots().sourceDeleted()) {
+  private VolumeRecord deleting(VolumeRecord current) {
+    VolumeRecord record = RestoreChanges.released(current);
+    if (record.deleted()) {
       return record;
+    }
+    if (Rewind.unfinished(record).isPresent()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE, "volume %s is being rewound: delete it afterwards", record.id());
     }
     if (record.share().isPresent()) {
       throw new RefusedException(
@@ -104,6 +116,12 @@ final class VolumeDeleter {
                   record.id(),
                   at.node());
             });
-    return SnapshotChanges.sourceDeleted(record);
+    Optional<TrashEntry> entry = trash.entryFor(cluster, current);
+    // Pending snapshots are given up, as they are without the trash.
+    return entry.isEmpty()
+        ? SnapshotChanges.sourceDeleted(record)
+        : record
+            .withTrash(entry)
+            .withSnapshots(record.snapshots().only(it -> SnapshotChanges.isTaken(record, it)));
   }
 }

@@ -37,14 +37,15 @@ public final class VolumeService {
       SnapshotService snapshots,
       SharedAttachments shared,
       ClaimSource claims,
-      WrappingKeys keys) {
+      WrappingKeys keys,
+      TrashPolicy trash) {
     this.cluster = cluster;
     this.records = records;
     this.shared = shared;
     this.creator =
         new VolumeCreator(cluster, reconciliation, snapshots, claims, new DataKeys(keys));
     this.updater = new VolumeUpdater(cluster, records, reconciliation);
-    this.deleter = new VolumeDeleter(cluster, records, reconciliation);
+    this.deleter = new VolumeDeleter(cluster, records, reconciliation, trash);
     this.losses = new LossResolver(cluster, records);
   }
 
@@ -96,7 +97,8 @@ public final class VolumeService {
   }
 
   /**
-   * Succeeds if the volume does not exist. Its replicas remain until its last snapshot is deleted.
+   * Succeeds if the volume does not exist. Its replicas remain while it is in the trash or has
+   * snapshots.
    */
   public void delete(String volumeId, OptionalLong atRevision, Deadline deadline) {
     deleter.delete(volumeId, atRevision, deadline);

@@ -89,7 +89,13 @@ final class DrainObstacles {
     }
     return Optional.of(
         new Obstacle(
-            Optional.of(record.id()), blocked(node, "volume " + record.spec().name() + " " + why)));
+            Optional.of(record.id()),
+            blocked(
+                node,
+                "volume "
+                    + record.spec().name()
+                    + (record.trashed() ? ", which is in the trash and can be purged, " : " ")
+                    + why)));
   }
 
   private static Obstacle tooFewReplicas(NodeId node, VolumeRecord record) {

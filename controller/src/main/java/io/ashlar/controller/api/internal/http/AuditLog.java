@@ -32,6 +32,7 @@ public record AuditLog(EventLog events) {
           "fromSnapshot",
           "fromVolume",
           "rollbackTo",
+          "to",
           "promote",
           "userIsGone",
           "scheduling",

@@ -115,7 +115,7 @@ public final class VolumesResource implements Resource {
   private Predicate<VolumeRecord> inState(Context exchange) {
     Optional<String> text = Requests.query(exchange, "state");
     if (text.isEmpty()) {
-      return record -> true;
+      return record -> !record.trashed();
     }
     if (STATES.stream().noneMatch(text.get()::equalsIgnoreCase)) {
       throw new RefusedException(

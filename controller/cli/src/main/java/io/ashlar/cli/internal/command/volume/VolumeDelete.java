@@ -14,7 +14,8 @@ import picocli.CommandLine.Parameters;
     name = "delete",
     mixinStandardHelpOptions = true,
     description = {
-      "Deletes a detached volume and its data. Its snapshots remain.",
+      "Deletes a detached volume and its data, or moves it to the trash if that is on. Its"
+          + " snapshots remain.",
       "If it belongs to a Kubernetes claim, delete the claim instead."
     })
 final class VolumeDelete extends Deletion<Volume> {

@@ -1,0 +1,109 @@
+package io.ashlar.controller.state.internal;
+
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSnapshot;
+import io.ashlar.model.StoredAs;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A volume's current or last rewind, with all that another controller needs to finish it.
+ *
+ * @param snapshot the number of the target
+ * @param safetySnapshot the name of the snapshot of the replaced content; empty while there is none
+ * @param generation of the attachments when the safety snapshot was requested
+ * @param workloads recorded before they are scaled down
+ * @param failure why the volume was left unchanged, or empty
+ */
+public record Rewind(
+    @StoredAs("phase") Phase phase,
+    @StoredAs("requestedMillis") long requestedMillis,
+    @StoredAs("snapshot") int snapshot,
+    @StoredAs("snapshotName") String snapshotName,
+    @StoredAs("safetySnapshot") String safetySnapshot,
+    @StoredAs("generation") long generation,
+    @StoredAs("workloads") List<ScaledWorkload> workloads,
+    @StoredAs("failure") String failure) {
+  public static final int LEVEL = 3;
+
+  /** The index term of the volumes with an unfinished rewind. */
+  public static final String TERM = "rewind/";
+
+  /** In this order; a failure skips to {@code STARTING}. */
+  public enum Phase {
+    STOPPING,
+    SAVING,
+    STARTING,
+    ENDED
+  }
+
+  public Rewind {
+    workloads = List.copyOf(workloads);
+  }
+
+  public static Rewind to(VolumeSnapshot target, long nowMillis) {
+    return new Rewind(
+        Phase.STOPPING, nowMillis, target.number(), target.name(), "", 0, List.of(), "");
+  }
+
+  public static Optional<Rewind> unfinished(VolumeRecord volume) {
+    return volume.rewind().filter(it -> it.phase != Phase.ENDED);
+  }
+
+  /** Whether retention and users have to leave the snapshot's blocks in place. */
+  public static boolean needs(VolumeRecord volume, int snapshot) {
+    return volume
+        .rewind()
+        .filter(it -> it.precedesRollback() && it.snapshot == snapshot)
+        .isPresent();
+  }
+
+  /**
+   * After a metadata recovery: a second rollback would discard what was written since the first.
+   */
+  public static VolumeRecord recovered(VolumeRecord volume) {
+    return volume
+        .rewind()
+        .filter(Rewind::precedesRollback)
+        .map(it -> volume.withRewind(it.failed("the metadata store was restored")))
+        .orElse(volume);
+  }
+
+  public boolean precedesRollback() {
+    return phase == Phase.STOPPING || phase == Phase.SAVING;
+  }
+
+  public Rewind in(Phase next) {
+    return new Rewind(
+        next,
+        requestedMillis,
+        snapshot,
+        snapshotName,
+        safetySnapshot,
+        generation,
+        workloads,
+        failure);
+  }
+
+  public Rewind withWorkloads(List<ScaledWorkload> next) {
+    return new Rewind(
+        phase, requestedMillis, snapshot, snapshotName, safetySnapshot, generation, next, failure);
+  }
+
+  public Rewind saving(String name, long atGeneration) {
+    return new Rewind(
+        Phase.SAVING,
+        requestedMillis,
+        snapshot,
+        snapshotName,
+        name,
+        atGeneration,
+        workloads,
+        failure);
+  }
+
+  public Rewind failed(String reason) {
+    return new Rewind(
+        Phase.STARTING, requestedMillis, snapshot, snapshotName, "", generation, workloads, reason);
+  }
+}

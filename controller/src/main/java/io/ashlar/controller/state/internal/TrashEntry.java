@@ -1,0 +1,55 @@
+package io.ashlar.controller.state.internal;
+
+import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.StoredAs;
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * Marks a deleted volume that can still be restored. Its replicas are repaired and moved as before.
+ *
+ * @param held only an operator purges it: its restore is unfinished, or may have been forgotten
+ *     with a lost metadata store
+ * @param claim empty if it had no PersistentVolume
+ */
+public record TrashEntry(
+    @StoredAs("deletedMillis") long deletedMillis,
+    @StoredAs("expiresMillis") long expiresMillis,
+    @StoredAs("held") boolean held,
+    @StoredAs("claim") Optional<ClaimTemplate> claim) {
+  public static final int LEVEL = 3;
+
+  /** The index term of the volumes in the trash. */
+  public static final String TERM = "trash/";
+
+  public static final Comparator<VolumeRecord> OLDEST_FIRST =
+      Comparator.<VolumeRecord>comparingLong(it -> it.trash().orElseThrow().deletedMillis())
+          .thenComparing(it -> it.id().value());
+
+  public TrashEntry withHold() {
+    return new TrashEntry(deletedMillis, expiresMillis, true, claim);
+  }
+
+  /** The former claim, or else the volume's own name. */
+  public static String displayName(VolumeRecord volume) {
+    return volume
+        .trash()
+        .flatMap(TrashEntry::claim)
+        .map(ClaimTemplate::qualifiedName)
+        .orElse(volume.spec().name());
+  }
+
+  /** Deleted as it would have been without the trash: snapshots keep its replicas. */
+  public static VolumeRecord purged(VolumeRecord volume) {
+    return volume.trashed()
+        ? SnapshotChanges.sourceDeleted(volume.withTrash(Optional.empty()))
+        : volume;
+  }
+
+  /** After a metadata recovery: the volume may have been restored since this record was written. */
+  public static VolumeRecord recovered(VolumeRecord volume) {
+    boolean detached = volume.membership().attachment().isEmpty();
+    return volume.withTrash(volume.trash().filter(_ -> detached).map(TrashEntry::withHold));
+  }
+}

@@ -1,0 +1,179 @@
+package io.ashlar.controller.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.ClaimTemplate;
+import io.ashlar.controller.state.internal.Rewind;
+import io.ashlar.controller.state.internal.ScaledWorkload;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Rewinds on the simulator's ports, with a workload that can be scaled. */
+final class RewindTest {
+  private World world;
+  private Timeline timeline;
+  private ModelClaim claim;
+  private int target;
+
+  /** False for a pod that never ends. */
+  private boolean stops = true;
+
+  private final class Scalable implements ClaimObjects {
+    @Override
+    public Optional<ClaimTemplate> templateOf(VolumeRecord volume) {
+      return Optional.empty();
+    }
+
+    @Override
+    public void requireBindable(ClaimTemplate template, String volumeName, long sizeBytes) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void bind(ClaimTemplate template, VolumeRecord volume) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public ClaimObjects.Users usersOf(VolumeRecord volume) {
+      return new ClaimObjects.Users(
+          claim.podNode == null ? List.of() : List.of("db-0"),
+          claim.wantsPod ? List.of(new ScaledWorkload("shop", "statefulset/db", 1, 0)) : List.of(),
+          List.of());
+    }
+
+    @Override
+    public void stop(ScaledWorkload workload) {
+      assertThat(rewind().workloads()).as("recorded before it is stopped").contains(workload);
+      claim.wantsPod = !stops;
+    }
+
+    @Override
+    public void start(ScaledWorkload workload) {
+      claim.wantsPod = true;
+    }
+  }
+
+  private void install(long seed) {
+    world = new World(seed, 2);
+    world.controllers.claimObjects = Optional.of(new Scalable());
+    timeline = new Timeline(world, () -> {});
+    IntStream.range(0, 3).forEach(_ -> world.addNode("zone", 100L << 30));
+    timeline.runUntilCalm();
+    claim = new ModelClaim(world, "db", 1L << 30, 1, "soft");
+    claim.wantsPod = true;
+    world.claims.add(claim);
+    timeline.runUntilCalm();
+    retry(client -> client.snapshot(claim.volume.id, "good"));
+    target = record().snapshots().named("good", false).orElseThrow().number();
+    claim.volume.growthBytes += 1 << 20;
+    timeline.run(Duration.ofSeconds(5));
+  }
+
+  private void retry(Consumer<SimClient> request) {
+    timeline.note("requests", "");
+    assertThat(
+            timeline.runUntil(
+                Duration.ofMinutes(1),
+                () -> {
+                  try {
+                    request.accept(world.controllers.any().client());
+                    return true;
+                  } catch (RefusedException later) {
+                    return false;
+                  }
+                }))
+        .isTrue();
+  }
+
+  private VolumeRecord record() {
+    return world.record("db").orElseThrow();
+  }
+
+  private Rewind rewind() {
+    return record().rewind().orElseThrow();
+  }
+
+  private void awaitPhase(Rewind.Phase phase) {
+    assertThat(timeline.runUntil(Duration.ofHours(1), () -> rewind().phase() == phase))
+        .as("%s", record())
+        .isTrue();
+  }
+
+  private void assertRewound() {
+    awaitPhase(Rewind.Phase.ENDED);
+    assertThat(rewind().failure()).isEmpty();
+    assertThat(record().membership().rollback()).isEqualTo(target);
+    assertThat(SnapshotChanges.taken(record(), rewind().safetySnapshot(), false)).isPresent();
+    assertThat(claim.wantsPod).isTrue();
+  }
+
+  @Test
+  void anotherLeaderFinishesItAfterAnyRound() {
+    for (int rounds = 0; rounds < 8; rounds++) {
+      install(rounds);
+      retry(client -> client.rewind(claim.volume.id, "good"));
+      for (int round = 0; round < rounds; round++) {
+        world.round(Duration.ofSeconds(1));
+      }
+      world.controllers.killAll();
+      world.controllers.startAll();
+      assertRewound();
+    }
+  }
+
+  @Test
+  void retentionCannotTakeTheTargetAway() {
+    install(1);
+    retry(client -> client.rewind(claim.volume.id, "1s ago"));
+    retry(client -> client.deleteSnapshots(claim.volume.id));
+    assertRewound();
+  }
+
+  @Test
+  void aPodThatReturnsAfterTheSafetySnapshotGetsAnotherOne() {
+    install(1);
+    retry(client -> client.rewind(claim.volume.id, "good"));
+    awaitPhase(Rewind.Phase.SAVING);
+    String first = rewind().safetySnapshot();
+    claim.wantsPod = true; // as a GitOps controller would
+    claim.step();
+    assertThat(record().membership().attachment()).isPresent();
+    assertRewound();
+    assertThat(rewind().safetySnapshot()).isNotEqualTo(first);
+  }
+
+  @Test
+  void aWorkloadThatDoesNotStopLeavesTheVolumeUnchanged() {
+    install(1);
+    stops = false;
+    retry(client -> client.rewind(claim.volume.id, "good"));
+    awaitPhase(Rewind.Phase.ENDED);
+    assertThat(rewind().failure()).contains("pod db-0 has not stopped");
+    assertThat(record().membership().rollback()).isZero();
+    assertThat(world.counters).containsKey("RewindFailed");
+  }
+
+  @Test
+  void aRestoredStoreDoesNotRepeatIt() {
+    install(1);
+    retry(client -> client.rewind(claim.volume.id, "good"));
+    SimStore.Backup backup = world.store.backup();
+    assertRewound();
+    timeline.runUntilCalm();
+    world.controllers.killAll();
+    world.store.restore(backup);
+    world.controllers.startAll();
+    timeline.note("restored_stores", "");
+    awaitPhase(Rewind.Phase.ENDED);
+    assertThat(rewind().failure()).contains("metadata store was restored");
+  }
+}

@@ -1,0 +1,164 @@
+package io.ashlar.sanity.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The trash and {@code volume rewind}, with PostgreSQL on an encrypted volume. */
+final class UndoScenarioTest extends KubernetesScenario {
+  @TempDir Path folder;
+
+  @BeforeEach
+  void install() throws Exception {
+    ensureInstalled();
+    Database.loadImage(kube, folder);
+    kube.apply(
+        """
+        apiVersion: storage.k8s.io/v1
+        kind: StorageClass
+        metadata: {name: undo}
+        provisioner: csi.ashlar.io
+        volumeBindingMode: WaitForFirstConsumer
+        parameters: {ashlar.io/keep-deleted: 24h, ashlar.io/encryption: "true"}
+        """);
+  }
+
+  @Test
+  void theClaimOfADeletedNamespaceReturnsFromTheTrash() throws Exception {
+    kube.kubectl("create", "namespace", "shop");
+    startDatabase("shop");
+    sql("shop", "create table orders as select generate_series(1, 1000) id");
+    String volume = claimField("shop", "data-db-0", ".spec.volumeName");
+
+    deleteNamespace("shop");
+    await("the volume is in the trash", () -> ashlar("trash", "list").contains("shop/data-db-0"));
+    assertThat(ashlar("volume", "list")).doesNotContain(volume);
+    assertThatThrownBy(() -> ashlar("trash", "restore", "shop/data-db-0"))
+        .hasMessageContaining("kubectl create namespace shop");
+    kube.kubectl("create", "namespace", "shop");
+    assertThat(ashlar("trash", "restore", "shop/data-db-0"))
+        .contains("Claim shop/data-db-0 is restored");
+    startDatabase("shop");
+
+    assertThat(sql("shop", "select count(*) from orders")).isEqualTo("1000");
+    assertThat(claimField("shop", "data-db-0", ".spec.volumeName")).isEqualTo(volume);
+    assertThat(claimField("shop", "data-db-0", ".metadata.labels.app")).isEqualTo("db");
+    assertThat(ashlar("trash", "list")).doesNotContain("shop/");
+
+    // The provisioner deletes the new PersistentVolume like its own.
+    deleteNamespace("shop");
+    await(
+        "the volume is in the trash again",
+        () -> ashlar("trash", "list").contains("shop/data-db-0"));
+    ashlar("trash", "purge", "shop/data-db-0", "--yes");
+    await("its record is gone", () -> !kube.kubectl("get", "ashlarvolumes").contains(volume));
+  }
+
+  @Test
+  void aDroppedTableReturnsByRewind() throws Exception {
+    kube.kubectl("create", "namespace", "ledger");
+    startDatabase("ledger");
+    sql("ledger", "create table orders as select generate_series(1, 1000) id");
+    ashlar("snapshot", "create", "with-orders", "--volume", "ledger/data-db-0");
+    Instant beforeDrop = Instant.now();
+    sql("ledger", "drop table orders; create table later as select 7 id");
+    ashlar("snapshot", "create", "without-orders", "--volume", "ledger/data-db-0");
+    sql("ledger", "insert into later values (8)");
+
+    String output = rewind("--to", beforeDrop.toString(), "--yes");
+
+    assertThat(output).contains("is rewound to snapshot with-orders");
+    awaitDatabase("ledger");
+    assertThat(sql("ledger", "select count(*) from orders")).isEqualTo("1000");
+    assertThat(sql("ledger", "select count(*) from pg_tables where tablename = 'later'"))
+        .isEqualTo("0");
+
+    // The safety snapshot has even the last commit. A second database reads it from a new claim.
+    Matcher safety = Pattern.compile("before-rewind-[-0-9a-f]+").matcher(output);
+    assertThat(safety.find()).as(output).isTrue();
+    assertThat(rewind("--to", safety.group(), "--as", "data-db-1"))
+        .contains("Claim ledger/data-db-1");
+    kube.kubectl("-n", "ledger", "scale", "statefulset/db", "--replicas=2");
+    await(
+        "the copy has the later rows",
+        () -> sql("ledger", "db-1", "select sum(id) from later").equals("15"));
+    deleteNamespace("ledger");
+  }
+
+  private String rewind(String... options) throws Exception {
+    return ashlar(
+        Stream.concat(Stream.of("volume", "rewind", "ledger/data-db-0"), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  private void startDatabase(String namespace) throws Exception {
+    kube.apply(
+        """
+        apiVersion: apps/v1
+        kind: StatefulSet
+        metadata: {name: db, namespace: %s}
+        spec:
+          selector: {matchLabels: {app: db}}
+          volumeClaimTemplates:
+            - metadata: {name: data}
+              spec: {storageClassName: undo, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+          template:
+            metadata: {labels: {app: db}}
+            spec:
+              securityContext: {runAsUser: 999, runAsGroup: 999, fsGroup: 999}
+              terminationGracePeriodSeconds: 2
+              containers:
+                - name: postgres
+                  image: ashlar.io/postgres:test
+                  volumeMounts: [{name: data, mountPath: /data}, {name: socket, mountPath: /tmp}]
+              volumes: [{name: socket, emptyDir: {}}]
+        """
+            .formatted(namespace));
+    awaitDatabase(namespace);
+  }
+
+  private void awaitDatabase(String namespace) throws Exception {
+    await("PostgreSQL responds", () -> sql(namespace, "select 1").equals("1"));
+  }
+
+  private void deleteNamespace(String namespace) throws Exception {
+    kube.kubectl("delete", "namespace", namespace, "--wait=false");
+    await(
+        "the namespace is gone",
+        () -> kube.field("namespace/" + namespace, ".metadata.name").isEmpty());
+  }
+
+  private String claimField(String namespace, String claim, String path) throws Exception {
+    return kube.kubectl("-n", namespace, "get", "pvc/" + claim, "-o", "jsonpath={" + path + "}");
+  }
+
+  private String sql(String namespace, String statement) throws Exception {
+    return sql(namespace, "db-0", statement);
+  }
+
+  private String sql(String namespace, String pod, String statement) throws Exception {
+    return kube.kubectl(
+            "-n",
+            namespace,
+            "exec",
+            pod,
+            "--",
+            "psql",
+            "-h",
+            "/tmp",
+            "-U",
+            "postgres",
+            "-qAt",
+            "-c",
+            statement)
+        .strip();
+  }
+}
