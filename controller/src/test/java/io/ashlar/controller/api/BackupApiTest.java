@@ -275,7 +275,7 @@ final class BackupApiTest {
     ok("PUT", "/backup-targets/nfs", "{'url':'file:///backup','allowCrossNamespaceRestore':true}");
     awaitField("/backup-targets/nfs", "state", "available");
     assertThat(api.get("/events").body().findValuesAsText("message"))
-        .anyMatch(it -> it.contains("\"allowCrossNamespaceRestore\":true"));
+        .contains("Saved backup target nfs, allowing restores across namespaces.");
   }
 
   @ParameterizedTest

@@ -88,6 +88,12 @@ final class UndoApiTest {
 
     assertThat(post("/trash/orders/restore", "{}").text("id")).isEqualTo(id);
 
+    assertThat(api.get("/events").body().findValuesAsText("message"))
+        .contains(
+            "Restored orders from the trash.",
+            "Deleted snapshot only.",
+            "Created volume orders.",
+            "The volume was not created (orders; conflict).");
     assertThat(api.get("/volumes/orders").text("state")).isEqualTo("Healthy");
     assertThat(api.ask("DELETE", "/trash/orders", null).status()).isEqualTo(404);
   }

@@ -8,6 +8,8 @@ import io.ashlar.controller.access.Role;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.telemetry.EventLog;
 import io.javalin.http.Context;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +21,7 @@ public record AuditLog(EventLog events) {
   private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
   private static final String BODY = "audit.body";
   private static final String VOLUME = "audit.volume";
+  private static final String WORDS = "audit.words";
   private static final String ROUTINE = "audit.routine";
 
   /** An allowlist, so that a new field with a secret is not logged by default. */
@@ -55,6 +58,18 @@ public record AuditLog(EventLog events) {
 
   static void noteBody(Context exchange, ObjectNode body) {
     exchange.attribute(BODY, " " + body.retain(FIELDS));
+    body.propertyStream()
+        .filter(it -> !it.getValue().isNull())
+        .forEach(it -> noteName(exchange, it.getKey(), ChangeSentences.text(it.getValue())));
+  }
+
+  /** What the event calls a field or path parameter, in place of an id. */
+  public static void noteName(Context exchange, String field, String name) {
+    words(exchange).put(field, name);
+  }
+
+  private static Map<String, String> words(Context exchange) {
+    return exchange.attributeOrCompute(WORDS, it -> new HashMap<>(it.pathParamMap()));
   }
 
   /** One of thousands of requests of a transfer: it is logged, but is no event. */
@@ -70,7 +85,7 @@ public record AuditLog(EventLog events) {
   /**
    * @param problem empty if the change succeeded
    */
-  void record(Context exchange, Caller caller, Optional<Problem> problem) {
+  void record(Resource.Route route, Context exchange, Caller caller, Optional<Problem> problem) {
     String query = exchange.queryString() == null ? "" : "?" + exchange.queryString();
     String request =
         exchange.method().name() + " " + exchange.path() + query + noted(exchange, BODY);
@@ -90,8 +105,9 @@ public record AuditLog(EventLog events) {
               .setVolumeId(noted(exchange, VOLUME))
               .setNodeId(exchange.pathParamMap().getOrDefault("node", "")),
           problem.isEmpty()
-              ? Events.normal("ApiChange", "%s", request)
-              : Events.warning("ApiChangeFailed", "%s: %s", request, outcome));
+              ? Events.normal("ApiChange", "%s", ChangeSentences.succeeded(route, words(exchange)))
+              : Events.warning(
+                  "ApiChangeFailed", "%s", ChangeSentences.failed(problem.get(), words(exchange))));
     }
   }
 

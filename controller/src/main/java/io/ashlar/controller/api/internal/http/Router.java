@@ -61,7 +61,7 @@ public record Router(List<Resource> resources, AuditLog audit) {
       respond(exchange, problem.get());
     }
     if (route.role() == Role.ADMIN) {
-      audit.record(exchange, session.caller(), problem);
+      audit.record(route, exchange, session.caller(), problem);
     }
   }
 

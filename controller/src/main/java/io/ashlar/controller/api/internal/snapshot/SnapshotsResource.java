@@ -122,7 +122,9 @@ public final class SnapshotsResource implements Resource {
   }
 
   private void delete(Context exchange) {
-    snapshots.delete(snapshots.requireByIdOrName(exchange.pathParam(SNAPSHOT)).id());
+    TakenSnapshot taken = snapshots.requireByIdOrName(exchange.pathParam(SNAPSHOT));
+    AuditLog.noteName(exchange, SNAPSHOT, taken.snapshot().name());
+    snapshots.delete(taken.id());
     exchange.status(204);
   }
 

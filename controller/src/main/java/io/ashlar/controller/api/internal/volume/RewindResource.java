@@ -95,7 +95,9 @@ public record RewindResource(ApiServices context) implements Resource {
 
   private void begin(Context exchange) {
     String to = required("to", Json.read(exchange, NewRewind.class).to());
-    respond(exchange, context.services().rewinds().begin(volume(exchange).id().value(), to));
+    VolumeRecord volume = context.services().rewinds().begin(volume(exchange).id().value(), to);
+    AuditLog.noteName(exchange, "to", volume.rewind().orElseThrow().snapshotName());
+    respond(exchange, volume);
   }
 
   private void copy(Context exchange) {

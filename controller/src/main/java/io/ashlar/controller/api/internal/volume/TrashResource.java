@@ -95,6 +95,7 @@ public record TrashResource(ApiServices context) implements Resource {
   private VolumeRecord require(Context exchange) {
     VolumeRecord volume = trash().require(exchange.pathParam("volume"));
     AuditLog.noteVolume(exchange, volume.id().value());
+    AuditLog.noteName(exchange, "volume", TrashEntry.displayName(volume));
     return volume;
   }
 

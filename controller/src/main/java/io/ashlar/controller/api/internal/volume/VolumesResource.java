@@ -217,7 +217,9 @@ public final class VolumesResource implements Resource {
   }
 
   private String id(Context exchange) {
-    String id = require(exchange.pathParam(VOLUME)).value().id().value();
+    VolumeRecord volume = require(exchange.pathParam(VOLUME)).value();
+    String id = volume.id().value();
+    AuditLog.noteName(exchange, VOLUME, volume.spec().name());
     AuditLog.noteVolume(exchange, id);
     return id;
   }
