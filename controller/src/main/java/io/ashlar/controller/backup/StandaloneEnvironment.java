@@ -1,5 +1,6 @@
 package io.ashlar.controller.backup;
 
+import io.ashlar.backup.internal.SecretFile;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.model.VolumeId;

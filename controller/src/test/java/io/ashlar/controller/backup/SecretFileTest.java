@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.backup.internal.SecretFile;
 import io.ashlar.controller.state.RefusedException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,9 @@
-package io.ashlar.controller.backup;
+package io.ashlar.backup.internal;
 
 import static io.ashlar.model.Invariants.require;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ashlar.controller.keys.internal.KeyEntries;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.HashMap;
@@ -22,7 +21,7 @@ import java.util.regex.Pattern;
  * of its line up to a comment, as for dotenv, systemd and Docker, so that passwords with spaces,
  * quotes and backslashes need no quoting.
  */
-final class SecretFile {
+public final class SecretFile {
   private static final String NAME = "[A-Za-z_][-\\w.]*+";
 
   /** The forms of POSIX shells and PowerShell. */
@@ -62,12 +61,12 @@ final class SecretFile {
    *
    * @throws IllegalArgumentException if it is malformed
    */
-  static Map<String, String> parse(byte[] file) {
+  public static Map<String, String> parse(byte[] file) {
     String text = decode(file).replace("\r\n", "\n").replace('\r', '\n');
     if (!text.isBlank()
         && text.lines()
             .allMatch(it -> it.isBlank() || WRAPPING_KEY.matcher(it.strip()).matches())) {
-      return Map.of(KeyEntries.LOCAL, text);
+      return Map.of("encryption-key", text);
     }
     SecretFile parser = new SecretFile(text);
     while (parser.at < text.length()) {

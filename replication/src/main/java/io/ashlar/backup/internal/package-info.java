@@ -1,0 +1,2 @@
+/** Unsupported helpers that the controller and the node share. */
+package io.ashlar.backup.internal;
