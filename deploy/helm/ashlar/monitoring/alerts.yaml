@@ -212,6 +212,25 @@ groups:
             Target {{ $labels.target }} has lost objects that {{ $value }} of the backups of volume
             {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.name }}{{ end }} need.
           runbook_url: docs/guides/troubleshooting.md#a-backup-is-damaged
+      - alert: AshlarDrillFailed
+        expr: max by (volume, name, namespace, claim, schedule) (ashlar_drill_failed) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A backup failed its restore drill
+          description: >-
+            The last drilled backup of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.name }}{{ end }}
+            could not be restored, or its file system has errors.
+          runbook_url: docs/guides/troubleshooting.md#a-drill-fails-or-is-overdue
+      - alert: AshlarDrillOverdue
+        expr: max by (volume, name, namespace, claim, schedule) (ashlar_drill_overdue) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: The last proven restore is too old
+          description: >-
+            Two drills of schedule {{ $labels.schedule }} were due since a backup of volume
+            {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.name }}{{ end }} last passed one.
+          runbook_url: docs/guides/troubleshooting.md#a-drill-fails-or-is-overdue
       - alert: AshlarStandbyOld
         expr: max by (volume, name, namespace, claim) (ashlar_standby_overdue_seconds) > 0
         for: 15m

@@ -12,6 +12,8 @@ tests:
       - {series: 'ashlar_pool_free_bytes{instance="a"}', values: '0x120'}
       - {series: 'ashlar_backup_overdue_seconds{volume="v", namespace="shop", claim="db"}', values: '0x120'}
       - {series: 'ashlar_backups_damaged{volume="v", name="db", target="s3"}', values: '0x120'}
+      - {series: 'ashlar_drill_failed{volume="v", name="db", schedule="daily"}', values: '0x120'}
+      - {series: 'ashlar_drill_overdue{volume="v", name="db", schedule="daily"}', values: '1x3 0x116'}
       - {series: 'ashlar_standby_overdue_seconds{volume="s", name="standby"}', values: '0x120'}
       - {series: 'ashlar_standby_stuck{volume="s", name="standby"}', values: '1x3 0x116'}
     promql_expr_test:
@@ -106,6 +108,19 @@ tests:
         exp_samples:
           - {labels: '{alertname="AshlarDiskFailed"}', value: 1}
           - {labels: '{alertname="AshlarDiskCorruption"}', value: 1}
+
+  - name: drills
+    interval: 1m
+    input_series:
+      - {series: 'ashlar_leader', values: '1x70'}
+      - {series: 'ashlar_drill_failed{volume="v", name="db", schedule="daily"}', values: '1x70'}
+      - {series: 'ashlar_drill_overdue{volume="v", name="db", schedule="daily"}', values: '1x70'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples:
+          - {labels: '{alertname="AshlarDrillFailed"}', value: 1}
+          - {labels: '{alertname="AshlarDrillOverdue"}', value: 1}
 
   - name: control plane and backups
     interval: 1m

@@ -27,9 +27,10 @@ final class FakeCoordinators {
     this.node = node;
   }
 
-  /** Nothing if one is open. */
+  /** Nothing if one is open. One that was fenced has ended, as a real one does. */
   synchronized void open(String volume) {
-    if (open.containsKey(volume)) {
+    VolumeView view = node.volumes().get(GetVolumeRequest.newBuilder().setVolumeId(volume).build());
+    if (view.getMembership().getCoordinator().equals(open.get(volume))) {
       return;
     }
     CoordinatorRef self =

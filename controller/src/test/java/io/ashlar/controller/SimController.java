@@ -1,10 +1,12 @@
 package io.ashlar.controller;
 
 import io.ashlar.control.HostPort;
+import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.nodes.NodeAgents;
+import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.nodes.NodesService;
 import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.nodes.VolumesService;
@@ -32,6 +34,7 @@ public final class SimController {
       LeaderElection election,
       Orchestrator orchestrator,
       NodeAgents agents,
+      NodeChannels channels,
       Duration replaceGrace,
       Optional<ClaimObjects> claimObjects) {
     Backend backend = new SimBackend(store, election, Optional.of(orchestrator), claimObjects);
@@ -40,7 +43,7 @@ public final class SimController {
             config(name, replaceGrace),
             backend,
             platform,
-            _ -> new ControlPlane.NodeLinks(agents, _ -> Optional.empty()),
+            _ -> new ControlPlane.NodeLinks(agents, channels),
             parts);
     plane.standForElection();
     client = new SimClient(plane.services, plane.backups, plane.status);
@@ -98,5 +101,9 @@ public final class SimController {
 
   public SimClient client() {
     return client;
+  }
+
+  public BackupContext backups() {
+    return plane.backups;
   }
 }

@@ -48,7 +48,13 @@ final class AgentServer implements AutoCloseable {
     this.catalog = new CatalogService(engine.disks, loop);
     this.backups =
         new BackupAgentService(
-            new DataMover(loop, replicas, coordinators, cluster.controller, devices.keySources));
+            new DataMover(
+                loop,
+                replicas,
+                coordinators,
+                cluster.controller,
+                devices.keySources,
+                mounts.local::checkFileSystem));
     this.service =
         new AgentService(
             loop, replicas, coordinators, devices.attachments::resized, node.clock::nanos);

@@ -2,6 +2,7 @@ package io.ashlar.backup;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -29,10 +30,19 @@ final class Documents {
 
   static <T> T decode(String key, byte[] json, Class<T> type) {
     try {
-      return Optional.ofNullable(JSON.readValue(json, type))
-          .orElseThrow(() -> new IOException("null"));
+      return Optional.ofNullable(read(json, type)).orElseThrow(() -> new IOException("null"));
     } catch (IOException invalid) {
       throw BackupException.damaged("object %s is corrupt: %s", key, invalid.getMessage());
     }
+  }
+
+  /** Manifests may lack the fields that were added after 0.2.0. */
+  private static <T> T read(byte[] json, Class<T> type) throws IOException {
+    if (type == Manifest.class && JSON.readTree(json) instanceof ObjectNode manifest) {
+      manifest.putIfAbsent("role", manifest.textNode(""));
+      manifest.putIfAbsent("sameAs", manifest.textNode(""));
+      return JSON.treeToValue(manifest, type);
+    }
+    return JSON.readValue(json, type);
   }
 }

@@ -3,6 +3,7 @@ package io.ashlar.backup;
 import static io.ashlar.model.Invariants.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.VolumeId;
@@ -10,6 +11,7 @@ import io.ashlar.seal.DataKey;
 import io.ashlar.seal.VolumeKey;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -19,6 +21,8 @@ import java.util.TreeMap;
  * @param schedule that created it, or empty
  * @param group shared by the backups of one instant
  * @param groupSize number of those backups; 1 for a backup on its own
+ * @param role {@link #FINAL} or empty; absent from the JSON while empty, like {@code sameAs}
+ * @param sameAs a final backup of another volume that has the same content, or empty
  */
 public record Manifest(
     @StoredAs("id") String id,
@@ -28,11 +32,32 @@ public record Manifest(
     @StoredAs("groupSize") int groupSize,
     @StoredAs("volume") Volume volume,
     @StoredAs("snapshot") Point snapshot,
-    @StoredAs("content") Content content) {
+    @StoredAs("content") Content content,
+    @StoredAs(value = "role", since = 3) @JsonInclude(JsonInclude.Include.NON_EMPTY) String role,
+    @StoredAs(value = "sameAs", since = 3) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        String sameAs) {
+  /** The role of a backup whose volume was demoted, and takes no more writes. */
+  public static final String FINAL = "final";
+
   static final String ID = "bak-[0-9a-f]{20}-[0-9a-f]{8}";
 
   public Manifest {
     require(isId(id), "invalid backup id");
+    role = Objects.requireNonNullElse(role, "");
+    sameAs = Objects.requireNonNullElse(sameAs, "");
+  }
+
+  /** With no part in a switchover. */
+  public Manifest(
+      String id,
+      String name,
+      String schedule,
+      String group,
+      int groupSize,
+      Volume volume,
+      Point snapshot,
+      Content content) {
+    this(id, name, schedule, group, groupSize, volume, snapshot, content, "", "");
   }
 
   /**
@@ -117,11 +142,16 @@ public record Manifest(
   }
 
   public Manifest with(Point next) {
-    return new Manifest(id, name, schedule, group, groupSize, volume, next, content);
+    return new Manifest(id, name, schedule, group, groupSize, volume, next, content, role, sameAs);
   }
 
   Manifest with(Content next) {
-    return new Manifest(id, name, schedule, group, groupSize, volume, snapshot, next);
+    return new Manifest(id, name, schedule, group, groupSize, volume, snapshot, next, role, sameAs);
+  }
+
+  public Manifest withSwitchover(String nextRole, String nextSameAs) {
+    return new Manifest(
+        id, name, schedule, group, groupSize, volume, snapshot, content, nextRole, nextSameAs);
   }
 
   public String toJson() {

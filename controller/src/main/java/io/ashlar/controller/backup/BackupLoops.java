@@ -36,6 +36,8 @@ public final class BackupLoops implements AutoCloseable {
   private final ReconcileLoop volumeLoop;
   private final ReconcileLoop targetLoop;
   private final ReconcileLoop scheduleLoop;
+  private final DrillRunner drills;
+  private final ReconcileLoop drillLoop;
   private final List<Subscription> watches;
 
   public BackupLoops(BackupContext shared, BooleanSupplier leads) {
@@ -50,6 +52,8 @@ public final class BackupLoops implements AutoCloseable {
     volumeLoop = loop("restore", this::stepVolume);
     targetLoop = loop("backup-target", targets::step);
     scheduleLoop = loop("schedule", new ScheduleRunner(context, snapshots)::step);
+    drills = new DrillRunner(context);
+    drillLoop = loop("drill", _ -> drills.step());
     CachedRecords<BackupRecord> records = context.catalog().backups.cached();
     CachedRecords<VolumeRecord> volumes = context.cluster().volumes().cached();
     // New requests begin at once; the scan finds everything else.
@@ -103,6 +107,9 @@ public final class BackupLoops implements AutoCloseable {
     context.cluster().volumes().cached().where(MAY_NEED_STEP).stream()
         .filter(it -> restores.wanted(it.value()) || !snapshots.unneeded(it.value()).isEmpty())
         .forEach(it -> volumeLoop.kick(it.key()));
+    if (drills.wanted()) {
+      drillLoop.kick("all");
+    }
   }
 
   private Step stepVolume(String key) {
@@ -131,6 +138,7 @@ public final class BackupLoops implements AutoCloseable {
   @Override
   public void close() {
     watches.forEach(Subscription::close);
-    List.of(backupLoop, volumeLoop, targetLoop, scheduleLoop).forEach(ReconcileLoop::close);
+    List.of(backupLoop, volumeLoop, targetLoop, scheduleLoop, drillLoop)
+        .forEach(ReconcileLoop::close);
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.controller.backup;
 
 import io.ashlar.backup.Manifest;
+import io.ashlar.controller.backup.internal.DrillState;
 import io.ashlar.controller.backup.internal.Standby;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeRecord;
@@ -54,6 +55,14 @@ final class BackupMetrics {
   private final MultiGauge damaged =
       gauge("ashlar.backups.damaged", "Backups of a volume that need a missing or corrupt object");
 
+  private final MultiGauge proven =
+      gauge(
+          "ashlar.drill.proven.age.seconds", "Time since a backup of a volume last passed a drill");
+  private final MultiGauge drillFailed =
+      gauge("ashlar.drill.failed", "1 if a volume's last drill failed");
+  private final MultiGauge drillOverdue =
+      gauge("ashlar.drill.overdue", "1 if two drills were due since a volume last passed one");
+
   /** When each was first seen, which stands in for the last backup of a volume that has none. */
   private volatile Map<Scheduled, Long> scheduled = Map.of();
 
@@ -97,6 +106,7 @@ final class BackupMetrics {
                           .ifPresent(
                               it -> ages.add(since(tags(volume).and("target", target.key()), it))));
               RestoreChanges.unfinished(volume)
+                  .filter(Restore::follows)
                   .flatMap(Restore::applied)
                   .ifPresent(it -> standbys.add(since(tags(volume), it.createdMillis())));
             });
@@ -115,6 +125,7 @@ final class BackupMetrics {
             .toList(),
         true);
     registerDamage();
+    registerDrills();
     registerStandbys(context.epochMillis());
     return registry.scrape();
   }
@@ -137,6 +148,22 @@ final class BackupMetrics {
                       backups.stream().filter(BackupRecord::damaged).count()));
             });
     damaged.register(rows, true);
+  }
+
+  private void registerDrills() {
+    List<Row<?>> ages = new ArrayList<>();
+    List<Row<?>> failed = new ArrayList<>();
+    List<Row<?>> late = new ArrayList<>();
+    for (DrillState state : new Drills(context).states()) {
+      Tags tags =
+          tags(state.volume()).and("target", state.spec().target(), "schedule", state.schedule());
+      state.provenMillis().ifPresent(it -> ages.add(since(tags, it)));
+      failed.add(Row.of(tags, state.failure().isPresent() ? 1 : 0));
+      late.add(Row.of(tags, state.overdue() ? 1 : 0));
+    }
+    proven.register(ages, true);
+    drillFailed.register(failed, true);
+    drillOverdue.register(late, true);
   }
 
   private void registerStandbys(long nowMillis) {

@@ -8,10 +8,12 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.backup.Attempt;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.BackupRecord.Phase;
 import io.ashlar.controller.state.backup.BackupRecord.Verification;
+import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
@@ -37,6 +39,18 @@ public record Backups(BackupContext context) {
 
   /** Idempotent by name. In a group, each backup's name ends with part of its volume's id. */
   public List<BackupRecord> create(Request request) {
+    for (VolumeRecord volume : request.volumes()) {
+      if (RestoreChanges.active(volume).filter(Restore::demoted).isPresent()) {
+        RestoreChanges.requireFinished(volume); // another backup would supersede the final one
+      }
+    }
+    return create(request, "");
+  }
+
+  /**
+   * @param role see {@link Manifest#role}
+   */
+  List<BackupRecord> create(Request request, String role) {
     List<VolumeRecord> volumes =
         request.volumes().stream().sorted(Comparator.comparing(VolumeRecord::id)).toList();
     require(
@@ -61,7 +75,8 @@ public record Backups(BackupContext context) {
               volume,
               created.isEmpty()
                   ? BackupRecord.SNAPSHOT_PREFIX + context.randomId()
-                  : created.getFirst().manifest().group()));
+                  : created.getFirst().manifest().group(),
+              role));
     }
     return created;
   }
@@ -94,19 +109,21 @@ public record Backups(BackupContext context) {
     return name + "-" + volume.id().value().split("-")[2];
   }
 
-  private BackupRecord create(Request request, VolumeRecord volume, String group) {
+  private BackupRecord create(Request request, VolumeRecord volume, String group, String role) {
     String name = request.volumes().size() == 1 ? request.name() : nameFor(request.name(), volume);
     String key = VolumeKeys.ofName(name);
     Manifest draft =
         new Manifest(
-            "bak-" + key + "-" + context.randomId().substring(8),
+            newId(key),
             name,
             request.schedule(),
             group,
             request.volumes().size(),
             Manifests.volume(volume),
             Manifests.untaken(volume, context.epochMillis()),
-            Manifest.Content.NONE);
+            Manifest.Content.NONE,
+            role,
+            "");
     Records<BackupRecord> records = context.catalog().backups;
     BackupRecord backup =
         records
@@ -126,6 +143,39 @@ public record Backups(BackupContext context) {
           Kind.CONFLICT, "backup '%s' already exists, and was not requested as a full one", name);
     }
     return backup;
+  }
+
+  private String newId(String key) {
+    return "bak-" + key + "-" + context.randomId().substring(8);
+  }
+
+  /**
+   * Backs up a snapshot that holds exactly another volume's final backup. It is taken already,
+   * since the volume may be written to at any time from now on. Idempotent.
+   */
+  void createBaseline(VolumeRecord volume, VolumeSnapshot taken, BackupRecord sameAs) {
+    String name = nameFor("promoted-" + sameAs.id().split("-")[2], volume);
+    String key = VolumeKeys.ofName(name);
+    Manifest draft =
+        new Manifest(
+            newId(key),
+            name,
+            "",
+            taken.name(),
+            1,
+            Manifests.volume(volume),
+            Manifests.point(volume, taken),
+            Manifest.Content.NONE,
+            "",
+            sameAs.id());
+    var _ =
+        context
+            .catalog()
+            .backups
+            .create(
+                key,
+                BackupRecord.wanted(sameAs.target(), draft, new BackupRecord.Options(false, true))
+                    .in(Phase.RUNNING, draft));
   }
 
   static void requireSame(BackupRecord backup, String volumeId, String target) {

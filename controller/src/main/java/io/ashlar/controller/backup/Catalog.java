@@ -38,7 +38,7 @@ public final class Catalog implements AutoCloseable {
   final Records<TargetRecord> targets;
   final Records<ScheduleRecord> schedules;
 
-  /** New volumes that wait for a listing, so that their retries do not start another one. */
+  /** Requests that wait for a listing, so that their retries do not start another one. */
   final Set<String> listingRequestedFor =
       Collections.newSetFromMap(
           CacheBuilder.newBuilder().maximumSize(10_000).<String, Boolean>build().asMap());
@@ -129,6 +129,16 @@ public final class Catalog implements AutoCloseable {
         targets.cached().get(source.target()).map(Versioned::value),
         ofVolume(source.volume(), source.target()).toList(),
         this::isUsable);
+  }
+
+  /** The first backups of the volumes that have taken over from a final backup, oldest first. */
+  List<BackupRecord> baselinesOf(String finalBackup) {
+    return backups.cached().withTerm(finalBackup).stream()
+        .map(Versioned::value)
+        .filter(it -> it.manifest().sameAs().equals(finalBackup))
+        .sorted(
+            Comparator.comparingLong(BackupRecord::createdMillis).thenComparing(BackupRecord::id))
+        .toList();
   }
 
   /** Empty unless the volume is a standby. */

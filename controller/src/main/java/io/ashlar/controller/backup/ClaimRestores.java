@@ -12,7 +12,6 @@ import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.TargetRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.VolumeParameter;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +26,6 @@ import java.util.stream.Collectors;
  */
 record ClaimRestores(BackupContext context) {
   private static final int LEVEL = 3;
-  private static final Duration POLL = Duration.ofMillis(250);
 
   /** Empty if the volume is to be created as usual. */
   Optional<VolumeRecord> restore(VolumeRequest request, Deadline deadline) {
@@ -89,23 +87,8 @@ record ClaimRestores(BackupContext context) {
     return chosen;
   }
 
-  /** The periodic listing may predate the last backup of another cluster. */
   private TargetRecord awaitListing(String name, VolumeRequest request, Deadline deadline) {
-    Targets targets = new Targets(context);
-    Set<String> requested = context.catalog().listingRequestedFor;
-    if (!targets.get(name).value().pending() && !requested.contains(request.name())) {
-      var _ = targets.sync(name);
-    }
-    requested.add(request.name());
-    TargetRecord target = targets.get(name).value();
-    while (target.pending() && deadline.pause(POLL)) {
-      target = targets.get(name).value();
-    }
-    if (target.pending()) {
-      throw new RefusedException(
-          Kind.IN_PROGRESS, "backup target '%s' is being searched for this claim's backups", name);
-    }
-    requested.remove(request.name());
+    TargetRecord target = new Targets(context).awaitListing(name, request.name(), deadline);
     if (!target.available()) {
       throw new RefusedException(
           Kind.UNREACHABLE,

@@ -29,7 +29,8 @@ import java.util.function.Supplier;
 /** Calls the data movers of the nodes, and chooses among them. */
 record Movers(NodeChannels channels, NodeDirectory nodes, Platform platform) {
   static final Duration TIMEOUT = Duration.ofSeconds(20);
-  static final Step POLL = Step.after(Duration.ofMillis(200), "a job is running");
+  static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  static final Step POLL = Step.after(POLL_INTERVAL, "a job is running");
 
   <R> R call(String node, Duration timeout, Function<BackupAgentBlockingStub, R> rpc) {
     var channel =

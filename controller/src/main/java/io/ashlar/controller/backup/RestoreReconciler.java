@@ -6,6 +6,7 @@ import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeUpdate;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Step;
+import io.ashlar.controller.state.FormatState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;
@@ -34,10 +35,15 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
             .filter(
                 it ->
                     it.applying().isPresent()
-                        || it.phase() == Phase.PROMOTING
-                        || (it.follows() && it.attempt().failures() > 0)
-                        || next(it).isPresent())
+                        || it.checking()
+                        || it.promoting()
+                        || switchover().wanted(volume)
+                        || (it.follows() && (it.attempt().failures() > 0 || next(it).isPresent())))
             .isPresent();
+  }
+
+  private SwitchoverSteps switchover() {
+    return new SwitchoverSteps(context, snapshots);
   }
 
   Step step(Versioned<VolumeRecord> stored) {
@@ -47,8 +53,32 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
     if (next.equals(volume) || context.cluster().volumes().swap(stored, next).isEmpty()) {
       return attached ? Movers.POLL : Step.DONE;
     }
-    Restore restore = RestoreChanges.of(next);
-    if (restore.phase() == Phase.DONE) {
+    announce(volume, RestoreChanges.of(next));
+    return Step.AGAIN;
+  }
+
+  private void announce(VolumeRecord volume, Restore restore) {
+    Phase before = RestoreChanges.of(volume).phase();
+    if (before == Phase.DEMOTING && restore.phase() == Phase.DEMOTED) {
+      context
+          .events()
+          .volume(
+              volume.id(),
+              Events.normal(
+                  "Demoted",
+                  "Demoted with the final backup %s",
+                  restore.applied().orElseThrow().backup()));
+    } else if (before == Phase.RESUMING && restore.phase() == Phase.DONE) {
+      context
+          .events()
+          .volume(volume.id(), Events.normal("DemotionCancelled", "The volume can be used again"));
+    } else if (before == Phase.TAKING_OVER && restore.phase() == Phase.STANDBY) {
+      context
+          .events()
+          .volume(
+              volume.id(),
+              Events.warning("SwitchoverRefused", "Not promoted: %s", restore.attempt().message()));
+    } else if (restore.phase() == Phase.DONE) {
       context
           .events()
           .volume(
@@ -62,12 +92,11 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
                 volume.id(),
                 Events.warning("BackupSkipped", "Promoted, but %s", restore.attempt().message()));
       }
-    } else if (restore.attempt().stuck()) {
+    } else if (restore.attempt().stuck() && before != Phase.DRILL) {
       context
           .events()
           .volume(volume.id(), Events.warning("RestoreFailed", "%s", restore.attempt().message()));
     }
-    return Step.AGAIN;
   }
 
   private VolumeRecord polled(VolumeRecord volume) {
@@ -87,6 +116,9 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
                     () ->
                         new Restores(context)
                             .job(volume, context.secret(restore.source().keySecret())));
+    if (restore.checking()) {
+      return checked(volume, status);
+    }
     Restore.Applying was = restore.applying().orElseThrow();
     if (status.getState() == JobStatus.State.DAMAGED
         && !restore.attempt().message().contains(status.getMessage())) {
@@ -110,6 +142,25 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
     };
   }
 
+  /** A check that has ended reports what it found as its message. */
+  private VolumeRecord checked(VolumeRecord scratch, JobStatus status) {
+    Restore restore = RestoreChanges.of(scratch);
+    return switch (status.getState()) {
+      case RUNNING, UNKNOWN, UNRECOGNIZED -> scratch;
+      case DONE -> drilled(scratch, status.getMessage());
+      case INTERRUPTED, FAILED, DAMAGED ->
+          RestoreChanges.with(
+              RestoreChanges.released(scratch),
+              restore.with(context.movers().failed(restore.attempt(), status)));
+    };
+  }
+
+  /** {@link DrillRunner} deletes the volume. */
+  private VolumeRecord drilled(VolumeRecord scratch, String problem) {
+    new Drills(context).end(RestoreChanges.of(scratch).source().id(), problem);
+    return scratch;
+  }
+
   /** Releasing the volume fences a job whose data does not fit. */
   private VolumeRecord continued(VolumeRecord volume, JobStatus status) {
     Restore restore = RestoreChanges.of(volume);
@@ -125,6 +176,13 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
 
   private VolumeRecord planned(VolumeRecord volume) {
     Restore restore = RestoreChanges.of(volume);
+    Restore following = new Switchovers(context).following(volume);
+    if (!following.equals(restore)) {
+      return RestoreChanges.with(volume, following);
+    }
+    if (restore.checking() && volume.format() != FormatState.FORMATTED) {
+      return drilled(volume, "");
+    }
     if (isSuperseded(restore)) {
       return RestoreChanges.reverted(volume);
     }
@@ -132,7 +190,12 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
       return volume;
     }
     try {
-      return restore.applying().isPresent() ? attached(volume) : followed(volume);
+      if (restore.demoted()) {
+        return switchover().demoted(volume);
+      }
+      return restore.applying().isPresent() || restore.checking()
+          ? attached(volume)
+          : followed(volume);
     } catch (RefusedException refused) {
       return RestoreChanges.with(
           volume,
@@ -178,12 +241,18 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
 
   private VolumeRecord followed(VolumeRecord volume) {
     Restore restore = RestoreChanges.of(volume);
-    if (restore.phase() == Phase.PROMOTING) {
+    if (restore.promoting()) {
       // Before the catalog is read: the listing that the promotion asked for must have ended.
       if (context.catalog().target(restore.source().target()).value().pending()) {
         return volume;
       }
       new Targets(context).requireAvailable(restore.source().target());
+    }
+    Optional<String> refusal =
+        restore.phase() == Phase.TAKING_OVER ? switchover().refusal(volume) : Optional.empty();
+    if (refusal.isPresent()) {
+      return RestoreChanges.with(
+          volume, restore.in(Phase.STANDBY).with(Attempt.ended(refusal.get())));
     }
     Optional<BackupRecord> next = next(restore);
     if (next.isPresent()) {
@@ -193,9 +262,10 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
       throw new RefusedException(
           Kind.WRONG_STATE, "the target has no usable backup of the source volume");
     }
-    return restore.phase() == Phase.PROMOTING
-        ? promoted(volume)
-        : RestoreChanges.with(volume, restore.with(Attempt.NONE)); // what failed is gone
+    if (restore.promoting()) {
+      return switchover().isReadyForPromotion(volume) ? promoted(volume) : volume;
+    }
+    return RestoreChanges.with(volume, restore.with(Attempt.NONE)); // what failed is gone
   }
 
   /** Says so if the volume is older than the newest backup. */

@@ -3,6 +3,7 @@ package io.ashlar.controller.backup;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.backup.Manifest;
+import io.ashlar.control.v1.FileSystemJob;
 import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.control.v1.RestoreJob;
@@ -25,6 +26,7 @@ import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
@@ -39,7 +41,9 @@ public record Restores(BackupContext context) {
     /** With the last backup that it applied completely. */
     NOW,
     /** As it is, after its metadata was recovered. */
-    FORCE
+    FORCE,
+    /** With the rest of its group, and only if its source is demoted: nothing is lost. */
+    SWITCHOVER
   }
 
   /**
@@ -110,7 +114,25 @@ public record Restores(BackupContext context) {
             deadline);
   }
 
+  /**
+   * Stops all writes to detached volumes, and makes their final backups at one instant.
+   *
+   * @param target empty for the only one that has backups of them
+   */
+  public List<VolumeRecord> demote(List<VolumeRecord> volumes, String target, String keySecret) {
+    return new Switchovers(context).demote(volumes, target, keySecret);
+  }
+
+  public VolumeRecord cancelDemotion(VolumeRecord volume) {
+    return new Switchovers(context).cancel(volume);
+  }
+
   public VolumeRecord promote(VolumeRecord volume, Promotion how) {
+    if (how == Promotion.SWITCHOVER) {
+      return RestoreChanges.unfinished(volume).isEmpty()
+          ? volume
+          : new Switchovers(context).takeOver(volume);
+    }
     if (how == Promotion.LATEST) {
       RestoreChanges.active(volume)
           .filter(Restore::follows)
@@ -119,20 +141,23 @@ public record Restores(BackupContext context) {
     return update(volume, now -> promoted(now, how));
   }
 
-  private static VolumeRecord promoted(VolumeRecord volume, Promotion how) {
+  private VolumeRecord promoted(VolumeRecord volume, Promotion how) {
     Restore restore = RestoreChanges.of(volume);
-    if (how == Promotion.FORCE && RestoreChanges.isStale(volume)) {
+    if (how == Promotion.FORCE
+        && RestoreChanges.isStale(volume)
+        && !RestoreChanges.isScratch(volume)) {
       return RestoreChanges.finished(volume);
     }
-    if (!restore.follows() || RestoreChanges.isStale(volume)) {
+    if (!(restore.follows() || restore.demoted()) || RestoreChanges.isStale(volume)) {
       RestoreChanges.requireFinished(volume);
       return volume;
     }
     require(
         how != Promotion.FORCE, "force applies only after a metadata recovery: promote without it");
     if (how == Promotion.LATEST) {
+      Restore standby = new Switchovers(context).requireFollowing(volume);
       return RestoreChanges.with(
-          volume, restore.in(Phase.PROMOTING).with(restore.attempt().retried()));
+          volume, standby.in(Phase.PROMOTING).with(standby.attempt().retried()));
     }
     VolumeRecord reverted = RestoreChanges.reverted(volume);
     if (!RestoreChanges.of(reverted).consistent()) {
@@ -185,6 +210,11 @@ public record Restores(BackupContext context) {
             .putAllSecrets(volume.key().isPresent() ? KeyEntries.of(secrets) : Map.of());
     if (restore.phase() == Phase.IMPORTING) {
       return JobSpec.newBuilder().setImportImage(access);
+    }
+    if (restore.checking()) {
+      return JobSpec.newBuilder()
+          .setCheckFileSystem(
+              FileSystemJob.newBuilder().setVolume(access).setFsType(volume.fsType()));
     }
     Restore.Applying applying = restore.applying().orElseThrow();
     BackupRecord backup = new Backups(context).get(applying.backup());

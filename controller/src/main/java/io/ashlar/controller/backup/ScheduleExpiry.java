@@ -85,6 +85,7 @@ record ScheduleExpiry(BackupContext context, String name, ScheduleSpec spec) {
             it -> RunNames.due(name, it.manifest().name()));
     Retention.expired(backups, spec.keep(), context.catalog()::isUsable).stream()
         .filter(it -> !kept.contains(it))
+        .filter(it -> spec.drill().isEmpty() || !new Drills(context).keeps(it))
         .forEach(new Backups(context)::delete);
   }
 

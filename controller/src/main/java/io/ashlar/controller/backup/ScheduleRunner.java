@@ -8,6 +8,8 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.model.Membership;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
@@ -92,12 +95,17 @@ final class ScheduleRunner {
 
   private ScheduleRecord run(String name, ScheduleRecord schedule, long due, long now) {
     ScheduleSpec spec = schedule.spec();
-    List<VolumeRecord> volumes = new Schedules(context).select(spec);
-    if (volumes.isEmpty()) {
+    List<VolumeRecord> matching = new Schedules(context).matching(spec);
+    if (matching.isEmpty()) {
       return schedule.ran(now).withMessage("it selects no volume");
     }
+    List<VolumeRecord> volumes = Schedules.takeable(matching);
+    if (volumes.isEmpty()
+        || (spec.group() && matching.stream().anyMatch(ScheduleRunner::isSwitching))) {
+      return schedule.ran(now).withMessage("");
+    }
     List<String> problems = new ArrayList<>();
-    Schedules.unknown(spec, volumes).forEach(it -> problems.add("no such volume: " + it));
+    Schedules.unknown(spec, matching).forEach(it -> problems.add("no such volume: " + it));
     boolean retry = false;
     for (List<VolumeRecord> group :
         spec.group() ? List.of(volumes) : volumes.stream().map(List::of).toList()) {
@@ -113,6 +121,16 @@ final class ScheduleRunner {
     return retry && now < Math.min(spec.times().nextMillis(due), due + RETRY_WINDOW.toMillis())
         ? next
         : next.ran(now);
+  }
+
+  /** Meanwhile a run would take only a part of the group. */
+  private static boolean isSwitching(VolumeRecord volume) {
+    return RestoreChanges.active(volume)
+        .map(Restore::phase)
+        .filter(
+            Set.of(Restore.Phase.DEMOTING, Restore.Phase.RESUMING, Restore.Phase.TAKING_OVER)
+                ::contains)
+        .isPresent();
   }
 
   private void take(String schedule, ScheduleSpec spec, String run, List<VolumeRecord> volumes) {

@@ -2,6 +2,7 @@ package io.ashlar.controller.backup;
 
 import static io.ashlar.model.Invariants.require;
 
+import io.ashlar.controller.backup.internal.DrillState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
@@ -31,7 +32,7 @@ public record Schedules(BackupContext context) {
     if (!spec.target().isEmpty()) {
       new Targets(context).requireWritable(spec.target());
     }
-    List<String> unknown = unknown(spec, select(spec));
+    List<String> unknown = unknown(spec, matching(spec));
     require(unknown.isEmpty(), "no such volume: %s", unknown);
     return records()
         .create(name, ScheduleRecord.of(spec).countingFrom(context.epochMillis()))
@@ -46,13 +47,27 @@ public record Schedules(BackupContext context) {
     }
   }
 
+  /** For each volume and schedule with a drill, from the caches. */
+  public List<DrillState> drills() {
+    return new Drills(context).states();
+  }
+
   List<VolumeRecord> select(ScheduleSpec spec) {
+    return takeable(matching(spec));
+  }
+
+  static List<VolumeRecord> takeable(List<VolumeRecord> matching) {
+    return matching.stream().filter(it -> RestoreChanges.active(it).isEmpty()).toList();
+  }
+
+  /** Includes standbys and unfinished restores, which a run passes over. */
+  List<VolumeRecord> matching(ScheduleSpec spec) {
     Set<VolumeId> claimed =
         spec.selectsClaims()
             ? Set.copyOf(context.environment().claimedVolumes(spec.namespace(), spec.selector()))
             : Set.of();
     return context.cluster().volumes().cached().values().stream()
-        .filter(it -> it.visible() && RestoreChanges.active(it).isEmpty())
+        .filter(it -> it.visible() && !RestoreChanges.isScratch(it))
         .filter(
             it ->
                 claimed.contains(it.id())

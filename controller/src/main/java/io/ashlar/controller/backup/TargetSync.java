@@ -143,8 +143,14 @@ final class TargetSync {
       if (!text.getDamage().isEmpty()) {
         warning = text.getDamage() + "; repair or remove that object";
       } else if (!text.getJson().isEmpty() && catalog.byId(ref.getBackupId()).isEmpty()) {
+        Manifest manifest = Manifest.parse(text.getJson());
         catalog.backups.create(
-            ref.getBackupId(), BackupRecord.discovered(name, Manifest.parse(text.getJson())));
+            ref.getBackupId(),
+            BackupRecord.discovered(
+                name,
+                catalog.backups.allowsLevel(Switchovers.LEVEL)
+                    ? manifest
+                    : manifest.withSwitchover("", "")));
       }
     }
     return warning;

@@ -1,5 +1,6 @@
 package io.ashlar.controller.backup;
 
+import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.backup.TargetRecord;
@@ -7,6 +8,7 @@ import io.ashlar.controller.state.backup.TargetSpec;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import java.util.List;
+import java.util.Set;
 
 /** Requests about backup targets. */
 public record Targets(BackupContext context) {
@@ -35,6 +37,30 @@ public record Targets(BackupContext context) {
     return records()
         .swap(old, old.value().toBeListed(old.value().spec()))
         .orElseThrow(() -> changed(name));
+  }
+
+  /**
+   * Returns the target after a listing, since the periodic one may predate another cluster's last
+   * backup.
+   *
+   * @param requester whose repeated call joins the listing, and does not start another
+   */
+  TargetRecord awaitListing(String name, String requester, Deadline deadline) {
+    Set<String> requested = context.catalog().listingRequestedFor;
+    if (!requested.contains(requester) && !get(name).value().pending()) {
+      var _ = sync(name);
+    }
+    requested.add(requester);
+    TargetRecord target = get(name).value();
+    while (target.pending() && deadline.pause(Movers.POLL_INTERVAL)) {
+      target = get(name).value();
+    }
+    if (target.pending()) {
+      throw new RefusedException(
+          Kind.IN_PROGRESS, "backup target '%s' is being searched for new backups", name);
+    }
+    requested.remove(requester);
+    return target;
   }
 
   /** Forgets the target; its backups stay in the repository. */

@@ -125,7 +125,8 @@ final class ControlMapping {
         .setFormat(FormatState.valueOf(record.format().name()))
         .setFsType(record.fsType())
         .setMounted(record.publication().filter(it -> !it.use().block()).isPresent())
-        .setRestoring(RestoreChanges.active(record).isPresent())
+        // A drill checks its scratch volume through an ordinary device.
+        .setRestoring(RestoreChanges.active(record).filter(it -> !it.checking()).isPresent())
         .putAllIoLimits(IoLimits.of(record.spec().settings()).rates())
         .setSectorBytes(Integer.parseInt(VolumeParameter.SECTOR_SIZE.in(record.spec().settings())))
         .setReadOnly(record.publication().map(Publication::readOnly).orElse(false))

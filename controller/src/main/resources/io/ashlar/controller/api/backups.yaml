@@ -80,6 +80,11 @@ components:
         incremental: {type: boolean}
         encrypted: {type: boolean}
         verification: {type: string, enum: [none, running, passed, damaged, failed]}
+        drill: {type: string, enum: [none, running, passed, failed], description: "Its restore drill."}
+        drillMode: {type: string, description: "verify or restore; empty without a drill."}
+        drillAt: {type: [string, "null"], description: "When the drill ended, or began if it is running."}
+        drillMessage: {type: string, description: "Why the drill failed."}
+        finalBackup: {type: boolean, description: "Made by the demotion of its volume."}
     BackupPage:
       type: object
       additionalProperties: false

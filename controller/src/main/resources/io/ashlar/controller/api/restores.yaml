@@ -44,6 +44,29 @@ paths:
           description: Success.
           content: {application/json: {schema: {$ref: "#/components/schemas/Restore"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /restores/{volume}/cancel-demotion:
+    parameters:
+      - {name: volume, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: cancelDemotion
+      summary: Makes a demoted volume usable again, after a backup that supersedes its final one.
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Restore"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /demotions:
+    post:
+      operationId: demoteVolumes
+      summary: Stops all writes to detached volumes, and starts their final backups at one instant.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Demotion"}}}
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/RestorePage"}}}
+        default: {$ref: "#/components/responses/Problem"}
 components:
   schemas:
     Restore:
@@ -53,7 +76,7 @@ components:
       properties:
         volumeId: {type: string}
         volumeName: {type: string}
-        state: {type: string, enum: [restoring, standby, promoting, importing, failed, done]}
+        state: {type: string, enum: [restoring, standby, promoting, importing, failed, done, demoting, demoted]}
         applied: {type: string, description: "Id of the last completely applied backup."}
         appliedAt: {type: [string, "null"], description: "Time of its snapshot."}
         applying: {type: string}
@@ -85,3 +108,12 @@ components:
       properties:
         now: {type: boolean, description: "Use the last applied backup without contacting the target."}
         force: {type: boolean, description: "Accept the volume as it is after a metadata recovery."}
+        switchover: {type: boolean, description: "Only if the source is demoted, and with the standbys of its group."}
+    Demotion:
+      type: object
+      additionalProperties: false
+      required: [volumes]
+      properties:
+        volumes: {type: array, items: {type: string}}
+        target: {type: string, description: "Default: the only one that has backups of the volumes."}
+        keySecret: {type: string, description: "Holds the wrapping key, for applying the other cluster's backups."}

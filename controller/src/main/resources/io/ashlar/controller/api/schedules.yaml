@@ -36,6 +36,15 @@ paths:
       responses:
         "204": {description: Success.}
         default: {$ref: "#/components/responses/Problem"}
+  /drills:
+    get:
+      operationId: listDrills
+      summary: The last restore drill and the last proven restore, for each volume and schedule.
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/DrillPage"}}}
+        default: {$ref: "#/components/responses/Problem"}
 components:
   schemas:
     Schedule:
@@ -75,3 +84,30 @@ components:
         expireDeleted: {type: string, description: "Delete those of a deleted volume after this time, such as 30d."}
         skipUnchanged: {type: boolean, description: "Keep no snapshot that equals the previous one."}
         suspend: {type: boolean, description: "Neither create nor delete anything."}
+        drill: {type: string, description: "verify downloads and checks a backup; restore also checks its file system, on a scratch volume."}
+        drillEvery: {type: integer, format: int64, description: "Drill every nth backup. Default: 1."}
+        drillKeySecret: {type: string, description: "Holds the wrapping key for restore drills."}
+    Drill:
+      type: object
+      additionalProperties: false
+      required: [volumeId, volumeName, namespace, claim, schedule, target, mode, state, overdue, provenAt, provenBackup, message]
+      properties:
+        volumeId: {type: string}
+        volumeName: {type: string}
+        namespace: {type: string}
+        claim: {type: string}
+        schedule: {type: string}
+        target: {type: string}
+        mode: {type: string, description: "verify or restore."}
+        state: {type: string, enum: [none, running, passed, failed]}
+        overdue: {type: boolean, description: "Two drills were due since the last one that passed."}
+        provenAt: {type: [string, "null"], description: "When a backup last passed a drill."}
+        provenBackup: {type: string, description: "Id of that backup."}
+        message: {type: string, description: "Why the last drill failed."}
+    DrillPage:
+      type: object
+      additionalProperties: false
+      required: [items, next]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Drill"}}
+        next: {type: string, description: "Empty on the last page."}

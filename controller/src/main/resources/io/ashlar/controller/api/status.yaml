@@ -21,6 +21,7 @@ components:
         nodes: {$ref: "#/components/schemas/NodeCounts"}
         capacity: {$ref: "#/components/schemas/Capacity"}
         findings: {type: array, items: {$ref: "#/components/schemas/Finding"}}
+        oldestProvenRestoreAt: {type: [string, "null"], description: "The earliest of the volumes' last passed restore drills."}
     VolumeCounts:
       type: object
       additionalProperties: false

@@ -30,6 +30,9 @@ final class RetentionTiersTest {
         Optional.of(weekly),
         Optional.of(monthly),
         Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code FIRST_SEED COUNT [trace] [threads=N]}; run by {@code deploy/dev/cluster-sim}. */
+/** {@code FIRST_SEED COUNT [drills] [trace] [threads=N]}; run by {@code deploy/dev/cluster-sim}. */
 public final class ClusterSimMain {
   private static final ThreadLocal<World> RUNNING = new ThreadLocal<>();
 
@@ -42,7 +42,8 @@ public final class ClusterSimMain {
         () -> {
           for (long seed = next.getAndIncrement(); seed < end; seed = next.getAndIncrement()) {
             try {
-              run(seed).counters.forEach((name, count) -> totals.merge(name, count, Long::sum));
+              (words.contains("drills") ? runDrills(seed) : run(seed))
+                  .counters.forEach((name, count) -> totals.merge(name, count, Long::sum));
               if (passed.incrementAndGet() % 100 == 0) {
                 System.out.println("... " + passed.get() + " seeds have passed");
               }
@@ -74,13 +75,22 @@ public final class ClusterSimMain {
 
   static World run(long seed) {
     ClusterRun run = new ClusterRun(seed);
-    RUNNING.set(run.world);
+    return run(run.world, run::run);
+  }
+
+  static World runDrills(long seed) {
+    DrillRun run = new DrillRun(seed);
+    return run(run.world, run::run);
+  }
+
+  private static World run(World world, Runnable scenario) {
+    RUNNING.set(world);
     try {
-      run.run();
+      scenario.run();
     } finally {
       RUNNING.remove();
     }
-    return run.world;
+    return world;
   }
 
   /** Reconcilers log and retry their exceptions, so the log is where a defect shows. */

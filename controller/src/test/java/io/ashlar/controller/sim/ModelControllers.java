@@ -3,6 +3,7 @@ package io.ashlar.controller.sim;
 import io.ashlar.controller.SimController;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.nodes.NodeAgents;
+import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.store.ClusterStore;
@@ -22,6 +23,7 @@ final class ModelControllers {
   Duration replaceGrace = Duration.ofMinutes(10);
   UnaryOperator<ClusterStore> stores = UnaryOperator.identity();
   Supplier<NodeAgents> agents;
+  NodeChannels channels = _ -> Optional.empty();
   Supplier<Orchestrator> orchestrator;
   Optional<ClaimObjects> claimObjects = Optional.empty();
 
@@ -110,6 +112,7 @@ final class ModelControllers {
               election,
               orchestrator.get(),
               agents.get(),
+              channels,
               replaceGrace,
               claimObjects);
     } catch (ClusterStore.StoreException failed) {

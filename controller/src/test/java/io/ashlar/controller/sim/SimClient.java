@@ -142,6 +142,9 @@ public final class SimClient {
                 Optional.empty(),
                 Optional.of(RetentionChecks.MONTHS),
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
   }
 

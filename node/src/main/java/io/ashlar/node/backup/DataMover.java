@@ -13,6 +13,7 @@ import io.ashlar.backup.ObjectStore;
 import io.ashlar.backup.Pruner;
 import io.ashlar.backup.Repository;
 import io.ashlar.control.v1.BackupJob;
+import io.ashlar.control.v1.FileSystemJob;
 import io.ashlar.control.v1.GetDataKeyRequest;
 import io.ashlar.control.v1.ImageChunk;
 import io.ashlar.control.v1.JobSpec;
@@ -29,12 +30,14 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.backup.Job.Outcome;
+import io.ashlar.node.backup.internal.FileSystemChecker;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.seal.DataKey;
 import io.ashlar.seal.VolumeKey;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,6 +60,7 @@ public final class DataMover {
   private final PerLoop<Coordinators> coordinators;
   private final ControllerClient controller;
   private final KeySources keys;
+  private final FileSystemChecker checker;
   private final Map<String, VolumeWriter> imports = new ConcurrentHashMap<>();
 
   public DataMover(
@@ -65,6 +69,25 @@ public final class DataMover {
       PerLoop<Coordinators> coordinators,
       ControllerClient controller,
       KeySources keys) {
+    this(
+        loop,
+        replicas,
+        coordinators,
+        controller,
+        keys,
+        (_, _, _) -> {
+          throw new IOException("this data mover has no devices");
+        });
+  }
+
+  public DataMover(
+      Executor loop,
+      ReplicaHost replicas,
+      PerLoop<Coordinators> coordinators,
+      ControllerClient controller,
+      KeySources keys,
+      FileSystemChecker checker) {
+    this.checker = checker;
     this.loop = loop;
 
     this.replicas = replicas;
@@ -87,6 +110,9 @@ public final class DataMover {
       write(job.getImportImage(), (writer, _) -> serveImport(job.getId(), writer));
       return Outcome.done(Optional.empty(), Map.of());
     }
+    if (job.hasCheckFileSystem()) {
+      return check(job.getCheckFileSystem());
+    }
     try (ObjectStore store = open(job.getTarget())) {
       Repository repository = Repository.open(store);
       if (job.hasBackup()) {
@@ -100,6 +126,18 @@ public final class DataMover {
       }
       Pruner.delete(repository, job.getDelete().getVolumeId(), job.getDelete().getBackupId());
       return Outcome.done(Optional.empty(), Map.of());
+    }
+  }
+
+  private Outcome check(FileSystemJob job) {
+    VolumeAccess access = job.getVolume();
+    try {
+      String errors =
+          checker.check(
+              new VolumeId(access.getVolumeId()), job.getFsType(), access.getSecretsMap());
+      return new Outcome(JobStatus.State.DONE, errors, Optional.empty(), Map.of());
+    } catch (IOException failed) {
+      throw BackupException.permanent("cannot check the file system: %s", failed.getMessage());
     }
   }
 

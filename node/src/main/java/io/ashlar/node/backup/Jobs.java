@@ -24,6 +24,7 @@ final class Jobs implements AutoCloseable {
   private final ExecutorService backups = Executors.newFixedThreadPool(2, threads("backup"));
   private final ExecutorService restores = Executors.newFixedThreadPool(2, threads("restore"));
   private final ExecutorService deletions = Executors.newSingleThreadExecutor(threads("prune"));
+  private final ExecutorService checks = Executors.newSingleThreadExecutor(threads("check"));
   private final ExecutorService imports = Executors.newCachedThreadPool(threads("import"));
 
   private static ThreadFactory threads(String name) {
@@ -35,6 +36,7 @@ final class Jobs implements AutoCloseable {
         switch (spec.getWorkCase()) {
           case BACKUP, VERIFY -> backups;
           case RESTORE -> restores;
+          case CHECK_FILE_SYSTEM -> checks;
           case DELETE -> deletions;
           case IMPORT_IMAGE -> imports;
           case WORK_NOT_SET -> throw new IllegalArgumentException("unknown kind of job");
@@ -66,6 +68,6 @@ final class Jobs implements AutoCloseable {
 
   @Override
   public void close() {
-    List.of(backups, restores, deletions, imports).forEach(ExecutorService::shutdownNow);
+    List.of(backups, restores, deletions, checks, imports).forEach(ExecutorService::shutdownNow);
   }
 }

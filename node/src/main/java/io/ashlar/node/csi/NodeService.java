@@ -69,6 +69,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   private final Thread trimmer;
   private final PageCacheService pageCache;
   private final ServerMounts serverMounts;
+  private final FileSystemCheck fileSystemCheck;
 
   public NodeService(CsiNodeOptions options, VolumeAttacher attacher) {
     NodeMounts mounts = new NodeMounts(options.deviceDir());
@@ -95,6 +96,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
             .name("periodic-trim")
             .daemon()
             .start(new PeriodicTrim(attacher, mounts, tasks));
+    this.fileSystemCheck = new FileSystemCheck(attacher, mounts, mounter);
     this.pageCache = new PageCacheService(attacher, mounts, tasks);
     this.serverMounts = new ExportStaging(attacher, staging, measuring, monitor, tasks);
     monitor.start();
@@ -103,6 +105,12 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   /** For the shared volumes that this node serves. */
   public ServerMounts serverMounts() {
     return serverMounts;
+  }
+
+  /** For restore drills. Returns the errors that were found, or empty. Blocks. */
+  public String checkFileSystem(VolumeId volume, String fsType, Map<String, String> secrets)
+      throws IOException {
+    return fileSystemCheck.run(volume, fsType, secrets);
   }
 
   /** For the server that the controller calls. */

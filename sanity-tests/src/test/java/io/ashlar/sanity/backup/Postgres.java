@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.sanity.cluster.CsiVolume;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** A PostgreSQL server on node1, with its tables and its log on two volumes. */
 final class Postgres {
@@ -20,14 +22,17 @@ final class Postgres {
 
   private final Site site;
   private final Path root;
+  private final List<CsiVolume> volumes = new ArrayList<>();
 
   /** Mounts the volumes NAME-data and NAME-wal in the unpacked server image. */
   Postgres(Site site, Path root, String name, Map<String, String> key) throws Exception {
     this.site = site;
     this.root = root;
-    site.onNode("mount --rbind /dev %s/dev; rm -f %s/tmp/.s.PGSQL*", root, root);
+    site.onNode(
+        "mountpoint -q %1$s/dev || mount --rbind /dev %1$s/dev; rm -f %1$s/tmp/.s.PGSQL*", root);
     for (String part : List.of("data", "wal")) {
-      Path target = site.mount(name + "-" + part, CsiVolume.EXT4, key).target("node1");
+      volumes.add(site.mount(name + "-" + part, CsiVolume.EXT4, key));
+      Path target = volumes.getLast().target("node1");
       site.onNode(
           "chown 999:999 %s; mount --bind %s %s",
           target, target, Files.createDirectories(root.resolve(part)));
@@ -45,7 +50,42 @@ final class Postgres {
     run("initdb --data-checksums --auth=trust --username=postgres --locale=C --waldir=/wal/pg");
     start();
     run("pgbench -i -q -s 1");
-    run("pgbench -n -c 2 -R 100 -T 900 >/dev/null 2>&1 &");
+    load();
+  }
+
+  private void load() throws Exception {
+    run("pgbench -n -c 2 -R 100 -T 900 >" + root + "/load.log 2>&1 &");
+  }
+
+  /** Recovers from the crash that ended the last run, and continues the load. */
+  void resume(long transactions) throws Exception {
+    start();
+    assertHas(transactions);
+    load();
+  }
+
+  /**
+   * Kills the server amid the load, and detaches its volumes.
+   *
+   * @return the transactions that the load saw committed
+   */
+  long crashAndDetach() throws Exception {
+    run("pg_ctl stop -s -w -t 120 -m immediate");
+    Pattern processed = Pattern.compile("actually processed: ([0-9]+)");
+    Path log = root.resolve("load.log");
+    Site.await("the load has ended", () -> processed.matcher(Files.readString(log)).find());
+    site.onNode("umount %1$s/data %1$s/wal", root);
+    for (CsiVolume volume : volumes) {
+      volume.unmount("node1");
+      volume.detach("node1");
+    }
+    return Long.parseLong(
+        processed.matcher(Files.readString(log)).results().findFirst().orElseThrow().group(1));
+  }
+
+  private void assertHas(long transactions) throws Exception {
+    assertThat(transactions()).isGreaterThanOrEqualTo(transactions);
+    assertThat(run("psql -Atc '" + BALANCED + "'")).isEqualTo("1");
   }
 
   private void start() throws Exception {
@@ -61,8 +101,7 @@ final class Postgres {
 
   void assertRecoversWith(long transactions) throws Exception {
     start();
-    assertThat(transactions()).isGreaterThanOrEqualTo(transactions);
-    assertThat(run("psql -Atc '" + BALANCED + "'")).isEqualTo("1");
+    assertHas(transactions);
     run("pg_ctl stop -s -w -t 120 -m fast");
     run("pg_checksums --check");
   }

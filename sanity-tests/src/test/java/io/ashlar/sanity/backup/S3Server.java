@@ -89,6 +89,22 @@ public final class S3Server {
         });
   }
 
+  /** Forwards plain HTTP from another cluster's bridge, through a Unix socket. */
+  List<Process> relayTo(Path pidFile) throws Exception {
+    String other = Files.readString(pidFile).split(" ")[0];
+    Path socket = dir.resolve("relay.sock");
+    String there =
+        "ip link set lo up && ip address add %1$s/24 dev br0 && exec socat TCP-LISTEN:8333,bind=%1$s,fork,backlog=64 UNIX:%2$s"
+            .formatted(address, socket);
+    return List.of(
+        new ProcessBuilder(
+                inside(
+                    "exec socat UNIX-LISTEN:%s,fork,backlog=64 TCP:%s:8333"
+                        .formatted(socket, address)))
+            .start(),
+        new ProcessBuilder("nsenter", "-t", other, "-n", "sh", "-c", there).start());
+  }
+
   public void kill() throws InterruptedException {
     if (process != null) {
       process.destroyForcibly().waitFor();
@@ -106,7 +122,8 @@ public final class S3Server {
     return rclone("lsf -R --files-only " + path).lines().map(it -> path + "/" + it).toList();
   }
 
-  private String run(String script) throws Exception {
+  /** Runs a shell script where the server is reachable. */
+  String run(String script) throws Exception {
     return Commands.run(1800, inside(script));
   }
 

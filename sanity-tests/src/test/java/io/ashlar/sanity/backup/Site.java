@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -30,6 +31,7 @@ final class Site {
 
   private final Path work;
   private final String name;
+  private final List<Process> relays = new ArrayList<>();
 
   Site(Path work, String name, int nodes, String... options) throws Exception {
     assertThat(System.getenv("AWS_EC2_METADATA_DISABLED"))
@@ -45,6 +47,12 @@ final class Site {
     s3 = new S3Server(work.resolve("s3"), cluster.folder("switch.pid"), "10.77.0.200");
     s3.start();
     await("feature level 2", () -> get("/cluster").path("featureLevel").asInt() >= 2);
+  }
+
+  /** Makes another site's server reachable at the same address, while both sites run. */
+  void shareS3(Site other) throws Exception {
+    s3 = other.s3;
+    relays.addAll(s3.relayTo(cluster.folder("switch.pid")));
   }
 
   /** The target's prefix in the bucket is its name. */
@@ -138,6 +146,7 @@ final class Site {
   /** Kills every machine and deletes its disks. */
   void destroy() throws Exception {
     try (cluster) {
+      relays.forEach(Process::destroy);
       if (s3 != null) {
         s3.kill();
       }

@@ -11,6 +11,7 @@ import io.ashlar.sanity.cluster.DevCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -78,6 +79,14 @@ final class MonitoringTest {
     prometheus.awaitData("ashlar_backup_age_seconds{claim='postgres'}");
     cli("backup restore first standby --standby");
     prometheus.awaitData("ashlar_standby_age_seconds");
+    String drilled =
+        "schedule set drilled --keep=1 --target=nfs --drill=verify --volume=" + database.id();
+    cluster.cli(
+        TOP,
+        Stream.concat(Stream.of(drilled.split(" ")), Stream.of("--cron=@every 5s"))
+            .toArray(String[]::new));
+    prometheus.awaitData("ashlar_drill_proven_age_seconds");
+    cli(drilled + " --cron=@daily --suspend");
 
     Files.move(target, folder.resolve("unmounted"));
     cluster.cli(

@@ -35,6 +35,9 @@ public final class FillAdmission {
   /** Import data that was admitted since the pool's report last changed. */
   private record Unreported(PoolState pool, long bytes, long sinceNanos) {}
 
+  /** A drill stays clear of the 80% at which a pool counts as filling. */
+  private static final int DRILL_FREE_PERCENT = 25;
+
   private final SpaceAdmission admission;
   private final Clock clock;
   private final Map<VolumeId, Sized> restores = new ConcurrentHashMap<>();
@@ -172,8 +175,12 @@ public final class FillAdmission {
               .mapToLong(Claim::pendingBytes)
               .sum();
       long free = account.freeAfter(Claim.Kind.RESTORE) + own - needed.applyAsLong(account);
-      if (free < kept.applyAsLong(account.pool())) {
-        long margin = ledger.policy().marginBytes(account.pool());
+      long spared =
+          RestoreChanges.isScratch(volume)
+              ? account.pool().totalBytes() / 100 * DRILL_FREE_PERCENT
+              : 0;
+      if (free < Math.max(spared, kept.applyAsLong(account.pool()))) {
+        long margin = Math.max(spared, ledger.policy().marginBytes(account.pool()));
         return Optional.of(
             ("not enough space on node %s: at least %s is missing, with %s kept free for running"
                     + " volumes. Add a disk, or delete volumes or snapshots")

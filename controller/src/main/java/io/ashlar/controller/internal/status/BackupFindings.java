@@ -4,10 +4,15 @@ import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.backup.Targets;
+import io.ashlar.controller.backup.internal.DrillState;
 import io.ashlar.controller.backup.internal.Standby;
+import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +32,7 @@ final class BackupFindings {
       return List.of();
     }
     List<BackupRecord> backups = new Backups(context).list();
+    List<DrillState> drills = new Schedules(context).drills();
     return Stream.of(
             count(
                 new Targets(context).list(),
@@ -49,9 +55,25 @@ final class BackupFindings {
                 "Failed backups",
                 "backup list"),
             damaged(backups),
+            drills(
+                drills,
+                DrillState::failure,
+                "DrillFailed",
+                "Volumes whose last restore drill failed",
+                "Fix the cause; the next backup is drilled again. The last proven backup is kept."),
+            drills(
+                drills,
+                it ->
+                    Optional.of("two drills were due since the last one that passed")
+                        .filter(_ -> it.overdue() && it.failure().isEmpty()),
+                "DrillOverdue",
+                "Volumes without a recent restore drill",
+                "Restore drills run one at a time: raise the schedule's drillEvery, or verify"
+                    + " instead."),
+            demoted(volumes),
             count(
                 volumes,
-                it -> it.visible() && RestoreChanges.hasFailed(it),
+                it -> it.visible() && RestoreChanges.hasFailed(it) && !RestoreChanges.isScratch(it),
                 "RestoreFailed",
                 "Failed restores",
                 "backup restores"),
@@ -105,7 +127,12 @@ final class BackupFindings {
 
   private static boolean isStalled(VolumeRecord volume) {
     return RestoreChanges.active(volume)
-        .filter(it -> !it.follows() && it.attempt().keepsFailing() && !it.attempt().stuck())
+        .filter(
+            it ->
+                !it.follows()
+                    && it.phase() != Restore.Phase.DRILL
+                    && it.attempt().keepsFailing()
+                    && !it.attempt().stuck())
         .isPresent();
   }
 
@@ -126,6 +153,63 @@ final class BackupFindings {
           .ifPresent(
               it -> found.put(new Finding.Subject(volume.id().value(), volume.spec().name()), it));
     }
+    return named(found, code, what, remedy, "ashlar backup restores");
+  }
+
+  private static Optional<Finding> drills(
+      List<DrillState> drills,
+      Function<DrillState, Optional<String>> problem,
+      String code,
+      String what,
+      String remedy) {
+    SortedMap<Finding.Subject, String> found =
+        new TreeMap<>(Comparator.comparing(Finding.Subject::name));
+    drills.forEach(
+        state -> problem.apply(state).ifPresent(it -> found.put(subject(state.volume()), it)));
+    return named(found, code, what, remedy, "ashlar backup drills");
+  }
+
+  private static Optional<Finding> demoted(List<VolumeRecord> volumes) {
+    SortedMap<Finding.Subject, String> found =
+        new TreeMap<>(Comparator.comparing(Finding.Subject::name));
+    volumes.stream()
+        .filter(
+            it -> it.visible() && RestoreChanges.active(it).filter(Restore::demoted).isPresent())
+        .forEach(
+            it ->
+                found.put(
+                    subject(it), "the target has no backup yet of a volume that has taken over"));
+    return named(
+        found,
+        "VolumeDemoted",
+        "Demoted volumes that follow no other",
+        "Promote the standby in the other cluster, and wait for its first backup. To use the volume"
+            + " here instead, run 'ashlar backup demote --cancel'.",
+        "ashlar backup restores");
+  }
+
+  private static Finding.Subject subject(VolumeRecord volume) {
+    return new Finding.Subject(
+        volume.id().value(),
+        volume.spec().claim().map(ClaimState::qualifiedName).orElse(volume.spec().name()));
+  }
+
+  /** When the volume that has gone longest without one last passed a drill; null if none has. */
+  static String oldestProof(BackupContext context) {
+    return new Schedules(context)
+        .drills().stream()
+            .flatMap(it -> it.provenMillis().stream())
+            .min(Long::compare)
+            .map(it -> Instant.ofEpochMilli(it).truncatedTo(ChronoUnit.SECONDS).toString())
+            .orElse(null);
+  }
+
+  private static Optional<Finding> named(
+      SortedMap<Finding.Subject, String> found,
+      String code,
+      String what,
+      String remedy,
+      String command) {
     return Optional.ofNullable(found.firstEntry())
         .map(
             first ->
@@ -135,7 +219,7 @@ final class BackupFindings {
                     "%s: %d. %s: %s."
                         .formatted(what, found.size(), first.getKey().name(), first.getValue()),
                     remedy,
-                    "ashlar backup restores",
+                    command,
                     found.keySet().stream().toList(),
                     found.size()));
   }

@@ -8,6 +8,7 @@ import java.util.Map;
  * The state of the cluster at a glance; status.yaml describes the fields.
  *
  * @param findings most severe first, each with all its volumes
+ * @param oldestProvenRestoreAt null if no volume has passed a drill
  */
 public record Status(
     String health,
@@ -15,7 +16,8 @@ public record Status(
     Volumes volumes,
     Nodes nodes,
     Capacity capacity,
-    List<Finding> findings) {
+    List<Finding> findings,
+    String oldestProvenRestoreAt) {
   public record Volumes(int total, Map<String, Long> byState) {}
 
   public record Nodes(int total, long reachable) {}
@@ -37,6 +39,7 @@ public record Status(
         volumes,
         nodes,
         capacity,
-        findings.stream().map(Finding::abbreviated).toList());
+        findings.stream().map(Finding::abbreviated).toList(),
+        oldestProvenRestoreAt);
   }
 }

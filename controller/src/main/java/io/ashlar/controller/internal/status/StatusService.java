@@ -76,7 +76,11 @@ public final class StatusService {
         new Status.Volumes(volumes.size(), byState),
         new Status.Nodes(nodes.size(), nodes.stream().filter(NodeStatus::reachable).count()),
         capacity(nodes, records),
-        findings);
+        findings,
+        backups
+            .filter(it -> it.catalog().isLoaded())
+            .map(BackupFindings::oldestProof)
+            .orElse(null));
   }
 
   private VolumeFindings.Volume assess(

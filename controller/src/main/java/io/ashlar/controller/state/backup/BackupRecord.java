@@ -4,9 +4,12 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.state.Indexed;
+import io.ashlar.controller.state.backup.internal.Drill;
 import io.ashlar.model.StoredAs;
-import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A backup that this cluster makes, or has found in a target. The target is the authority on
@@ -26,7 +29,8 @@ public record BackupRecord(
     @StoredAs("attempt") Attempt attempt,
     @StoredAs("doneBytes") long doneBytes,
     @StoredAs("totalBytes") long totalBytes,
-    @StoredAs(value = "damage", since = BackupRecord.DAMAGE_LEVEL) String damage)
+    @StoredAs(value = "damage", since = BackupRecord.DAMAGE_LEVEL) String damage,
+    @StoredAs(value = "drill", since = 3) Optional<Drill> drill)
     implements Indexed {
   /** Below this feature level, only {@code verification} says that a backup is damaged. */
   public static final int DAMAGE_LEVEL = 3;
@@ -63,6 +67,32 @@ public record BackupRecord(
 
   public BackupRecord {
     damage = requireNonNullElse(damage, "");
+    drill = requireNonNullElse(drill, Optional.empty());
+  }
+
+  public BackupRecord(
+      String target,
+      Phase phase,
+      Manifest manifest,
+      Options options,
+      boolean base,
+      Verification verification,
+      Attempt attempt,
+      long doneBytes,
+      long totalBytes,
+      String damage) {
+    this(
+        target,
+        phase,
+        manifest,
+        options,
+        base,
+        verification,
+        attempt,
+        doneBytes,
+        totalBytes,
+        damage,
+        Optional.empty());
   }
 
   public BackupRecord(
@@ -137,7 +167,8 @@ public record BackupRecord(
         ended,
         doneBytes,
         totalBytes,
-        lasting ? ended.message() : "");
+        lasting ? ended.message() : "",
+        drill);
   }
 
   public boolean busy() {
@@ -151,7 +182,9 @@ public record BackupRecord(
 
   @Override
   public Set<String> indexTerms() {
-    return Set.copyOf(List.of(volumeId(), manifest.group()));
+    return Stream.of(volumeId(), manifest.group(), manifest.sameAs())
+        .filter(it -> !it.isEmpty())
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   public BackupRecord in(Phase next, Manifest nextManifest) {
@@ -169,7 +202,17 @@ public record BackupRecord(
 
   public BackupRecord with(Attempt next) {
     return new BackupRecord(
-        target, phase, manifest, options, base, verification, next, doneBytes, totalBytes, damage);
+        target,
+        phase,
+        manifest,
+        options,
+        base,
+        verification,
+        next,
+        doneBytes,
+        totalBytes,
+        damage,
+        drill);
   }
 
   public BackupRecord with(Verification next) {
@@ -183,12 +226,13 @@ public record BackupRecord(
         Attempt.NONE,
         doneBytes,
         totalBytes,
-        next == Verification.PASSED ? "" : damage);
+        next == Verification.PASSED ? "" : damage,
+        drill);
   }
 
   public BackupRecord withProgress(long done, long total) {
     return new BackupRecord(
-        target, phase, manifest, options, base, verification, attempt, done, total, damage);
+        target, phase, manifest, options, base, verification, attempt, done, total, damage, drill);
   }
 
   public BackupRecord notBase() {
@@ -202,6 +246,31 @@ public record BackupRecord(
         attempt,
         doneBytes,
         totalBytes,
-        damage);
+        damage,
+        drill);
+  }
+
+  public BackupRecord withDrill(Drill next) {
+    return new BackupRecord(
+        target,
+        phase,
+        manifest,
+        options,
+        base,
+        verification,
+        attempt,
+        doneBytes,
+        totalBytes,
+        damage,
+        Optional.of(next));
+  }
+
+  public boolean drilling() {
+    return drill.filter(Drill::running).isPresent();
+  }
+
+  /** The last backup of a demoted volume. */
+  public boolean isFinal() {
+    return manifest.role().equals(Manifest.FINAL);
   }
 }

@@ -24,11 +24,21 @@ public record Restore(
     STANDBY,
     PROMOTING,
     IMPORTING,
-    DONE
+    DONE,
+    /** A scratch volume, which is restored, checked and deleted. This and the rest need level 3. */
+    DRILL,
+    /** Takes no more writes, and its final backup is being made. */
+    DEMOTING,
+    /** Holds its final backup, and becomes a STANDBY of the volume that takes over from it. */
+    DEMOTED,
+    /** A cancelled demotion: DONE once a newer backup has superseded the final one. */
+    RESUMING,
+    /** As PROMOTING, but only with the source's final backup, and together with its group. */
+    TAKING_OVER
   }
 
   /**
-   * @param id of the first backup, or of the import
+   * @param id of the first backup, or of the import; for a demotion, the name of its backups
    * @param volume whose backups a standby follows
    * @param keySecret holds the wrapping key; empty for the cluster key or the key file
    * @param keyInRequest only CreateVolume requests have the wrapping key, so they start the job
@@ -63,11 +73,25 @@ public record Restore(
   }
 
   public boolean follows() {
-    return phase == Phase.STANDBY || phase == Phase.PROMOTING;
+    return phase == Phase.STANDBY || promoting();
+  }
+
+  public boolean promoting() {
+    return phase == Phase.PROMOTING || phase == Phase.TAKING_OVER;
+  }
+
+  /** Holds its own data, and follows no other volume yet. */
+  public boolean demoted() {
+    return phase == Phase.DEMOTING || phase == Phase.DEMOTED || phase == Phase.RESUMING;
+  }
+
+  /** A scratch volume that holds the whole backup. */
+  public boolean checking() {
+    return phase == Phase.DRILL && applying.isEmpty();
   }
 
   public boolean consistent() {
-    return applied.isPresent() && applying.isEmpty();
+    return demoted() || (phase != Phase.DRILL && applied.isPresent() && applying.isEmpty());
   }
 
   public Restore in(Phase next) {
@@ -80,6 +104,27 @@ public record Restore(
 
   public Restore with(Applying next) {
     return new Restore(source, phase, applied, Optional.of(next), generation, attempt);
+  }
+
+  /** Holds exactly this backup, and follows its volume from now on. */
+  public Restore holdingAsOf(BackupRecord backup) {
+    return new Restore(
+        new Source(source.id(), source.target(), backup.volumeId(), source.keySecret(), false),
+        phase,
+        Optional.of(new Applied(backup.id(), backup.snapshot(), backup.createdMillis())),
+        Optional.empty(),
+        generation,
+        Attempt.NONE);
+  }
+
+  public Restore withKeySecret(String next) {
+    return new Restore(
+        new Source(source.id(), source.target(), source.volume(), next, false),
+        phase,
+        applied,
+        applying,
+        generation,
+        attempt);
   }
 
   Restore attachedAs(long next) {

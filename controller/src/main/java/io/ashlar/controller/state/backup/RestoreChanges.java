@@ -54,9 +54,34 @@ public final class RestoreChanges {
         : unfinished(volume)
             .map(
                 it ->
-                    it.phase() == Phase.STANDBY
-                        ? "it is a standby; run 'ashlar backup promote' to use it"
-                        : "its data is incomplete; 'ashlar backup restores' shows the progress");
+                    switch (it.phase()) {
+                      case STANDBY -> "it is a standby; run 'ashlar backup promote' to use it";
+                      case DEMOTING, DEMOTED ->
+                          "it is demoted; 'ashlar backup demote --cancel' makes it usable again";
+                      case DRILL ->
+                          "it is the scratch volume of a restore drill, and will be deleted";
+                      case RESUMING -> "its demotion is being cancelled";
+                      case RESTORING, PROMOTING, TAKING_OVER, IMPORTING, DONE ->
+                          "its data is incomplete; 'ashlar backup restores' shows the progress";
+                    });
+  }
+
+  /** Whether a drill has created the volume. Also true if its metadata was recovered. */
+  public static boolean isScratch(VolumeRecord volume) {
+    return volume.spec().restore().filter(it -> it.phase() == Phase.DRILL).isPresent();
+  }
+
+  /** Marks a detached volume, as if the restore had just ended an attachment. */
+  public static VolumeRecord demoting(VolumeRecord volume, Restore.Source source) {
+    return with(
+        volume,
+        new Restore(
+            source,
+            Phase.DEMOTING,
+            Optional.empty(),
+            Optional.empty(),
+            volume.membership().generation() - 1,
+            Attempt.NONE));
   }
 
   /** Guards publishing and rollback. */
@@ -114,7 +139,7 @@ public final class RestoreChanges {
             .holding(
                 Optional.of(
                     new Restore.Applied(backup.id(), point.number(), point.createdMillis())));
-    return with(released(volume), next.follows() ? next : next.in(Phase.DONE))
+    return with(released(volume), next.phase() == Phase.RESTORING ? next.in(Phase.DONE) : next)
         .withFormat(FormatState.valueOf(point.format()), point.fsType());
   }
 

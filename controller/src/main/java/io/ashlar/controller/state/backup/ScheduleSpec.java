@@ -3,6 +3,7 @@ package io.ashlar.controller.state.backup;
 import static io.ashlar.model.Invariants.require;
 import static java.util.Objects.requireNonNullElse;
 
+import io.ashlar.controller.state.backup.internal.Drill;
 import io.ashlar.model.Durations;
 import io.ashlar.model.LabelSelector;
 import io.ashlar.model.StoredAs;
@@ -29,7 +30,11 @@ public record ScheduleSpec(
     @StoredAs(value = "keepWeekly", since = 3) Optional<Integer> keepWeekly,
     @StoredAs(value = "keepMonthly", since = 3) Optional<Integer> keepMonthly,
     @StoredAs(value = "expireDeleted", since = 3) Optional<String> expireDeleted,
-    @StoredAs(value = "skipUnchanged", since = 3) Optional<Boolean> skipUnchanged) {
+    @StoredAs(value = "skipUnchanged", since = 3) Optional<Boolean> skipUnchanged,
+    @StoredAs(value = "drill", since = 3) Optional<String> drill,
+    @StoredAs(value = "drillEvery", since = 3) Optional<Integer> drillEvery,
+    @StoredAs(value = "drillKeySecret", since = 3) Optional<String> drillKeySecret) {
+  private static final int DRILL_EVERY_MAX = 1000;
   private static final int KEEP_MAX = 900;
 
   public ScheduleSpec {
@@ -49,6 +54,9 @@ public record ScheduleSpec(
     keepMonthly = unless(0, keepMonthly);
     expireDeleted = unless("", expireDeleted);
     skipUnchanged = unless(false, skipUnchanged);
+    drill = unless("", drill);
+    drillEvery = requireNonNullElse(drillEvery, Optional.empty());
+    drillKeySecret = unless("", drillKeySecret);
   }
 
   /** Keeps only the newest {@code keep}. */
@@ -77,6 +85,9 @@ public record ScheduleSpec(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -100,6 +111,7 @@ public record ScheduleSpec(
             + " add up to at most %s",
         KEEP_MAX);
     var _ = expireDeleted.map(Durations::parse);
+    validateDrill();
     require(
         skipUnchanged.isEmpty() || (target.isEmpty() && !group),
         "skipUnchanged applies only to snapshots that are not of a group: a backup also checks its"
@@ -111,6 +123,24 @@ public record ScheduleSpec(
     require(
         selectsClaims() == volumes.isEmpty(),
         "select either claims (namespace, selector) or volumes (names, or * for all)");
+  }
+
+  private void validateDrill() {
+    require(
+        drill.isPresent() || (drillEvery.isEmpty() && drillKeySecret.isEmpty()),
+        "drillEvery and drillKeySecret need a drill: verify or restore");
+    drill.ifPresent(
+        mode -> {
+          require(
+              mode.equals(Drill.VERIFY) || mode.equals(Drill.RESTORE),
+              "invalid drill '%s': use verify or restore",
+              mode);
+          require(!target.isEmpty(), "a drill needs a target: it tests backups, not snapshots");
+        });
+    require(
+        drillEvery.orElse(1) >= 1 && drillEvery.orElse(1) <= DRILL_EVERY_MAX,
+        "drillEvery must be from 1 to %s",
+        DRILL_EVERY_MAX);
   }
 
   public boolean selectsClaims() {

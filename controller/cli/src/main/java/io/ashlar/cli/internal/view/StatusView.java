@@ -35,8 +35,8 @@ public final class StatusView {
             .collect(Collectors.joining(", "));
     NodeCounts nodes = status.nodes();
     Capacity capacity = status.capacity();
-    return "%s  %s\n\n".formatted(Terminal.severity(status.health().text()), status.summary())
-        + new Details()
+    Details details =
+        new Details()
             .add("Volumes", states.isEmpty() ? "none" : states)
             .add("Nodes", nodes.reachable() + " of " + nodes.total() + " reachable")
             .add(
@@ -45,8 +45,12 @@ public final class StatusView {
                     .formatted(
                         Sizes.text(capacity.freeBytes()),
                         Sizes.text(capacity.totalBytes()),
-                        Sizes.text(capacity.provisionedBytes())))
-            .text();
+                        Sizes.text(capacity.provisionedBytes())));
+    status
+        .oldestProvenRestoreAt()
+        .ifPresent(it -> details.add("Drills", "oldest proven restore " + DrillView.ago(it)));
+    return "%s  %s\n\n".formatted(Terminal.severity(status.health().text()), status.summary())
+        + details.text();
   }
 
   private static String finding(Finding finding) {

@@ -2,6 +2,7 @@ package io.ashlar.controller.api.internal.backup;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.internal.Drill;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
@@ -28,7 +29,12 @@ record BackupJson(
     long uploadedBytes,
     boolean incremental,
     boolean encrypted,
-    String verification) {
+    String verification,
+    String drill,
+    String drillMode,
+    String drillAt,
+    String drillMessage,
+    boolean finalBackup) {
   static BackupJson of(BackupRecord backup) {
     Manifest manifest = backup.manifest();
     Manifest.Volume volume = manifest.volume();
@@ -56,7 +62,15 @@ record BackupJson(
         word(
             backup.damaged() && !backup.busy()
                 ? BackupRecord.Verification.DAMAGED
-                : backup.verification()));
+                : backup.verification()),
+        backup.drill().map(BackupJson::word).orElse("none"),
+        backup.drill().map(Drill::mode).orElse(""),
+        backup
+            .drill()
+            .map(it -> time(it.running() ? it.startedMillis() : it.finishedMillis()))
+            .orElse(null),
+        backup.drill().map(Drill::problem).orElse(""),
+        backup.isFinal());
   }
 
   static String word(Enum<?> value) {
@@ -65,5 +79,9 @@ record BackupJson(
 
   static String time(long millis) {
     return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  static String word(Drill drill) {
+    return drill.running() ? "running" : drill.passed() ? "passed" : "failed";
   }
 }

@@ -42,7 +42,7 @@ record RestoreJson(
     return new RestoreJson(
         volume.id().value(),
         volume.spec().name(),
-        failed ? "failed" : BackupJson.word(restore.phase()),
+        failed ? "failed" : word(restore.phase()),
         restore.applied().map(Restore.Applied::backup).orElse(""),
         restore.applied().map(it -> BackupJson.time(it.createdMillis())).orElse(null),
         restore.applying().map(Restore.Applying::backup).filter(Manifest::isId).orElse(""),
@@ -60,5 +60,14 @@ record RestoreJson(
           Kind.NOT_FOUND, "volume %s is not a restore, standby or import", volume.spec().name());
     }
     return volume;
+  }
+
+  private static String word(Restore.Phase phase) {
+    return BackupJson.word(
+        switch (phase) {
+          case DRILL -> Restore.Phase.RESTORING;
+          case RESUMING, TAKING_OVER -> Restore.Phase.PROMOTING;
+          default -> phase;
+        });
   }
 }

@@ -15,6 +15,7 @@ import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.store.Records.Versioned;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import java.util.List;
@@ -32,7 +33,9 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
       Map<String, String> parameters,
       String keySecret) {}
 
-  private record Promotion(boolean now, boolean force) {}
+  private record Promotion(boolean now, boolean force, boolean switchover) {}
+
+  private record Demotion(List<String> volumes, String target, String keySecret) {}
 
   @Override
   public String name() {
@@ -49,7 +52,14 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
             HandlerType.POST,
             "/restores/{volume}/promote",
             "the standby was not promoted",
-            this::promote));
+            this::promote),
+        new Route(HandlerType.POST, "/demotions", "the volumes were not demoted", this::demote),
+        new Route(
+            HandlerType.POST,
+            "/restores/{volume}/cancel-demotion",
+            "the demotion was not cancelled",
+            exchange ->
+                respond(exchange, restores.cancelDemotion(RestoreJson.volumeIn(exchange, api)))));
   }
 
   private void list(Context exchange) {
@@ -88,11 +98,33 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
 
   private void promote(Context exchange) {
     Promotion wanted = Json.read(exchange, Promotion.class);
-    Restores.Promotion how = wanted.now() ? Restores.Promotion.NOW : Restores.Promotion.LATEST;
+    require(
+        !wanted.switchover() || !(wanted.now() || wanted.force()),
+        "switchover cannot be combined with now or force");
+    Restores.Promotion how =
+        wanted.now()
+            ? Restores.Promotion.NOW
+            : wanted.switchover() ? Restores.Promotion.SWITCHOVER : Restores.Promotion.LATEST;
     respond(
         exchange,
         restores.promote(
             RestoreJson.volumeIn(exchange, api), wanted.force() ? Restores.Promotion.FORCE : how));
+  }
+
+  private void demote(Context exchange) {
+    Demotion wanted = Json.read(exchange, Demotion.class);
+    require(wanted.volumes() != null && !wanted.volumes().contains(null), "volumes are required");
+    List<VolumeRecord> demoted =
+        restores.demote(
+            wanted.volumes().stream().map(api.lookup()::require).map(Versioned::value).toList(),
+            requireNonNullElse(wanted.target(), ""),
+            requireNonNullElse(wanted.keySecret(), ""));
+    AuditLog.noteVolume(exchange, demoted.getFirst().id().value());
+    Json.respond(
+        exchange,
+        200,
+        Json.TYPE,
+        new Page(demoted.stream().map(it -> RestoreJson.of(it, restores)).toList(), ""));
   }
 
   private void respond(Context exchange, VolumeRecord volume) {

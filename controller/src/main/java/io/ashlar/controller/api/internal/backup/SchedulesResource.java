@@ -4,6 +4,10 @@ import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.api.internal.http.Resource.Route;
 import io.ashlar.controller.backup.Schedules;
+import io.ashlar.controller.backup.internal.DrillState;
+import io.ashlar.controller.state.ClaimState;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.controller.store.Records.Versioned;
@@ -28,6 +32,39 @@ public record SchedulesResource(Schedules schedules) implements Resource {
     }
   }
 
+  private record DrillPage(List<DrillJson> items, String next) {}
+
+  private record DrillJson(
+      String volumeId,
+      String volumeName,
+      String namespace,
+      String claim,
+      String schedule,
+      String target,
+      String mode,
+      String state,
+      boolean overdue,
+      String provenAt,
+      String provenBackup,
+      String message) {
+    static DrillJson of(DrillState state) {
+      VolumeRecord volume = state.volume();
+      return new DrillJson(
+          volume.id().value(),
+          volume.spec().name(),
+          volume.spec().claim().map(ClaimState::namespace).orElse(""),
+          volume.spec().claim().map(ClaimState::name).orElse(""),
+          state.schedule(),
+          state.spec().target(),
+          state.spec().drill().orElseThrow(),
+          state.running() ? "running" : state.last().map(BackupJson::word).orElse("none"),
+          state.overdue(),
+          state.provenMillis().map(BackupJson::time).orElse(null),
+          state.proven().map(BackupRecord::id).orElse(""),
+          state.failure().orElse(""));
+    }
+  }
+
   @Override
   public String name() {
     return "schedules";
@@ -37,6 +74,7 @@ public record SchedulesResource(Schedules schedules) implements Resource {
   public List<Route> routes() {
     return List.of(
         new Route(HandlerType.GET, "/schedules", "schedules were not listed", this::list),
+        new Route(HandlerType.GET, "/drills", "drills were not listed", this::drills),
         new Route(HandlerType.GET, "/schedules/{name}", "the schedule was not read", this::get),
         new Route(HandlerType.PUT, "/schedules/{name}", "the schedule was not saved", this::put),
         new Route(
@@ -49,6 +87,14 @@ public record SchedulesResource(Schedules schedules) implements Resource {
         200,
         Json.TYPE,
         new Page(schedules.list().stream().map(ScheduleJson::of).toList(), ""));
+  }
+
+  private void drills(Context exchange) {
+    Json.respond(
+        exchange,
+        200,
+        Json.TYPE,
+        new DrillPage(schedules.drills().stream().map(DrillJson::of).toList(), ""));
   }
 
   private void get(Context exchange) {

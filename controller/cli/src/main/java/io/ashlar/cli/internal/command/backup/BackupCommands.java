@@ -13,6 +13,7 @@ import io.ashlar.cli.internal.command.JobVerb;
 import io.ashlar.cli.internal.command.RepeatGuard;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.BackupView;
+import io.ashlar.cli.internal.view.DrillView;
 import io.ashlar.cli.internal.view.JobProgress;
 import io.ashlar.cli.internal.view.Terminal;
 import io.ashlar.cli.internal.view.View;
@@ -38,7 +39,10 @@ import picocli.CommandLine.Parameters;
       BackupCommands.Delete.class,
       RestoreCommands.Create.class,
       RestoreCommands.Listing.class,
-      RestoreCommands.Promote.class
+      RestoreCommands.Promote.class,
+      RestoreCommands.Demote.class,
+      BackupCommands.Drills.class,
+      BackupExport.class
     })
 public final class BackupCommands {
   private static final View<Backup> VIEW = new BackupView();
@@ -253,6 +257,17 @@ public final class BackupCommands {
         }
         out().println(what + " is deleted");
       }
+    }
+  }
+
+  @Command(
+      name = "drills",
+      mixinStandardHelpOptions = true,
+      description = "Shows when each volume's backups last passed a restore drill.")
+  static final class Drills extends Verb {
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      printList(api.call(Operations.listDrills()), new DrillView());
     }
   }
 }

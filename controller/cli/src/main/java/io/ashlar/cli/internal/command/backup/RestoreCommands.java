@@ -1,8 +1,11 @@
 package io.ashlar.cli.internal.command.backup;
 
+import static io.ashlar.model.Invariants.require;
+
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.generated.Demotion;
 import io.ashlar.cli.internal.client.generated.NewRestore;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Restore;
@@ -16,6 +19,8 @@ import io.ashlar.cli.internal.view.JobProgress;
 import io.ashlar.cli.internal.view.RestoreView;
 import io.ashlar.cli.internal.view.View;
 import io.ashlar.model.ByteSizes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -31,7 +36,15 @@ final class RestoreCommands {
   private RestoreCommands() {}
 
   abstract static class RestoreVerb extends JobVerb {
-    final void await(Api api, Restore started) throws Failure, InterruptedException {
+    final void report(List<Restore> restores) {
+      if (restores.size() == 1) {
+        print(restores.getFirst(), VIEW);
+      } else {
+        printList(restores, VIEW);
+      }
+    }
+
+    final Restore await(Api api, Restore started) throws Failure, InterruptedException {
       Restore restore =
           follow(
               api,
@@ -50,7 +63,7 @@ final class RestoreCommands {
                 : "Fix the cause and repeat the command, or use the last applied backup with"
                     + " 'backup promote --now'.");
       }
-      print(restore, VIEW);
+      return restore;
     }
   }
 
@@ -109,7 +122,7 @@ final class RestoreCommands {
           "restore " + backupId + " " + name,
           finished(api),
           notes(),
-          () -> await(api, api.call(Operations.createRestore(request))));
+          () -> print(await(api, api.call(Operations.createRestore(request))), VIEW));
     }
 
     /** A standby is unfinished until it is promoted. */
@@ -147,8 +160,15 @@ final class RestoreCommands {
       mixinStandardHelpOptions = true,
       description = "Applies the newest backup to a standby, and makes it an ordinary volume.")
   static final class Promote extends RestoreVerb {
-    @Parameters(index = "0", paramLabel = "VOLUME", description = "The standby.")
-    private String volume;
+    @Parameters(arity = "1..*", paramLabel = "VOLUME", description = "The standbys.")
+    private List<String> volumes;
+
+    @Option(
+        names = "--switchover",
+        description =
+            "Refuse unless the source is demoted, so that no write is lost. Also promotes the"
+                + " standbys of the volumes that were demoted with it.")
+    private boolean switchover;
 
     @Option(
         names = "--now",
@@ -162,8 +182,113 @@ final class RestoreCommands {
 
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
-      StandbyPromotion request = StandbyPromotion.builder().now(now).force(force).build();
-      await(api, api.call(Operations.promoteStandby(volume, request)));
+      // An older controller refuses a field that it does not know.
+      StandbyPromotion request =
+          StandbyPromotion.builder()
+              .now(now)
+              .force(force)
+              .switchover(switchover ? true : null)
+              .build();
+      List<Restore> started = new ArrayList<>();
+      for (String volume : volumes) {
+        started.add(api.call(Operations.promoteStandby(volume, request)));
+      }
+      List<Restore> results = new ArrayList<>();
+      for (Restore restore : started) {
+        results.add(await(api, restore));
+        if (results.getLast().state().is(RestoreState.STANDBY)) {
+          throw failure(
+              restore.volumeName() + " is still a standby",
+              results.getLast().message(),
+              "Fix the cause and repeat the command.");
+        }
+      }
+      report(results);
+    }
+  }
+
+  @Command(
+      name = "demote",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Begins a planned switchover: stops all writes to detached volumes, and makes their final"
+            + " backup at one instant. They become standbys of the volumes that take over.",
+        "Then, in the other cluster: ashlar backup promote --switchover VOLUME..."
+      })
+  static final class Demote extends RestoreVerb {
+    @Parameters(
+        arity = "1..*",
+        paramLabel = "VOLUME",
+        description = "Names, ids or NAMESPACE/CLAIM.")
+    private List<String> volumes;
+
+    @Option(
+        names = "--target",
+        paramLabel = "NAME",
+        description = "Default: the only target with backups of the volumes.")
+    private String target;
+
+    @Option(
+        names = "--key-secret",
+        paramLabel = "NAME",
+        description =
+            "Secret in Ashlar's namespace with the wrapping key. Default: the cluster key or key"
+                + " file.")
+    private String keySecret;
+
+    @Option(
+        names = "--cancel",
+        description = "Make them usable again. Only if no standby was promoted.")
+    private boolean cancel;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      require(
+          !cancel || (target == null && keySecret == null),
+          "--cancel takes no --target or --key-secret");
+      List<Restore> started = new ArrayList<>();
+      if (cancel) {
+        for (String volume : volumes) {
+          started.add(
+              api.call(Operations.cancelDemotion(api.call(Operations.getVolume(volume)).id())));
+        }
+      } else {
+        started.addAll(
+            api.call(
+                    Operations.demoteVolumes(
+                        Demotion.builder()
+                            .volumes(volumes)
+                            .target(target)
+                            .keySecret(keySecret)
+                            .build()))
+                .items());
+      }
+      List<Restore> results = new ArrayList<>();
+      for (Restore restore : started) {
+        results.add(awaitBackup(api, restore));
+      }
+      report(results);
+    }
+
+    private Restore awaitBackup(Api api, Restore started) throws Failure, InterruptedException {
+      Restore restore =
+          follow(
+              api,
+              Operations.getRestore(started.volumeId()),
+              JobProgress::of,
+              "backing up",
+              it -> it.state().is(RestoreState.DEMOTING, RestoreState.PROMOTING));
+      if (restore.state().is(RestoreState.FAILED)
+          || (cancel && restore.state().is(RestoreState.STANDBY))) {
+        throw failure(
+            "volume %s is not %s".formatted(restore.volumeName(), cancel ? "usable" : "demoted"),
+            restore.state().is(RestoreState.FAILED)
+                ? restore.message()
+                : "another volume has taken over",
+            "Fix the cause and repeat the command. If no standby was promoted, 'backup promote"
+                + " --now' makes the volume usable without the target.");
+      }
+      return restore;
     }
   }
 }

@@ -143,6 +143,28 @@ public final class ScheduleCommands extends NamedResource<Schedule> {
         description = "Keep no snapshot that equals the previous one.")
     private Boolean skipUnchanged;
 
+    @Option(
+        names = "--drill",
+        paramLabel = "MODE",
+        description =
+            "Prove backups: verify downloads and checks them; restore also checks the file system,"
+                + " on a scratch volume.")
+    private String drill;
+
+    @Option(
+        names = "--drill-every",
+        paramLabel = "N",
+        description = "Drill every Nth backup. Default: 1.")
+    private Long drillEvery;
+
+    @Option(
+        names = "--drill-key-secret",
+        paramLabel = "NAME",
+        description =
+            "Secret in Ashlar's namespace with the wrapping key. Default: the cluster key or key"
+                + " file.")
+    private String drillKeySecret;
+
     @Option(names = "--suspend", description = "Neither create nor delete anything.")
     private boolean suspend;
 
@@ -170,6 +192,9 @@ public final class ScheduleCommands extends NamedResource<Schedule> {
               .keepMonthly(keepMonthly)
               .expireDeleted(expireDeleted)
               .skipUnchanged(skipUnchanged)
+              .drill(drill)
+              .drillEvery(drillEvery)
+              .drillKeySecret(drillKeySecret)
               .suspend(suspend)
               .volumes(volumes)
               .build();

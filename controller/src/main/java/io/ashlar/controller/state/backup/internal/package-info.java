@@ -1,0 +1,2 @@
+/** Unsupported parts of the backup records. */
+package io.ashlar.controller.state.backup.internal;

@@ -1,0 +1,207 @@
+package io.ashlar.controller.sim;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.control.v1.JobRef;
+import io.ashlar.control.v1.JobSpec;
+import io.ashlar.control.v1.JobStatus;
+import io.ashlar.control.v1.JobStatus.State;
+import io.ashlar.control.v1.ListManifestsRequest;
+import io.ashlar.control.v1.ManifestRef;
+import io.ashlar.control.v1.ManifestText;
+import io.ashlar.control.v1.ReadManifestRequest;
+import io.ashlar.control.v1.VolumeAccess;
+import io.ashlar.controller.nodes.NodeChannels;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import io.grpc.Channel;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The nodes' data movers and their target. A job advances once a round, and is lost with its node.
+ * A restore fills its volume's replicas.
+ */
+final class ModelMovers implements NodeChannels {
+  /** A restore writes this share of its pool in a round. */
+  private static final double RESTORE_SHARE = 0.02;
+
+  private static final double FILLING = 0.8;
+
+  /** Backups of a corrupt file system. */
+  final Set<String> corrupt = new HashSet<>();
+
+  /** Backups that were completely read, and found sound. */
+  final Set<String> proven = new HashSet<>();
+
+  boolean targetDown;
+  boolean corrupting;
+
+  private final World world;
+  private final Map<String, Manifest> manifests = new TreeMap<>();
+  private final Map<String, Long> storedBytes = new HashMap<>();
+  private final Map<String, Job> jobs = new TreeMap<>();
+
+  /** By scratch volume, the backup that it holds. */
+  private final Map<String, String> restored = new HashMap<>();
+
+  private record Job(JobSpec spec, ModelNode node, String bootId, JobStatus.Builder status) {}
+
+  ModelMovers(World world) {
+    this.world = world;
+  }
+
+  @Override
+  public Optional<Channel> to(NodeId id) {
+    return Optional.ofNullable(world.nodes.get(id))
+        .filter(it -> it.up)
+        .map(node -> new DirectChannel(request -> serve(node, request)));
+  }
+
+  private List<Object> serve(ModelNode node, DirectChannel.Request request) {
+    jobs.values().removeIf(it -> !it.node.up || !it.node.bootId.equals(it.bootId));
+    return switch (request.message()) {
+      case JobSpec spec -> {
+        jobs.putIfAbsent(
+            spec.getId(),
+            new Job(spec, node, node.bootId, JobStatus.newBuilder().setState(State.RUNNING)));
+        yield List.of(status(spec.getId()));
+      }
+      case JobRef job -> {
+        if (request.method().equals("CancelJob")) {
+          jobs.remove(job.getId());
+        }
+        yield List.of(status(job.getId()));
+      }
+      case ListManifestsRequest _ ->
+          manifests.values().stream()
+              .<Object>map(
+                  it ->
+                      ManifestRef.newBuilder()
+                          .setVolumeId(it.volume().id())
+                          .setBackupId(it.id())
+                          .build())
+              .toList();
+      case ReadManifestRequest read ->
+          List.of(
+              ManifestText.newBuilder()
+                  .setJson(
+                      Optional.ofNullable(manifests.get(read.getManifest().getBackupId()))
+                          .map(Manifest::toJson)
+                          .orElse(""))
+                  .build());
+      default -> throw new Violation("%s is not modelled", request.method());
+    };
+  }
+
+  private JobStatus status(String id) {
+    return jobs.containsKey(id) ? jobs.get(id).status.build() : JobStatus.getDefaultInstance();
+  }
+
+  void step() {
+    for (Job job : jobs.values()) {
+      if (job.node.up
+          && job.node.bootId.equals(job.bootId)
+          && job.status.getState() == State.RUNNING) {
+        world.activity++;
+        job.status.setState(
+            targetDown && job.spec.hasTarget()
+                ? interrupted(job, "the target is down")
+                : advance(job));
+      }
+    }
+  }
+
+  private static State interrupted(Job job, String why) {
+    job.status.setMessage(why);
+    return State.INTERRUPTED;
+  }
+
+  private State advance(Job job) {
+    JobSpec spec = job.spec;
+    switch (spec.getWorkCase()) {
+      case BACKUP -> backUp(job, Manifest.parse(spec.getBackup().getDraft()));
+      case DELETE -> manifests.remove(spec.getDelete().getBackupId());
+      case VERIFY -> proven.add(Manifest.parse(spec.getVerify().getJson()).id());
+      case RESTORE -> {
+        return restore(job);
+      }
+      case CHECK_FILE_SYSTEM -> {
+        String backup = restored.get(spec.getCheckFileSystem().getVolume().getVolumeId());
+        Violation.require(backup != null, "an incomplete volume is checked: %s", spec);
+        if (corrupt.contains(backup)) {
+          job.status.setMessage("the file system has errors");
+        } else {
+          proven.add(backup);
+        }
+      }
+      default -> throw new Violation("%s is not modelled", spec.getWorkCase());
+    }
+    return State.DONE;
+  }
+
+  /** Every model volume has a file system, as far as its backups go. */
+  private void backUp(Job job, Manifest draft) {
+    Manifest.Point at = draft.snapshot();
+    Manifest made =
+        draft.with(
+            new Manifest.Point(
+                at.number(),
+                at.version(),
+                at.createdMillis(),
+                at.sizeBytes(),
+                at.requestedBytes(),
+                "FORMATTED",
+                "ext4"));
+    manifests.put(made.id(), made);
+    storedBytes.put(
+        made.id(),
+        world.truth(new VolumeId(made.volume().id())).replicas.stream()
+            .mapToLong(it -> it.storedBytes)
+            .max()
+            .orElse(0));
+    if (corrupting) {
+      corrupt.add(made.id());
+    }
+    job.status.setManifest(made.toJson());
+  }
+
+  private State restore(Job job) {
+    VolumeAccess access = job.spec.getRestore().getVolume();
+    VolumeId volume = new VolumeId(access.getVolumeId());
+    boolean attached =
+        world.records().stream()
+            .anyMatch(
+                it ->
+                    it.id().equals(volume)
+                        && it.membership().generation() == access.getGeneration());
+    ModelReplica replica = job.node.replicas.get(volume);
+    if (!attached || replica == null || !replica.isWhole()) {
+      return interrupted(job, "the volume is fenced or lost");
+    }
+    Manifest backup = Manifest.parse(job.spec.getRestore().getManifest());
+    long total = storedBytes.get(backup.id());
+    // Like the real one, it reads the indexes first.
+    long bytes =
+        job.status.getTotalBytes() == 0
+            ? 0
+            : Math.min(
+                total - replica.storedBytes, (long) (RESTORE_SHARE * job.node.capacityBytes));
+    replica.storedBytes += bytes;
+    job.node.changed(replica);
+    Violation.require(
+        bytes == 0 || job.node.usedBytes() < FILLING * job.node.capacityBytes,
+        "a drill fills the pool of %s",
+        job.node);
+    job.status.setTotalBytes(total).setDoneBytes(replica.storedBytes).setManifest(backup.toJson());
+    if (replica.storedBytes < total) {
+      return State.RUNNING;
+    }
+    restored.put(volume.value(), backup.id());
+    return State.DONE;
+  }
+}

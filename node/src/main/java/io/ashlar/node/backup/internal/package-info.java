@@ -1,0 +1,2 @@
+/** Unsupported parts of the data mover. */
+package io.ashlar.node.backup.internal;
