@@ -26,6 +26,13 @@ record Database(Kube kube, String name) {
   }
 
   void start(String node, String label) throws Exception {
+    start(node, label, "");
+  }
+
+  /**
+   * @param claimLabels the entries of a YAML map
+   */
+  void start(String node, String label, String claimLabels) throws Exception {
     kube.apply(
         """
         apiVersion: apps/v1
@@ -35,7 +42,7 @@ record Database(Kube kube, String name) {
           selector: {matchLabels: {app: %1$s}}
           persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete}
           volumeClaimTemplates:
-            - metadata: {name: data}
+            - metadata: {name: data, labels: {%5$s}}
               spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
           template:
             metadata: {labels: {app: %1$s, %2$s}}
@@ -66,7 +73,7 @@ record Database(Kube kube, String name) {
                 - {name: socket, emptyDir: {}}
                 - {name: acks, hostPath: {path: /var/log/ashlar-acks, type: DirectoryOrCreate}}
         """
-            .formatted(name, label, Kube.preferring(node), Kube.USUAL_TOLERATIONS));
+            .formatted(name, label, Kube.preferring(node), Kube.USUAL_TOLERATIONS, claimLabels));
   }
 
   String pod() {
