@@ -1,5 +1,7 @@
 package io.ashlar.controller.backup;
 
+import io.ashlar.controller.backup.internal.ClaimClass;
+import io.ashlar.controller.state.RefusedException;
 import io.ashlar.model.VolumeId;
 import java.util.List;
 import java.util.Map;
@@ -13,4 +15,11 @@ public interface BackupEnvironment {
 
   /** The volumes of the claims that match; an empty namespace means all. */
   List<VolumeId> claimedVolumes(String namespace, String selector);
+
+  /** Describes a claim as its class would provision it. Creates nothing. */
+  default ClaimClass claimClass(ClaimClass.Request request) {
+    throw new RefusedException(
+        RefusedException.Kind.INVALID,
+        "there are no claims without Kubernetes: name a volume instead");
+  }
 }

@@ -3,6 +3,7 @@ package io.ashlar.controller.kubernetes;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.controller.backup.BackupEnvironment;
+import io.ashlar.controller.backup.internal.ClaimClass;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.model.VolumeId;
@@ -72,6 +73,17 @@ record KubernetesBackupEnvironment(
               .toList();
     } catch (KubernetesClientException failed) {
       throw new RefusedException(Kind.UNREACHABLE, "cannot list claims: %s", failed.getMessage());
+    }
+  }
+
+  @Override
+  public ClaimClass claimClass(ClaimClass.Request request) {
+    try {
+      return new ClassClaims(ownNamespace, request)
+          .of(client.storage().v1().storageClasses().list().getItems());
+    } catch (KubernetesClientException failed) {
+      throw new RefusedException(
+          Kind.UNREACHABLE, "cannot list storage classes: %s", failed.getMessage());
     }
   }
 }

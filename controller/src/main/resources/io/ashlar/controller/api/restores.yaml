@@ -94,9 +94,12 @@ components:
     NewRestore:
       type: object
       additionalProperties: false
-      required: [name, backup]
+      required: [backup]
       properties:
-        name: {type: string}
+        name: {type: string, description: "Of the new volume. Required without a claim."}
+        claim: {type: string, description: "NAMESPACE/NAME of a claim to create, with its PersistentVolume."}
+        storageClass: {type: string, description: "Of the claim. Default: the default class, the only one, or ashlar."}
+        shared: {type: boolean, description: "Several nodes can mount it: ReadWriteMany."}
         backup: {type: string}
         standby: {type: boolean}
         sizeBytes: {type: integer, format: int64}

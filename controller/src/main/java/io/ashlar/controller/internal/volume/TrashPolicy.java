@@ -24,7 +24,10 @@ public record TrashPolicy(Duration keepDeleted, Optional<ClaimObjects> claims) {
   Optional<TrashEntry> entryFor(Cluster cluster, VolumeRecord volume) {
     String own = VolumeParameter.KEEP_DELETED.in(volume.spec().settings());
     Duration keep = own.isEmpty() ? keepDeleted : Durations.parse(own);
-    if (keep.isZero() || !volume.visible() || RestoreChanges.active(volume).isPresent()) {
+    if (keep.isZero()
+        || !volume.visible()
+        || RestoreChanges.isScratch(volume)
+        || RestoreChanges.active(volume).filter(it -> !it.demoted()).isPresent()) {
       return Optional.empty();
     }
     if (!cluster.volumes().allowsLevel(TrashEntry.LEVEL)) {

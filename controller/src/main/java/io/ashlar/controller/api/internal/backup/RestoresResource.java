@@ -12,6 +12,7 @@ import io.ashlar.controller.api.internal.volume.VolumeJson;
 import io.ashlar.controller.api.internal.volume.VolumeRequests;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Restores;
+import io.ashlar.controller.backup.internal.RestoreToClaim;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
@@ -31,7 +32,10 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
       boolean standby,
       Long sizeBytes,
       Map<String, String> parameters,
-      String keySecret) {}
+      String keySecret,
+      String claim,
+      String storageClass,
+      boolean shared) {}
 
   private record Promotion(boolean now, boolean force, boolean switchover) {}
 
@@ -79,17 +83,30 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
     NewRestore wanted = Json.read(exchange, NewRestore.class);
     require(wanted.backup() != null, "backup is required: give its id or name");
     BackupRecord backup = new Backups(restores.context()).get(wanted.backup());
+    require(wanted.claim() != null || wanted.storageClass() == null, "storageClass needs a claim");
     String fileSystem = backup.manifest().volume().fileSystem();
+    String keySecret = requireNonNullElse(wanted.keySecret(), "");
+    RestoreToClaim toClaim = new RestoreToClaim(restores);
     VolumeRequest request =
         VolumeRequests.blank(
-            wanted.name(),
+            wanted.name() == null && wanted.claim() != null
+                ? toClaim.volumeName(backup, wanted.claim())
+                : wanted.name(),
             requireNonNullElse(wanted.sizeBytes(), backup.manifest().snapshot().sizeBytes()),
             fileSystem.isEmpty() ? VolumeJson.RAW : fileSystem,
+            wanted.shared(),
             wanted.parameters());
     respond(
         exchange,
-        restores.create(
-            request, backup, wanted.standby(), requireNonNullElse(wanted.keySecret(), "")));
+        wanted.claim() == null
+            ? restores.create(request, backup, wanted.standby(), keySecret)
+            : toClaim.restore(
+                request,
+                backup,
+                wanted.claim(),
+                requireNonNullElse(wanted.storageClass(), ""),
+                wanted.standby(),
+                keySecret));
   }
 
   private void get(Context exchange) {

@@ -119,8 +119,17 @@ public final class VolumeRequests {
   /** For a volume that a backup or an image will fill. */
   public static VolumeRequest blank(
       String name, Long sizeBytes, String fileSystem, Map<String, String> parameters) {
+    return blank(name, sizeBytes, fileSystem, false, parameters);
+  }
+
+  public static VolumeRequest blank(
+      String name,
+      Long sizeBytes,
+      String fileSystem,
+      boolean shared,
+      Map<String, String> parameters) {
     requireName(name);
-    return VolumeRequest.of(name, size(sizeBytes), use(fileSystem, false), texts(parameters));
+    return VolumeRequest.of(name, size(sizeBytes), use(fileSystem, shared), texts(parameters));
   }
 
   private static SizeRange size(Long sizeBytes) {

@@ -35,6 +35,11 @@ final class RestoreCommands {
 
   private RestoreCommands() {}
 
+  /** Proxies decode the slash of NAMESPACE/CLAIM. */
+  private static String inPath(String volume) {
+    return volume.replace('/', ':');
+  }
+
   abstract static class RestoreVerb extends JobVerb {
     final void report(List<Restore> restores) {
       if (restores.size() == 1) {
@@ -71,15 +76,35 @@ final class RestoreCommands {
       name = "restore",
       mixinStandardHelpOptions = true,
       description = {
-        "Creates a volume from a backup. It cannot be attached until it is complete.",
+        "Creates a volume, or a claim, from a backup. It cannot be attached until it is complete.",
+        "Example: ashlar backup restore monday --claim shop/data",
         "Example: ashlar backup restore monday data-restored replicas=1"
       })
   static final class Create extends RestoreVerb {
     @Parameters(index = "0", paramLabel = "BACKUP", description = "Its name or id.")
     private String backup;
 
-    @Parameters(index = "1", paramLabel = "VOLUME", description = "Name of the new volume.")
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "VOLUME",
+        description = "Name of the new volume. Optional with --claim.")
     private String name;
+
+    @Option(
+        names = "--claim",
+        paramLabel = "NAMESPACE/NAME",
+        description = "Also create this claim and its PersistentVolume.")
+    private String claim;
+
+    @Option(
+        names = "--storage-class",
+        paramLabel = "NAME",
+        description = "Of the claim. Default: the default class, the only one, or ashlar.")
+    private String storageClass;
+
+    @Option(names = "--shared", description = "Several nodes can mount it: ReadWriteMany.")
+    private Boolean shared;
 
     @Parameters(
         index = "2..*",
@@ -108,9 +133,19 @@ final class RestoreCommands {
 
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
+      if (name != null && name.contains("=")) {
+        String[] parameter = name.split("=", 2);
+        parameters.putIfAbsent(parameter[0], parameter[1]);
+        name = null;
+      }
+      require(name != null || claim != null, "name the new volume, or give --claim NAMESPACE/NAME");
+      String destination = name == null ? claim : name;
       NewRestore request =
           NewRestore.builder()
               .name(name)
+              .claim(claim)
+              .storageClass(storageClass)
+              .shared(shared)
               .backup(backup)
               .standby(standby)
               .keySecret(keySecret)
@@ -119,22 +154,23 @@ final class RestoreCommands {
               .build();
       String backupId = api.call(Operations.getBackup(backup)).id();
       repeat.run(
-          "restore " + backupId + " " + name,
-          finished(api),
+          "restore " + backupId + " " + destination,
+          finished(api, destination),
           notes(),
           () -> print(await(api, api.call(Operations.createRestore(request))), VIEW));
     }
 
     /** A standby is unfinished until it is promoted. */
-    private Optional<String> finished(Api api) throws Failure, InterruptedException {
+    private Optional<String> finished(Api api, String destination)
+        throws Failure, InterruptedException {
       try {
-        return Optional.of(api.call(Operations.getRestore(name)))
+        return Optional.of(api.call(Operations.getRestore(inPath(destination))))
             .filter(it -> it.state().is(RestoreState.DONE) && !it.applied().isEmpty())
             .map(
                 it ->
                     ("volume '%s' already exists: it was restored from a backup made at %s, and may"
                             + " have been written to since")
-                        .formatted(name, it.appliedAt().orElse("an unknown time")));
+                        .formatted(destination, it.appliedAt().orElse("an unknown time")));
       } catch (Failure failed) {
         if (failed.exitCode() != ExitCodes.NOT_FOUND) {
           throw failed;
@@ -191,7 +227,7 @@ final class RestoreCommands {
               .build();
       List<Restore> started = new ArrayList<>();
       for (String volume : volumes) {
-        started.add(api.call(Operations.promoteStandby(volume, request)));
+        started.add(api.call(Operations.promoteStandby(inPath(volume), request)));
       }
       List<Restore> results = new ArrayList<>();
       for (Restore restore : started) {
@@ -249,8 +285,7 @@ final class RestoreCommands {
       List<Restore> started = new ArrayList<>();
       if (cancel) {
         for (String volume : volumes) {
-          started.add(
-              api.call(Operations.cancelDemotion(api.call(Operations.getVolume(volume)).id())));
+          started.add(api.call(Operations.cancelDemotion(inPath(volume))));
         }
       } else {
         started.addAll(

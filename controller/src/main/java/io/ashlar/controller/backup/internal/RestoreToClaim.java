@@ -1,0 +1,97 @@
+package io.ashlar.controller.backup.internal;
+
+import static io.ashlar.model.Invariants.require;
+
+import io.ashlar.controller.backup.Restores;
+import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.state.VolumeKeys;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.BackupRecord;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * Restores a backup to a new volume with a claim. The claim is bound at once; its pods wait until
+ * the volume is complete, or promoted.
+ */
+public record RestoreToClaim(Restores restores) {
+  private static final Pattern CLAIM =
+      Pattern.compile("([a-z0-9][-a-z0-9]{0,62})[/:]([a-z0-9][-.a-z0-9]{0,252})");
+
+  /** The name of the volume, if the request gives none. The same for a repeated request. */
+  public String volumeName(BackupRecord backup, String claim) {
+    return IntStream.iterate(0, turn -> turn + 1)
+        .mapToObj(
+            turn ->
+                "restored-"
+                    + VolumeKeys.ofName(backup.id() + " " + claim.replace(':', '/') + " " + turn))
+        .filter(
+            name ->
+                restores
+                    .context()
+                    .services()
+                    .records()
+                    .findByIdOrName(name)
+                    .filter(it -> hasLostItsClaim(it.value()))
+                    .isEmpty())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Such a volume has the writes of an earlier claim, and not the backup's data. */
+  private boolean hasLostItsClaim(VolumeRecord volume) {
+    return volume.deleted()
+        || (volume.spec().claim().isPresent()
+            && objects().flatMap(it -> it.templateOf(volume)).isEmpty());
+  }
+
+  private Optional<ClaimObjects> objects() {
+    return restores.context().services().ports().trash().claims();
+  }
+
+  /**
+   * Idempotent. Creates no volume if the claim exists already, or would not be admitted.
+   *
+   * @param request its parameters override those of the class
+   */
+  public VolumeRecord restore(
+      VolumeRequest request,
+      BackupRecord backup,
+      String claim,
+      String storageClass,
+      boolean standby,
+      String keySecret) {
+    Matcher name = CLAIM.matcher(claim);
+    require(
+        name.matches(), "invalid claim '%s': expected NAMESPACE/NAME, such as shop/data", claim);
+    ClaimClass chosen =
+        restores
+            .context()
+            .environment()
+            .claimClass(
+                new ClaimClass.Request(
+                    name.group(1),
+                    name.group(2),
+                    storageClass,
+                    request.name(),
+                    request.uses().getFirst(),
+                    keySecret));
+    ClaimObjects objects = objects().orElseThrow();
+    objects.requireBindable(chosen.template(), request.name(), request.size().requiredBytes());
+    Map<String, String> parameters = new TreeMap<>(chosen.parameters());
+    parameters.putAll(request.parameters());
+    VolumeRecord volume =
+        restores.create(
+            VolumeRequest.of(request.name(), request.size(), request.uses().getFirst(), parameters),
+            backup,
+            standby,
+            keySecret);
+    objects.bind(chosen.template(), volume);
+    return volume;
+  }
+}
