@@ -187,6 +187,9 @@ final class DrillRun {
     movers.step();
     List<BackupRecord> records = records();
     for (BackupRecord backup : records) {
+      if (backup.phase() != BackupRecord.Phase.READY) {
+        continue;
+      }
       BackupRecord before = seen.put(backup.id(), backup);
       if (backup.drill().isPresent()
           && !backup.drilling()

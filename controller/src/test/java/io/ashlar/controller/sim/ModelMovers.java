@@ -14,6 +14,7 @@ import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.grpc.Channel;
+import io.grpc.Status;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -63,6 +64,9 @@ final class ModelMovers implements NodeChannels {
   }
 
   private List<Object> serve(ModelNode node, DirectChannel.Request request) {
+    if (request.method().equals("Get")) {
+      throw Status.UNIMPLEMENTED.asRuntimeException(); // statistics, on a thread of their own
+    }
     jobs.values().removeIf(it -> !it.node.up || !it.node.bootId.equals(it.bootId));
     return switch (request.message()) {
       case JobSpec spec -> {
