@@ -95,13 +95,13 @@ final class BackupProofTest extends BlockScenario {
     site.ashlar(schedule, type, keyFile());
     awaitDrill(type, "passed");
     assertThat(site.metrics()).contains("ashlar_drill_proven_age_seconds{");
-    assertThat(site.ashlar("status")).contains("oldest proven restore");
 
     corrupt(volume, type);
     JsonNode failed = awaitDrill(type, "failed");
     say(site.ashlar("backup drills"));
     assertThat(failed.path("message").asText()).contains("found errors in the file system");
-    assertThat(site.ashlar("status -o json || true")).contains("DrillFailed");
+    assertThat(site.ashlar("status || true"))
+        .contains("oldest proven restore", "last restore drill failed");
     assertThat(site.metrics()).containsPattern("ashlar_drill_failed\\{.*} 1");
     String proven = "/backups/" + failed.path("provenBackup").asText();
     await(
@@ -118,7 +118,7 @@ final class BackupProofTest extends BlockScenario {
                 >= 2);
     assertThat(site.field(proven, "state")).isEqualTo("ready");
 
-    site.ashlar("schedule delete %s", type);
+    site.unschedule(type);
     await(
         "no scratch volume is left",
         () ->
@@ -146,22 +146,32 @@ final class BackupProofTest extends BlockScenario {
   @Test
   void aDrillCanVerifyInstead() throws Exception {
     scribble(volume("verified", 32), 0, 4);
-    site.ashlar(
-        "schedule set verified --cron '@every 5s' --volume verified --target offsite --keep 1"
-            + " --drill verify --drill-every 100");
+    site.schedule(
+        "verified",
+        Map.of(
+            "cron",
+            "@every 5s",
+            "volumes",
+            List.of("verified"),
+            "target",
+            "offsite",
+            "drill",
+            "verify",
+            "drillEvery",
+            100));
     String proven = awaitDrill("verified", "passed").path("provenBackup").asText();
     assertThat(site.field("/backups/" + proven, "verification")).isEqualTo("passed");
-    site.ashlar("schedule delete verified");
+    site.unschedule("verified");
   }
 
   @Test
   void anExportNeedsOnlyTheBucketAndTheKey() throws Exception {
     CsiVolume volume = encrypted("exported", CsiVolume.BLOCK);
     scribble(volume, 1, 8);
-    site.ashlar("backup create export-1 --volume exported --target offsite");
+    backUp("export-1");
     scribble(volume, 300, 2);
     site.onNode("blkdiscard -o 2MiB -l 4MiB %s", volume.target("node1"));
-    site.ashlar("backup create export-2 --volume exported --target offsite");
+    backUp("export-2");
     site.ashlar("backup delete export-1 --yes");
     String expected = checksum(volume);
 
@@ -186,6 +196,12 @@ final class BackupProofTest extends BlockScenario {
     assertThat(Long.parseLong(Site.shell("du -m %s | cut -f1", image))).isBetween(6L, 7L);
   }
 
+  private static void backUp(String name) throws Exception {
+    site.post(
+        "/backups", Map.of("name", name, "target", "offsite", "volumes", List.of("exported")));
+    site.awaitField("/backups/" + name, "state", "ready");
+  }
+
   private static List<String> names(String path) throws Exception {
     return site.get(path)
         .path("items")
@@ -199,8 +215,11 @@ final class BackupProofTest extends BlockScenario {
   void aTierKeepsTheLastBackupOfTheDayBefore() throws Exception {
     CsiVolume volume = volume("tiered", 32);
     scribble(volume, 0, 4);
-    String schedule = "schedule set tiered --cron '@every 3s' --volume tiered --target offsite ";
-    site.ashlar(schedule + "--keep 100");
+
+    site.schedule(
+        "tiered",
+        Map.of(
+            "cron", "@every 3s", "volumes", List.of("tiered"), "target", "offsite", "keep", 100));
     await(
         "two backups",
         () ->
@@ -209,7 +228,7 @@ final class BackupProofTest extends BlockScenario {
                     .count()
                 >= 2);
     String yesterday = checksum(volume);
-    site.ashlar(schedule + "--keep 100 --suspend");
+    site.unschedule("tiered");
     List<String> before = names("/backups?volume=tiered");
     site.awaitField("/backups/" + before.getLast(), "state", "ready");
     scribble(volume, 2, 4);
@@ -220,7 +239,10 @@ final class BackupProofTest extends BlockScenario {
                 .toSecondOfDay()
             + 1;
     ZoneOffset zone = ZoneOffset.ofTotalSeconds(seconds <= 43_200 ? -seconds : 86_400 - seconds);
-    site.ashlar(schedule + "--keep-daily 2 --time-zone=%s", zone);
+    site.ashlar(
+        "schedule set tiered --cron '@every 3s' --volume tiered --target offsite --keep-daily 2"
+            + " --time-zone=%s",
+        zone);
     Set<String> today = new HashSet<>();
     await(
         "only the newest of each day is left",
@@ -229,7 +251,7 @@ final class BackupProofTest extends BlockScenario {
           now.stream().filter(it -> !before.contains(it)).forEach(today::add);
           return today.size() >= 3 && now.size() == 2;
         });
-    site.ashlar("schedule delete tiered");
+    site.unschedule("tiered");
     assertThat(names("/backups?volume=tiered").getFirst()).isEqualTo(before.getLast());
     site.ashlar("backup restore %s yesterday", before.getLast());
     assertThat(checksum(mount("yesterday"))).isEqualTo(yesterday);
@@ -247,7 +269,7 @@ final class BackupProofTest extends BlockScenario {
     volume.unmount("node1");
     volume.detach("node1");
     awaitSnapshotsAfterRuns(written);
-    site.ashlar("schedule delete idle");
+    site.unschedule("idle");
   }
 
   /** A run's snapshot of an attached volume exists for a moment, until it is found unchanged. */

@@ -42,11 +42,7 @@ final class DisasterRecoveryTest {
 
   @Test
   void aNewClusterRestoresTheDatabaseAndPromotesAStandby() throws Exception {
-    Path root = Files.createDirectory(work.resolve("postgres"));
-    Site.shell(
-        "cd %1$s; sanity-tests/kubernetes/lib/postgres-image %2$s.tar; deploy/dev/lib/unpack-image"
-            + " %2$s.tar %2$s",
-        Site.TOP, root);
+    Path root = Postgres.unpack(work);
     long committed = runPrimary(root);
     destroy();
 

@@ -39,6 +39,19 @@ final class Postgres {
     }
   }
 
+  /** Returns the root of the server's image, which is built once for each clean build. */
+  static Path unpack(Path work) throws Exception {
+    Path root = Files.createDirectory(work.resolve("postgres"));
+    Site.shell(
+        """
+        cd %s; image=target/postgres.tar; script=sanity-tests/kubernetes/lib/postgres-image
+        [ $image -nt $script ] || { $script $image.new; mv $image.new $image; }
+        deploy/dev/lib/unpack-image $image %s
+        """,
+        Site.TOP, root);
+    return root;
+  }
+
   private String run(String command) throws Exception {
     return site.onNode(
         "chroot --userspec=999:999 %s /usr/bin/env HOME=/tmp PATH=/pg:/usr/bin PGHOST=/tmp"

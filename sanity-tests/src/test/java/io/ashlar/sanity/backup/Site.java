@@ -84,6 +84,19 @@ final class Site {
         path, "-H content-type:application/json -d '" + JSON.writeValueAsString(body) + "'");
   }
 
+  /** Faster than the command line, for set-up. */
+  void schedule(String schedule, Map<String, ?> spec) throws Exception {
+    JsonNode saved =
+        request(
+            "/schedules/" + schedule,
+            "-X PUT -H content-type:application/json -d '" + JSON.writeValueAsString(spec) + "'");
+    assertThat(saved.has("spec")).as("%s", saved).isTrue();
+  }
+
+  void unschedule(String schedule) throws Exception {
+    request("/schedules/" + schedule, "-X DELETE");
+  }
+
   private JsonNode request(String path, String options) throws Exception {
     return JSON.readTree(
         shell(

@@ -48,11 +48,7 @@ final class SwitchoverTest {
 
   @Test
   void aSwitchoverAndFailbackLoseNoCommit() throws Exception {
-    Path root = Files.createDirectory(work.resolve("postgres"));
-    Site.shell(
-        "cd %1$s; sanity-tests/kubernetes/lib/postgres-image %2$s.tar; deploy/dev/lib/unpack-image"
-            + " %2$s.tar %2$s",
-        Site.TOP, root);
+    Path root = Postgres.unpack(work);
     key = Files.writeString(work.resolve("key"), "encryption-key=" + KEY.get("encryption-key"));
     startSites();
     Postgres database = new Postgres(east, root, "db", KEY);
@@ -63,8 +59,13 @@ final class SwitchoverTest {
     schedule(east);
     createStandbys();
     schedule(west);
-    west.assertFails("is not demoted", "backup promote --switchover db-data");
-    east.assertFails("is in use", "backup demote db-data db-wal");
+    await(
+        "the promotion is refused",
+        () ->
+            west.post("/restores/db-data/promote", Map.of("switchover", true))
+                .toString()
+                .contains("is not demoted"));
+    assertThat(east.post("/demotions", Map.of("volumes", PARTS)).toString()).contains("is in use");
 
     long committed = switchOver(database, east, west);
     database = new Postgres(west, root, "db", KEY);
@@ -81,8 +82,7 @@ final class SwitchoverTest {
     say(committed + " commits survived");
     awaitStandbys(west);
     assertEastOnlyMovedIncrements();
-    say(east.ashlar("backup list"));
-    say(west.ashlar("status"));
+    say(west.get("/status").toString());
   }
 
   private void startSites() throws Exception {
@@ -114,8 +114,19 @@ final class SwitchoverTest {
   }
 
   private static void schedule(Site site) throws Exception {
-    site.ashlar(
-        "schedule set db --cron '@every 10s' --volume 'db-*' --group --target offsite --keep 30");
+    site.schedule(
+        "db",
+        Map.of(
+            "cron",
+            "@every 20s",
+            "volumes",
+            List.of("db-*"),
+            "group",
+            true,
+            "target",
+            "offsite",
+            "keep",
+            30));
   }
 
   private void createStandbys() throws Exception {
@@ -123,9 +134,17 @@ final class SwitchoverTest {
       Callable<Optional<JsonNode>> backup =
           () -> backups(west).filter(it -> it.path("volumeName").asText().equals(part)).findFirst();
       await("a backup of " + part, () -> backup.call().isPresent());
-      west.ashlar(
-          "backup restore %s %s --standby --key-secret %s",
-          backup.call().orElseThrow().path("id").asText(), part, key);
+      Map<String, ?> standby =
+          Map.of(
+              "name",
+              part,
+              "backup",
+              backup.call().orElseThrow().path("id").asText(),
+              "standby",
+              true,
+              "keySecret",
+              key.toString());
+      await("a standby of " + part, () -> west.post("/restores", standby).has("state"));
     }
   }
 

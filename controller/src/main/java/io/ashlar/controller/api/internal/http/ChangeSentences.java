@@ -54,7 +54,10 @@ final class ChangeSentences {
           entry("POST /backups", "Started backup {name}[ to target {target}]"),
           entry("DELETE /backups/{backup}", "Deleted backup {backup}"),
           entry("POST /backups/{backup}/verify", "Started to verify backup {backup}"),
-          entry("POST /restores", "Started a restore[ of backup {backup}] into volume {name}"),
+          entry(
+              "POST /restores",
+              "Started a restore[ of backup {backup}][ into volume {name}][ for claim {claim}]"),
+          entry("POST /demotions", "Started to demote {volumes}"),
           entry(
               "PUT /backup-targets/{name}",
               "Saved backup target {name}[, read-only{?readOnly}][, allowing restores across"
