@@ -20,6 +20,8 @@ function setting(name: string): string {
 const cluster = (...words: string[]) =>
   promisify(execFile)("../../deploy/dev/cluster", [...words, "--dir", setting("ASHLAR_DEV_DIR")]);
 
+const ashlar = (...words: string[]) => promisify(execFile)("../../deploy/launch", words);
+
 async function signIn(page: Page, token = setting("ADMIN_TOKEN")) {
   await page.goto("/");
   await page.getByLabel("Token").fill(token);
@@ -68,7 +70,7 @@ test("takes, clones and deletes a snapshot", async ({ page }) => {
   await signIn(page);
   await openVolume(page, "shop/postgres");
   await takeSnapshot(page, "before-upgrade");
-  await expect(region(page, "Snapshots")).toContainText("before-upgrade");
+  await expect(region(page, "Timeline")).toContainText("before-upgrade");
   await takeSnapshot(page, "before-upgrade");
   await expect(page.getByRole("alert")).toContainText("already exists");
   await submit(page, "Cancel");
@@ -83,9 +85,10 @@ test("takes, clones and deletes a snapshot", async ({ page }) => {
   await expect(page.getByRole("status")).toContainText("Deleted volume");
 
   await navigate(page, "Snapshots");
-  await button(page, "Delete").click();
+  const row = page.getByRole("row", { name: "before-upgrade" });
+  await row.getByRole("button", { name: "Delete" }).click();
   await submit(page, "Delete snapshot");
-  await expect(page.getByText("No snapshots yet")).toBeVisible();
+  await expect(row).toBeHidden();
 });
 
 test("refuses a viewer's change", async ({ page }) => {
@@ -97,7 +100,7 @@ test("refuses a viewer's change", async ({ page }) => {
   await expect(page.getByRole("alert")).toContainText("admin");
   await screenshot(page, "cluster-viewer");
   await page.reload();
-  await expect(region(page, "Snapshots")).toContainText("No snapshots yet");
+  await expect(region(page, "Timeline")).toContainText("No snapshots or backups yet");
 });
 
 test("shows markup in a name as text, and changes replicas", async ({ page }) => {
@@ -130,7 +133,7 @@ test("predicts a power-off, then shows the volume degrade and recover", async ({
   await cluster("poweroff", "node3");
   await expect(region(page, "Replicas")).toContainText(/2 of 3 in sync.*node3Unreachable/);
   await expect(page.locator(".subtitle")).toContainText("Degraded");
-  await expect(region(page, "Recent events")).toContainText("VolumeDegraded");
+  await expect(region(page, "Recent events")).toContainText("Volume degraded");
   await screenshot(page, "cluster-degraded");
   await navigate(page, "Overview");
   await expect(region(page, "Health")).toContainText("node3");
@@ -149,15 +152,16 @@ test("predicts a power-off, then shows the volume degrade and recover", async ({
 
 test("backs up a volume with progress, verifies, restores and deletes the backup", async ({ page }) => {
   const folder = mkdtempSync(`${setting("ASHLAR_DEV_DIR")}/backups`);
-  await promisify(execFile)("../../deploy/launch", [
-    "backup",
-    "target",
-    "set",
-    "nfs",
-    `file://${folder}`,
-    "--rate=6Mi",
-  ]);
   await signIn(page);
+  await navigate(page, "Backups");
+  await button(page, "Add target").click();
+  await page.getByRole("textbox", { name: /^Name/ }).fill("nfs");
+  await page.getByLabel("Location").fill(`file://${folder}`);
+  await page.getByText("More settings").click();
+  await page.getByLabel("Bytes per second").fill("6Mi");
+  await screenshot(page, "cluster-target");
+  await submit(page, "Save target");
+  await expect(region(page, "Targets")).toContainText("Available", SLOW);
   await openVolume(page, "payments/queue");
   await button(page, "Back up").click();
   await page.getByRole("textbox").fill("manual");
@@ -172,10 +176,86 @@ test("backs up a volume with progress, verifies, restores and deletes the backup
   await expect(region(page, "Restores and standbys")).toContainText("queue-restored");
   await expect(region(page, "Restores and standbys")).toBeHidden(SLOW);
   await expect(page.getByRole("row", { name: "manual" })).toContainText("Verified");
+  await openVolume(page, "payments/queue");
+  await expect(region(page, "Timeline").getByRole("row", { name: "Backup in nfs" })).toContainText("Verified");
+  await navigate(page, "Backups");
   await button(page, "Delete").click();
   await page.getByRole("textbox").fill("manual");
   await submit(page, "Delete backup");
   await expect(page.getByText("No backups yet")).toBeVisible();
+});
+
+// WebUiTest has overwritten the volume since its snapshot, and reads it after the last test.
+test("rewinds a volume", async ({ page }) => {
+  await signIn(page);
+  await openVolume(page, "ledger");
+  await button(page, "Rewind to a time").click();
+  await page.getByRole("textbox").fill("2 days ago");
+  await expect(page.getByRole("dialog")).toContainText("has no snapshot from");
+  await expect(page.locator("[type=submit]")).toBeDisabled();
+  await page.getByRole("textbox").fill("1s ago");
+  await expect(page.getByRole("dialog")).toContainText("Selects snapshot good");
+  await screenshot(page, "cluster-rewind");
+  await submit(page, "Rewind");
+  await expect(page.getByRole("status")).toHaveText("Rewound ledger to good", SLOW);
+
+  const safety = region(page, "Timeline").getByRole("row", { name: "before-rewind" });
+  await safety.getByRole("button", { name: "Rewind" }).click();
+  await page.getByLabel("Result").selectOption("copy");
+  await submit(page, "Create volume");
+  await expect(page.getByRole("status")).toContainText("Created ledger-earlier from before-rewind", SLOW);
+  await region(page, "Timeline").scrollIntoViewIfNeeded();
+  await screenshot(page, "cluster-timeline");
+});
+
+test("restores one volume from the trash, and purges another", async ({ page }) => {
+  await signIn(page);
+  for (const name of ["ledger", "scratch"]) {
+    await openVolume(page, name);
+    await button(page, "Delete volume").click();
+    await page.getByRole("textbox").fill(name);
+    await submit(page, "Delete volume");
+    await expect(page.getByRole("heading", { level: 1 })).toHaveText("Volumes");
+  }
+  await navigate(page, "Trash");
+  await expect(page.getByRole("row", { name: "ledger" })).toContainText("2 snapshots");
+  await screenshot(page, "cluster-trash");
+  await page.getByRole("row", { name: "scratch" }).getByRole("button", { name: "Purge" }).click();
+  await page.getByRole("textbox").fill("scratch");
+  await submit(page, "Purge");
+  await expect(page.getByRole("row", { name: "scratch" })).toBeHidden();
+
+  await button(page, "Restore").click();
+  await submit(page, "Restore");
+  await expect(page.getByRole("heading", { level: 1 })).toHaveText("ledger");
+  await navigate(page, "Trash");
+  await expect(page.getByText("The trash is empty")).toBeVisible();
+});
+
+test("adds, edits and removes a schedule", async ({ page }) => {
+  await signIn(page);
+  await navigate(page, "Backups");
+  const schedules = region(page, "Schedules");
+  await button(page, "Add schedule").click();
+  await page.getByRole("textbox", { name: /^Name/ }).fill("yearly");
+  await page.getByLabel("When").fill("sometimes");
+  await page.getByLabel("Or volumes").fill("*");
+  await page.getByText("More settings").click();
+  await page.getByLabel("Also keep monthly").fill("12");
+  await submit(page, "Save schedule");
+  await expect(page.getByRole("alert")).toContainText("sometimes");
+  await page.getByLabel("When").fill("0 0 1 1 *");
+  await screenshot(page, "cluster-schedule");
+  await submit(page, "Save schedule");
+  await schedules.getByRole("button", { name: "Edit" }).click();
+  await page.getByLabel("Keep the newest").fill("3");
+  await submit(page, "Save schedule");
+  await expect(schedules).toContainText("keeps 3");
+  const { stdout } = await ashlar("schedule", "get", "yearly", "-o", "json");
+  expect(JSON.parse(stdout).spec).toMatchObject({ keep: 3, keepMonthly: 12, volumes: ["*"] });
+  await schedules.getByRole("button", { name: "Remove" }).click();
+  await submit(page, "Remove schedule");
+  await expect(schedules).toContainText("No schedules");
 });
 
 test("cordons and drains a node, and logs who did", async ({ page }) => {
@@ -190,6 +270,8 @@ test("cordons and drains a node, and logs who did", async ({ page }) => {
   }
   await screenshot(page, "cluster-nodes");
   await navigate(page, "Events");
-  await expect(page.getByRole("row", { name: /node2.*operator/ })).toHaveCount(3);
+  await expect(page.getByRole("row", { name: /By operator.*node2/ })).toHaveCount(3);
+  await expect(page.getByText("Set node node2 to cordoned.")).toBeVisible();
+  await expect(page.getByRole("table")).not.toContainText("/api/v1");
   await screenshot(page, "cluster-events");
 });

@@ -1,5 +1,5 @@
 import type { Page } from "@playwright/test";
-import type { ClusterEvent, Node, Problem, Snapshot, Status, Volume } from "../src/api/types";
+import type { ClusterEvent, Node, Problem, Snapshot, Status, Trashed, Volume } from "../src/api/types";
 import { groupBy, sum } from "../src/model/listing";
 import { spaceOf } from "../src/model/nodes";
 import { displayName } from "../src/model/volumes";
@@ -118,6 +118,19 @@ export async function serveFakeApi(page: Page, size: number): Promise<void> {
           volumeDeleted: false,
           sizeBytes: 10 * GIB,
           created: minutesAgo(index * 90),
+        }),
+      ),
+    "/trash": () =>
+      sources.map(
+        ({ volume: id, volumeName: name, claim }, index): Trashed => ({
+          id,
+          name,
+          claim,
+          sizeBytes: 10 * GIB,
+          storedBytes: GIB,
+          snapshots: index % 3,
+          deleted: minutesAgo(index * 40),
+          expires: minutesAgo(index * 40 - 1440),
         }),
       ),
     "/events": () =>

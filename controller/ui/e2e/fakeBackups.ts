@@ -6,7 +6,7 @@ const transfer = { node: "worker-1", doneBytes: 3 * GIB, totalBytes: 8 * GIB, me
 const variants: Partial<Backup>[] = [
   { state: "running" },
   {},
-  { verification: "passed" },
+  { verification: "passed", drill: "passed", drillMode: "restore", drillAt: createdAt },
   { verification: "damaged", message: "2 chunks are missing" },
   { state: "pending", stalled: true, message: "access denied" },
 ];

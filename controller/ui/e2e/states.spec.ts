@@ -15,6 +15,7 @@ const PAGES = {
   "what-if": "what-if?nodes=worker-0,worker-3,worker-6",
   snapshots: "snapshots",
   backups: "backups",
+  trash: "trash",
   events: "events",
 };
 
@@ -79,6 +80,22 @@ test("the keyboard alone finds a volume and takes a slow snapshot", async ({ pag
   await expect(button(page, "Take snapshot")).toBeFocused();
   await page.goBack();
   await expect(page.getByRole("searchbox")).toHaveValue("postgres-1999");
+});
+
+test("the timeline has a volume's snapshots, backups and drills, and restores to a claim", async ({ page }) => {
+  await serveFakeApi(page, 5);
+  await page.route("**/api/v1/restores", (route) => route.fulfill({ json: {} }));
+  await page.goto("/#/volumes/vol-pvc-1");
+  const rows = region(page, "Timeline").locator("tbody tr");
+  await expect(rows).toHaveCount(7);
+  await expect(rows.last()).toContainText("Snapshot");
+  await button(page, "Restore").first().click();
+  await page.getByLabel("Restore into").selectOption("claim");
+  const request = page.waitForRequest((each) => each.method() === "POST");
+  await submit(page, "Restore");
+  expect((await request).postDataJSON()).toMatchObject({ claim: "team-1/data-postgres-1-restored" });
+  await button(page, "Drills 1").click();
+  await expect(rows).toHaveText([/Drill: restore.*Passed/]);
 });
 
 test("a shared volume shows its server and clients", async ({ page }) => {

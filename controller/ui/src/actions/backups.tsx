@@ -1,3 +1,4 @@
+import { useState } from "preact/hooks";
 import { change, path, requireUnused } from "../api/client";
 import { useBackupTargets } from "../api/queries";
 import type { Backup, Schemas, Volume } from "../api/types";
@@ -7,6 +8,7 @@ import { backupSource } from "../model/backups";
 import { href } from "../model/route";
 import { displayName, suggestName, timestamp } from "../model/volumes";
 import { ActionDialog } from "./ActionDialog";
+import { Field, Select } from "./Fields";
 import { NameField } from "./NameField";
 
 export function BackUp({ volume }: { volume: Volume }) {
@@ -42,21 +44,35 @@ export function BackUp({ volume }: { volume: Volume }) {
   );
 }
 
+const RESTORE_INTO = { volume: "A new volume without a claim", claim: "A new Kubernetes claim" };
+
 export function RestoreBackup({ backup }: { backup: Backup }) {
+  const [into, setInto] = useState("volume");
+  const source = backupSource(backup);
+  const suggestion = suggestName(source, "restored");
   const run = async (field: (name: string) => string) => {
+    const name = field("name").trim();
     const restore: Schemas["NewRestore"] = {
-      name: field("name"),
+      ...(into === "claim" ? { claim: name, storageClass: field("storageClass").trim() || undefined } : { name }),
       backup: backup.id,
       keySecret: field("keySecret") || undefined,
     };
-    await requireUnused("/volumes", restore.name);
+    await requireUnused("/volumes", name.replace("/", ":")); // proxies decode a slash
     await change("POST", "/restores", restore);
-    return `Restoring into volume ${restore.name}`;
+    return `Restoring into ${into} ${name}`;
   };
   return (
     <ActionDialog title={`Restore ${backup.name}`} verb="Restore" run={run}>
-      <p>This creates a new volume without a PersistentVolumeClaim. The original volume does not change.</p>
-      <NameField suggestion={suggestName(backupSource(backup), "restored")} />
+      <p>The original volume does not change.</p>
+      <Select name="into" label="Restore into" value={into} options={RESTORE_INTO} onChange={setInto} />
+      {into === "claim" ? (
+        <>
+          <Field name="name" label="Claim" value={`${source.claim?.namespace ?? "default"}/${suggestion}`} required />
+          <Field name="storageClass" label="StorageClass" hint="Empty for the default Ashlar class." />
+        </>
+      ) : (
+        <NameField suggestion={suggestion} />
+      )}
       {backup.encrypted && (
         <label class="field">
           Key secret

@@ -91,8 +91,8 @@ export function DeleteVolume({ volume }: { volume: Volume }) {
   return (
     <ActionDialog title={`Delete ${volume.name}`} verb="Delete volume" destructive confirmation={volume.name} run={run}>
       <p>
-        This permanently deletes the volume's data on every node. Its snapshots are kept. If a PersistentVolume refers
-        to it, delete that instead.
+        Unless the trash is on for it, this permanently deletes the volume's data on every node. Its snapshots are kept.
+        If a PersistentVolume refers to it, delete that instead.
       </p>
     </ActionDialog>
   );

@@ -84,6 +84,15 @@ export async function change(method: "POST" | "PUT" | "PATCH" | "DELETE", url: s
   }
 }
 
+/** Polls an object until it has reached its final state. */
+export async function until<T>(url: string, ended: (object: T) => boolean): Promise<T> {
+  for (;;) {
+    const object = await get<T>(url);
+    if (ended(object)) return object;
+    await new Promise((resolve) => setTimeout(resolve, RETRY_MILLIS));
+  }
+}
+
 /** The API's creation is idempotent: with a used name it would return old data as if it were a new snapshot or clone. */
 export async function requireUnused(collection: string, name: string): Promise<void> {
   try {

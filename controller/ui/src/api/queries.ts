@@ -75,6 +75,21 @@ export const useBackups = () => useList<Backup>("/backups");
 export const useBackupTargets = () => useList<Schemas["BackupTarget"]>("/backup-targets");
 export const useSchedules = () => useList<Schemas["Schedule"]>("/schedules");
 export const useRestores = () => useList<Schemas["Restore"]>("/restores");
+export const useTrash = () => useList<Schemas["TrashedVolume"]>("/trash");
+
+/** Not polled: an age would select another snapshot while the user reads the plan. */
+export function useRewindPlan(volume: string, to: string) {
+  const url = path`/volumes/${volume}/rewind-plan?to=${to}`;
+  return useQuery({
+    queryKey: [url],
+    queryFn: () => get<Schemas["RewindPlan"]>(url),
+    enabled: to.trim() !== "",
+    refetchInterval: false,
+    refetchOnWindowFocus: false,
+    gcTime: 0,
+  });
+}
+
 export const useEvents = (limit: number, volume?: string) =>
   useList<ClusterEvent>("/events", { limit: `${limit}`, ...ofVolume(volume) });
 

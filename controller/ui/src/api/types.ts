@@ -15,4 +15,5 @@ export type Rebuild = Schemas["Rebuild"];
 export type Replica = Schemas["Copy"];
 export type Snapshot = Schemas["Snapshot"];
 export type Status = Schemas["Status"];
+export type Trashed = Schemas["TrashedVolume"];
 export type Volume = Schemas["Volume"];

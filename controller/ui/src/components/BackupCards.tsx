@@ -1,28 +1,38 @@
+import type { VNode } from "preact";
+import { ActionButton } from "../actions/ActionDialog";
+import { DeleteSchedule, EditSchedule } from "../actions/schedules";
+import { DeleteTarget, EditTarget } from "../actions/targets";
 import { useBackupTargets, useRestores, useSchedules } from "../api/queries";
 import type { Schemas } from "../api/types";
-import { capitalize } from "../model/format";
+import { capitalize, dateTime } from "../model/format";
 import { Age } from "./Age";
 import { Badge } from "./Badge";
 import { TransferProgress } from "./Bars";
-import { Command } from "./Command";
 import { Loaded } from "./Loaded";
 import { Card, Empty } from "./Page";
 import { type Column, Table } from "./Table";
 import { VolumeLink } from "./VolumeCells";
 
 const TARGET_TONES = { pending: "busy", available: "ok", unavailable: "critical" } as const;
-const nextRun = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "short" });
+
+function Changes({ edit, remove }: { edit: VNode; remove: VNode }) {
+  return (
+    <div class="row changes">
+      <ActionButton opens={edit}>Edit</ActionButton>
+      <ActionButton kind="danger" opens={remove}>
+        Remove
+      </ActionButton>
+    </div>
+  );
+}
 
 export function Targets() {
   return (
-    <Card title="Targets">
+    <Card title="Targets" actions={<ActionButton opens={<EditTarget />}>Add target</ActionButton>}>
       <Loaded query={useBackupTargets()}>
         {(targets) =>
           targets.length === 0 ? (
-            <Empty title="No backup target">
-              Add an S3 bucket or a directory:
-              <Command text="ashlar backup target --help" />
-            </Empty>
+            <Empty title="No backup target">Add an S3 bucket or a directory.</Empty>
           ) : (
             <ul class="feed">
               {targets.map(({ name, spec, state, message }) => (
@@ -34,6 +44,10 @@ export function Targets() {
                       {spec.readOnly && " · read-only"}
                     </small>
                     <p>{capitalize(message)}</p>
+                    <Changes
+                      edit={<EditTarget name={name} spec={spec} />}
+                      remove={<DeleteTarget name={name} url={spec.url} />}
+                    />
                   </div>
                   <Badge label={capitalize(state)} tone={TARGET_TONES[state]} />
                 </li>
@@ -48,14 +62,11 @@ export function Targets() {
 
 export function Schedules() {
   return (
-    <Card title="Schedules">
+    <Card title="Schedules" actions={<ActionButton opens={<EditSchedule />}>Add schedule</ActionButton>}>
       <Loaded query={useSchedules()}>
         {(schedules) =>
           schedules.length === 0 ? (
-            <Empty title="No schedules">
-              Take backups or snapshots regularly:
-              <Command text="ashlar schedule --help" />
-            </Empty>
+            <Empty title="No schedules">Take backups or snapshots regularly.</Empty>
           ) : (
             <ul class="feed">
               {schedules.map(({ name, spec, nextRunAt, message }) => (
@@ -67,11 +78,12 @@ export function Schedules() {
                       {spec.keep ? ` · keeps ${spec.keep}` : ""}
                     </small>
                     <p>{capitalize(message)}</p>
+                    <Changes edit={<EditSchedule name={name} spec={spec} />} remove={<DeleteSchedule name={name} />} />
                   </div>
                   {spec.suspend ? (
                     <Badge label="Suspended" tone="neutral" />
                   ) : (
-                    nextRunAt && <small>Next: {nextRun.format(new Date(nextRunAt))}</small>
+                    nextRunAt && <small>Next: {dateTime(nextRunAt)}</small>
                   )}
                 </li>
               ))}
@@ -87,6 +99,8 @@ const RESTORE_TONES = {
   restoring: "busy",
   promoting: "busy",
   importing: "busy",
+  demoting: "busy",
+  demoted: "ok",
   standby: "ok",
   done: "ok",
   failed: "critical",

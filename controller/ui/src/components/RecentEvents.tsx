@@ -15,6 +15,10 @@ export const EVENT_TONES: Record<ClusterEvent["severity"], Tone> = {
   error: "critical",
 };
 
+/** Who made a change, or else the reason in words. */
+export const eventTitle = ({ reason, user }: ClusterEvent) =>
+  user ? `By ${user}` : reason.replace(/(?<=[a-z])[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+
 export const eventKey = (event: ClusterEvent) => [event.time, event.reason, event.volume, event.message].join();
 
 export function EventObject({ event }: { event: ClusterEvent }) {
@@ -40,7 +44,7 @@ export function RecentEvents({ volume }: { volume?: string }) {
                   <ToneIcon tone={EVENT_TONES[event.severity]} />
                   <div>
                     <div class="row">
-                      <strong>{event.reason}</strong>
+                      <strong>{eventTitle(event)}</strong>
                       {!volume && <EventObject event={event} />}
                     </div>
                     <p class="muted">{capitalize(event.message)}</p>

@@ -31,6 +31,12 @@ const COLUMNS: Column<Snapshot>[] = [
     sort: ({ sizeBytes }) => sizeBytes,
     cell: ({ sizeBytes }) => bytes(sizeBytes),
   },
+  {
+    title: "Deleting frees",
+    class: "optional",
+    sort: ({ reclaimableBytes = 0 }) => reclaimableBytes,
+    cell: ({ reclaimableBytes }) => (reclaimableBytes === undefined ? "Unknown" : bytes(reclaimableBytes)),
+  },
   { title: "Taken", sort: created, cell: (snapshot) => <Age time={snapshot.created} /> },
   {
     title: "Actions",
@@ -46,13 +52,6 @@ const COLUMNS: Column<Snapshot>[] = [
   },
 ];
 
-export function SnapshotTable({ snapshots, ofOneVolume }: { snapshots: Snapshot[]; ofOneVolume?: boolean }) {
-  return (
-    <Table
-      items={sortBy(snapshots, created, true)}
-      columns={COLUMNS.filter((column) => !ofOneVolume || column.title !== "Volume")}
-      rowKey={({ id }) => id}
-      pageSize={ofOneVolume ? 10 : undefined}
-    />
-  );
+export function SnapshotTable({ snapshots }: { snapshots: Snapshot[] }) {
+  return <Table items={sortBy(snapshots, created, true)} columns={COLUMNS} rowKey={({ id }) => id} />;
 }

@@ -21,3 +21,8 @@ export function backupCondition({ state, stalled, verification }: Backup): Condi
   if (state === "failed") return { label: "Failed", tone: "critical" };
   return stalled ? { label: "Stalled", tone: "warning" } : { label: capitalize(state), tone: "busy" };
 }
+
+export function drillCondition({ drill }: Backup): Condition {
+  if (drill === "passed") return { label: "Passed", tone: "ok" };
+  return drill === "failed" ? { label: "Failed", tone: "critical" } : { label: "Running", tone: "busy" };
+}

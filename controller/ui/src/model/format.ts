@@ -31,5 +31,8 @@ export function age(time: string, now: number): string {
 }
 
 /** Capitalizes a message of the API, unless it starts with something that looks like a name. */
+const moment = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "short" });
+export const dateTime = (time: string) => moment.format(new Date(time));
+
 export const capitalize = (text: string) => text.replace(/^[a-z](?=[a-z]*( |$))/, (first) => first.toUpperCase());
 export const sentence = (text: string) => capitalize(text).replace(/[^.:!?]$/, "$&.");

@@ -5,7 +5,7 @@ import { Badge } from "../components/Badge";
 import { Choices, SearchBox } from "../components/Filters";
 import { Loaded } from "../components/Loaded";
 import { Empty, Page } from "../components/Page";
-import { EVENT_TONES, EventObject, eventKey } from "../components/RecentEvents";
+import { EVENT_TONES, EventObject, eventKey, eventTitle } from "../components/RecentEvents";
 import { type Column, Table } from "../components/Table";
 import { capitalize } from "../model/format";
 import { search } from "../model/listing";
@@ -24,7 +24,7 @@ const COLUMNS: Column<ClusterEvent>[] = [
     title: "Reason",
     class: "optional",
     sort: ({ reason }) => reason,
-    cell: ({ reason, severity }) => <Badge label={reason} tone={EVENT_TONES[severity]} />,
+    cell: (event) => <Badge label={eventTitle(event)} tone={EVENT_TONES[event.severity]} />,
   },
   {
     title: "Event",
@@ -36,7 +36,6 @@ const COLUMNS: Column<ClusterEvent>[] = [
       </>
     ),
   },
-  { title: "User", class: "optional", cell: ({ user }) => user },
 ];
 
 function EventList({ events }: { events: ClusterEvent[] }) {
@@ -44,6 +43,7 @@ function EventList({ events }: { events: ClusterEvent[] }) {
   const [show] = useParam("show");
   const found = search(events, query, (event) => [
     event.reason,
+    eventTitle(event),
     event.message,
     event.volume,
     event.node,

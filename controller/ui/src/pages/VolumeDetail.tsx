@@ -3,7 +3,7 @@ import { BackUp } from "../actions/backups";
 import { TakeSnapshot } from "../actions/snapshots";
 import { ChangeReplicas, Clone, DeleteVolume } from "../actions/volumes";
 import { hasStatus } from "../api/client";
-import { useSnapshots, useVolume } from "../api/queries";
+import { useVolume } from "../api/queries";
 import type { Volume } from "../api/types";
 import { Badge } from "../components/Badge";
 import { IoCharts } from "../components/IoCharts";
@@ -12,7 +12,7 @@ import { Notice } from "../components/Notice";
 import { Card, Empty, Page } from "../components/Page";
 import { RecentEvents } from "../components/RecentEvents";
 import { ReplicaMap } from "../components/ReplicaMap";
-import { SnapshotTable } from "../components/SnapshotTable";
+import { Timeline } from "../components/Timeline";
 import { bytes, capitalize, sentence } from "../model/format";
 import { href } from "../model/route";
 import { displayName, volumeCondition } from "../model/volumes";
@@ -73,7 +73,7 @@ function VolumePage({ volume }: { volume: Volume }) {
   return (
     <Page
       title={displayName(volume)}
-      actions={<Actions volume={volume} />}
+      actions={volume.state === "Deleted" ? <a href={href("trash")}>Open the trash</a> : <Actions volume={volume} />}
       subtitle={
         <>
           <Badge {...volumeCondition(volume.state)} /> {capitalize(volume.message)}
@@ -97,17 +97,7 @@ function VolumePage({ volume }: { volume: Volume }) {
         <Details volume={volume} />
         <RecentEvents volume={volume.id} />
       </div>
-      <Card title="Snapshots">
-        <Loaded query={useSnapshots(volume.id)}>
-          {(snapshots) =>
-            snapshots.length > 0 ? (
-              <SnapshotTable snapshots={snapshots} ofOneVolume />
-            ) : (
-              <Empty title="No snapshots yet" />
-            )
-          }
-        </Loaded>
-      </Card>
+      <Timeline volume={volume} />
     </Page>
   );
 }

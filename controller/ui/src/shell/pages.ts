@@ -1,9 +1,10 @@
-import { Archive, Camera, Database, FlaskConical, LayoutDashboard, ScrollText, Server } from "lucide-preact";
+import { Archive, Camera, Database, FlaskConical, LayoutDashboard, ScrollText, Server, Trash2 } from "lucide-preact";
 import { Backups } from "../pages/Backups";
 import { Events } from "../pages/Events";
 import { Nodes } from "../pages/Nodes";
 import { Overview } from "../pages/Overview";
 import { Snapshots } from "../pages/Snapshots";
+import { Trash } from "../pages/Trash";
 import { Volumes } from "../pages/Volumes";
 import { WhatIf } from "../pages/WhatIf";
 
@@ -13,6 +14,7 @@ export const PAGES = [
   { path: "nodes", title: "Nodes", Icon: Server, View: Nodes },
   { path: "snapshots", title: "Snapshots", Icon: Camera, View: Snapshots },
   { path: "backups", title: "Backups", Icon: Archive, View: Backups },
+  { path: "trash", title: "Trash", Icon: Trash2, View: Trash },
   { path: "what-if", title: "What if", Icon: FlaskConical, View: WhatIf },
   { path: "events", title: "Events", Icon: ScrollText, View: Events },
 ];

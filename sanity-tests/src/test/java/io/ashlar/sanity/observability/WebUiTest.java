@@ -3,6 +3,7 @@ package io.ashlar.sanity.observability;
 import static io.ashlar.sanity.observability.SampleVolumes.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
@@ -31,7 +32,14 @@ final class WebUiTest {
       try {
         enableHttps(cluster);
         createVolumes(cluster);
+        CsiVolume ledger = createOverwrittenVolume(cluster);
         assertThat(runBrowser(cluster)).as("exit code of Playwright").isZero();
+        assertThat(use(cluster, ledger, "head -c 4 \"$0\""))
+            .as("rewound and restored")
+            .isEqualTo("good");
+        assertThat(use(cluster, copyOf(cluster), "head -c 4 \"$0\""))
+            .as("the safety snapshot")
+            .isEqualTo("oops");
       } finally {
         cluster.keepLogs(top.resolve("target/web-ui-logs"));
       }
@@ -79,6 +87,35 @@ final class WebUiTest {
     volumes.fill(queue, "node2", 48 * MIB);
     volumes.load(database, "node1", 96 * MIB, 120);
     volumes.load(queue, "node2", 48 * MIB, 30);
+  }
+
+  private CsiVolume createOverwrittenVolume(DevCluster cluster) throws Exception {
+    Map<String, String> trash = Map.of("ashlar.io/keep-deleted", "1h");
+    CsiVolume.create(cluster, "scratch", 16 * MIB, 1, CsiVolume.BLOCK, trash);
+    CsiVolume ledger = CsiVolume.create(cluster, "ledger", 16 * MIB, 1, CsiVolume.BLOCK, trash);
+    use(cluster, ledger, "printf good | dd of=\"$0\" conv=fsync,notrunc");
+    cluster.cli(top, "snapshot", "create", "good", "--volume", "ledger");
+    use(cluster, ledger, "printf oops | dd of=\"$0\" conv=fsync,notrunc");
+    return ledger;
+  }
+
+  private CsiVolume copyOf(DevCluster cluster) throws Exception {
+    String id =
+        new ObjectMapper()
+            .readTree(cluster.cli(top, "volume", "get", "ledger-earlier", "-o", "json"))
+            .path("id")
+            .asText();
+    return CsiVolume.existing(cluster, id, CsiVolume.BLOCK, Map.of());
+  }
+
+  /** Attaches the volume for one shell script, which gets the device as $0. */
+  private static String use(DevCluster cluster, CsiVolume volume, String script) throws Exception {
+    volume.attach("node1");
+    volume.mount("node1");
+    String output = cluster.exec("node1", "sh", "-c", script, volume.target("node1").toString());
+    volume.unmount("node1");
+    volume.detach("node1");
+    return output;
   }
 
   /**

@@ -1,0 +1,106 @@
+import { useState } from "preact/hooks";
+import { ApiError, change, path, requireUnused, until } from "../api/client";
+import { useRewindPlan } from "../api/queries";
+import type { Schemas, Volume } from "../api/types";
+import { Age } from "../components/Age";
+import { Notice } from "../components/Notice";
+import { sentence } from "../model/format";
+import type { Reader } from "../model/forms";
+import { displayName, suggestName } from "../model/volumes";
+import { ActionDialog } from "./ActionDialog";
+import { Field, Select } from "./Fields";
+
+type Plan = Schemas["RewindPlan"];
+
+async function rewind(volume: Volume, plan: Plan): Promise<string> {
+  const url = path`/volumes/${volume.id}/rewind`;
+  await change("POST", url, { to: plan.snapshot } satisfies Schemas["NewRewind"]);
+  const { failure } = await until<Schemas["Rewind"]>(url, ({ state }) => state === "done" || state === "failed");
+  if (!failure) return `Rewound ${displayName(volume)} to ${plan.snapshotName}`;
+  throw new ApiError({
+    status: 409,
+    code: "wrong-state",
+    title: "The volume was not rewound",
+    detail: failure,
+    remedy: "Its content is unchanged, and its workloads are scaled up again",
+  });
+}
+
+async function copy(volume: Volume, plan: Plan, name: string): Promise<string> {
+  await requireUnused("/volumes", name);
+  await change("POST", path`/volumes/${volume.id}/rewind-copy`, {
+    to: plan.snapshot,
+    name,
+  } satisfies Schemas["NewRewindCopy"]);
+  return `Created ${name} from ${plan.snapshotName}`;
+}
+
+function Effects({ plan }: { plan: Plan }) {
+  return (
+    <>
+      {plan.workloads.map(({ reference, replicas, stoppedReplicas }) => (
+        <Notice
+          key={reference}
+          tone="warning"
+          title={`${reference} is scaled from ${replicas} to ${stoppedReplicas} meanwhile`}
+        />
+      ))}
+      {plan.obstacles.map((obstacle) => (
+        <Notice key={obstacle} tone="critical" title="The volume cannot be rewound now">
+          <p>{sentence(obstacle)}</p>
+        </Notice>
+      ))}
+      <p>A safety snapshot keeps the current content, so you can undo this.</p>
+    </>
+  );
+}
+
+/** The controller does the work, and finishes it if the page is closed. */
+export function Rewind({ volume, initial = "10m ago" }: { volume: Volume; initial?: string }) {
+  const [to, setTo] = useState(initial);
+  const [mode, setMode] = useState("replace");
+  const { data: plan, error } = useRewindPlan(volume.id, to);
+  const inPlace = mode === "replace";
+  const kind = volume.claim ? "claim" : "volume";
+  const run = async (field: Reader) => {
+    if (!plan) throw new Error("No snapshot is selected");
+    return inPlace ? rewind(volume, plan) : copy(volume, plan, field("name").trim());
+  };
+  return (
+    <ActionDialog
+      title={`Rewind ${displayName(volume)}`}
+      verb={inPlace ? "Rewind" : `Create ${kind}`}
+      destructive={inPlace}
+      disabled={!plan || (inPlace && plan.obstacles.length > 0)}
+      run={run}
+    >
+      <label class="field">
+        Time or snapshot
+        <input autocomplete="off" value={to} onInput={(event) => setTo(event.currentTarget.value)} />
+        <small aria-live="polite">
+          {plan ? (
+            <>
+              Selects snapshot <strong>{plan.snapshotName}</strong>, taken <Age time={plan.created} />.
+            </>
+          ) : error instanceof ApiError ? (
+            sentence(error.problem.detail)
+          ) : (
+            "An age such as 10m ago, a time with its zone, or a snapshot's name."
+          )}
+        </small>
+      </label>
+      <Select
+        name="mode"
+        label="Result"
+        value={mode}
+        options={{ replace: "Replace the volume's content", copy: `Make a new ${kind}` }}
+        onChange={setMode}
+      />
+      {inPlace ? (
+        plan && <Effects plan={plan} />
+      ) : (
+        <Field name="name" label={`Name of the new ${kind}`} value={suggestName(volume, "earlier")} required />
+      )}
+    </ActionDialog>
+  );
+}
