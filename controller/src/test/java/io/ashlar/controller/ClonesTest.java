@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.control.v1.GetVolumeRequest;
 import io.ashlar.control.v1.Snapshot;
 import io.ashlar.csi.v1.CreateSnapshotRequest;
+import io.ashlar.csi.v1.CreateVolumeGroupSnapshotRequest;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.DeleteSnapshotRequest;
 import io.ashlar.csi.v1.ListSnapshotsRequest;
@@ -21,10 +22,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Volumes that are made from other ones: there at once, while their copies still need the source.
@@ -223,5 +227,66 @@ final class ClonesTest {
                 .getKey()
                 .getText())
         .startsWith("ashlar:");
+  }
+
+  /** Each ends the deferral of a clone's hydration. */
+  enum Trigger {
+    SOURCE_DELETED,
+    SNAPSHOT_DELETED,
+    SNAPSHOT_OF_CLONE,
+    GROUP_SNAPSHOT_OF_CLONE,
+    NODE_LOST,
+    NODE_RESTARTED
+  }
+
+  @ParameterizedTest
+  @EnumSource(Trigger.class)
+  void hydrationIsDeferredUntilSomethingNeedsIt(Trigger trigger) throws InterruptedException {
+    String snapshot = snapshot("one");
+    VolumeContentSource.Builder content = VolumeContentSource.newBuilder();
+    content.getSnapshotBuilder().setSnapshotId(snapshot);
+    String copy = create(volumeNamed("copy").setVolumeContentSource(content)).getVolumeId();
+    AtomicInteger polls = new AtomicInteger();
+    cluster.node(3).hook(call -> polls.addAndGet(call.equals("hydrate") ? 1 : 0));
+    await(() -> polls.get() > 0);
+    assertThat(cluster.nodes()).allMatch(node -> node.deferred().contains(copy));
+
+    switch (trigger) {
+      case SOURCE_DELETED -> {
+        var _ = cluster.csi().deleteVolume(delete(id));
+      }
+      case SNAPSHOT_DELETED -> drop(snapshot);
+      case SNAPSHOT_OF_CLONE ->
+          assertThatThrownBy(
+                  () ->
+                      cluster
+                          .csi(Duration.ofMillis(900))
+                          .createSnapshot(
+                              CreateSnapshotRequest.newBuilder()
+                                  .setSourceVolumeId(copy)
+                                  .setName("two")
+                                  .build()))
+              .isInstanceOf(StatusRuntimeException.class);
+      case GROUP_SNAPSHOT_OF_CLONE ->
+          assertThatThrownBy(
+                  () ->
+                      cluster
+                          .groups()
+                          .createVolumeGroupSnapshot(
+                              CreateVolumeGroupSnapshotRequest.newBuilder()
+                                  .setName("group")
+                                  .addSourceVolumeIds(copy)
+                                  .build()))
+              .hasMessageContaining("still copying");
+      case NODE_LOST -> cluster.node(1).cut(true);
+      case NODE_RESTARTED -> cluster.node(1).deferred().clear();
+    }
+    await(() -> cluster.node(2).deferred().isEmpty() && cluster.node(3).deferred().isEmpty());
+  }
+
+  @Test
+  void aCloneWithOneReplicaIsHydratedAtOnce() throws InterruptedException {
+    var _ = create(clone("copy").putParameters("ashlar.io/replicas", "0"));
+    await(() -> cluster.nodes().stream().allMatch(node -> node.deferred().isEmpty()));
   }
 }

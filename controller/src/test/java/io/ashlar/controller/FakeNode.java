@@ -11,6 +11,8 @@ import io.ashlar.control.v1.FenceRequest;
 import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.HoldAnswersReply;
 import io.ashlar.control.v1.HoldAnswersRequest;
+import io.ashlar.control.v1.HydrateReply;
+import io.ashlar.control.v1.HydrateRequest;
 import io.ashlar.control.v1.ListReplicasReply;
 import io.ashlar.control.v1.ListReplicasRequest;
 import io.ashlar.control.v1.NodeAgentGrpc;
@@ -41,6 +43,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -74,6 +77,7 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
   private final List<TakeSnapshotRequest> asked = new CopyOnWriteArrayList<>();
   private final FakeCoordinators coordinators = new FakeCoordinators(this);
   private final ScheduledExecutorService heart = Executors.newSingleThreadScheduledExecutor();
+  private final Set<String> deferred = ConcurrentHashMap.newKeySet();
   private volatile Hook hook = call -> {};
   private volatile boolean beating = true;
   private volatile boolean holding = true;
@@ -212,7 +216,7 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
 
   private <R> void handle(String call, StreamObserver<R> observer, Supplier<R> work) {
     try {
-      if (!call.equals("list")) { // the controller surveys replicas at any time
+      if (!call.equals("list") && !call.equals("hydrate")) { // the controller polls these
         calls.add(call);
       }
       hook.before(call);
@@ -230,6 +234,9 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
         "create",
         observer,
         () -> {
+          if (request.getHydrationDelaySeconds() > 0) {
+            deferred.add(request.getVolumeId());
+          }
           replicas.put(
               request.getReplica(),
               ReplicaInfo.newBuilder()
@@ -247,6 +254,7 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
 
   /** Copies that began with a snapshot have all of it from now on. */
   public void takenOver() {
+    deferred.clear();
     replicas.replaceAll((replica, info) -> info.toBuilder().setNeedsSource(false).build());
   }
 
@@ -411,5 +419,25 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
     if (controller != null) {
       controller.shutdownNow();
     }
+  }
+
+  @Override
+  public void hydrate(HydrateRequest request, StreamObserver<HydrateReply> observer) {
+    handle(
+        "hydrate",
+        observer,
+        () -> {
+          if (request.getStart()) {
+            deferred.remove(request.getVolumeId());
+          }
+          return HydrateReply.newBuilder()
+              .setDeferred(deferred.contains(request.getVolumeId()))
+              .build();
+        });
+  }
+
+  /** The clones whose replicas here defer their hydration; may be changed. */
+  public Set<String> deferred() {
+    return deferred;
   }
 }

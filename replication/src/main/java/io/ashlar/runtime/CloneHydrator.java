@@ -23,12 +23,17 @@ import java.util.TreeSet;
  * Hydrates a clone's replica in the background until it is independent of its source snapshot.
  * Stored bytes and versions are copied verbatim, so all replicas stay identical and no key is
  * needed. It pauses after each extent for as long as the copy took, leaving at least half of the
- * disk's time to other I/O. Loop thread only.
+ * disk's time to other I/O. The start can be deferred, so that a short-lived clone is never copied;
+ * a restart forgets that. Loop thread only.
  */
 final class CloneHydrator {
   private static final int EXTENTS_LISTED = 256;
   private static final long RETRY_NANOS = 1_000_000_000L;
+  private static final long DEFERRED_POLL_NANOS = RETRY_NANOS / 5;
   private static final long DAMAGED_RETRY_NANOS = 10 * RETRY_NANOS;
+
+  /** A clone that is written this much is a workload's volume, not a backup tool's. */
+  private static final long DEFERRED_BLOCKS_MAX = (64 << 20) / BLOCK_BYTES;
 
   private final NodePorts ports;
   private final ReplicaMachine machine;
@@ -42,6 +47,7 @@ final class CloneHydrator {
   private String reported = "";
   private long copiedBlocks;
   private boolean stopped;
+  private OptionalLong deferredUntilNanos = OptionalLong.empty();
 
   /**
    * @param own the replica's own blocks
@@ -60,8 +66,36 @@ final class CloneHydrator {
     this.sources = sources;
   }
 
-  void start() {
+  void start(long delayNanos) {
+    if (delayNanos > 0) {
+      deferredUntilNanos = OptionalLong.of(ports.clock().nanos() + delayNanos);
+    }
     after(0);
+  }
+
+  /** Once false, it stays false. */
+  boolean isDeferred() {
+    return deferredUntilNanos.isPresent() && !ended();
+  }
+
+  void endDeferral(String reason) {
+    if (isDeferred()) {
+      deferredUntilNanos = OptionalLong.empty();
+      report("event=hydration_started reason=" + reason);
+    }
+  }
+
+  private void reviewDeferral(CloneSource source) {
+    if (!isDeferred()) {
+      return;
+    }
+    if (ports.clock().nanos() - deferredUntilNanos.getAsLong() >= 0) {
+      endDeferral("age");
+    } else if (own.mappedBlocks() > DEFERRED_BLOCKS_MAX) {
+      endDeferral("written");
+    } else if (sources.state(source) != SourceState.HERE) {
+      endDeferral("source");
+    }
   }
 
   /** The replica is being deleted, or the process is stopping. */
@@ -89,8 +123,11 @@ final class CloneHydrator {
     }
     CloneSource source = machine.meta().source().orElseThrow();
     SourceState state = machine.ready() ? sources.state(source) : SourceState.NOT_NOW;
+    reviewDeferral(source);
     if (state != SourceState.HERE) {
       sourceMissing(source, state);
+    } else if (isDeferred()) {
+      after(DEFERRED_POLL_NANOS);
     } else if (!extents.isEmpty()) {
       copy(source, extents.poll());
     } else if (nextToList >= 0) {

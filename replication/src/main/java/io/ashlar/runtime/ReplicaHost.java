@@ -54,12 +54,12 @@ public final class ReplicaHost {
   public void start() {
     engine.listen(volume -> replica(volume).ifPresent(ReplicaMachine::partLost));
     for (ReplicaStore store : engine.replicas()) {
-      add(store);
+      add(store, 0);
     }
     tick();
   }
 
-  private void add(ReplicaStore own) {
+  private void add(ReplicaStore own, long hydrationDelayNanos) {
     if (own.meta().source().isEmpty()) {
       var _ = machine(own);
       return;
@@ -67,7 +67,7 @@ public final class ReplicaHost {
     ClonedStore clone = new ClonedStore(own, sources, ports.pool());
     CloneHydrator filling = new CloneHydrator(ports, machine(clone), own, clone, sources);
     fillings.put(own.meta().volume(), filling);
-    filling.start();
+    filling.start(hydrationDelayNanos);
   }
 
   private ReplicaMachine machine(ReplicaStore store) {
@@ -120,8 +120,25 @@ public final class ReplicaHost {
 
   /** Makes an empty replica; done already if this incarnation is here. */
   public void create(ReplicaMeta meta, Consumer<Optional<String>> done) {
+    create(meta, 0, done);
+  }
+
+  /** A clone starts to copy its source after this delay at the latest. */
+  public void create(ReplicaMeta meta, long hydrationDelayNanos, Consumer<Optional<String>> done) {
     checkLoop();
-    changes.begin(meta.volume(), () -> make(meta, endOfTurn(meta.volume(), done)));
+    changes.begin(
+        meta.volume(), () -> make(meta, hydrationDelayNanos, endOfTurn(meta.volume(), done)));
+  }
+
+  /** Whether the volume's replica is a clone that has not begun to copy its source. */
+  public boolean isHydrationDeferred(VolumeId volume) {
+    return fillings.containsKey(volume) && fillings.get(volume).isDeferred();
+  }
+
+  /** Does nothing unless hydration is deferred. */
+  public void startHydration(VolumeId volume) {
+    checkLoop();
+    Optional.ofNullable(fillings.get(volume)).ifPresent(it -> it.endDeferral("requested"));
   }
 
   private Consumer<Optional<String>> endOfTurn(VolumeId volume, Consumer<Optional<String>> done) {
@@ -131,7 +148,7 @@ public final class ReplicaHost {
     };
   }
 
-  private void make(ReplicaMeta meta, Consumer<Optional<String>> done) {
+  private void make(ReplicaMeta meta, long hydrationDelayNanos, Consumer<Optional<String>> done) {
     Optional<? extends ReplicaStore> there = engine.replica(meta.volume());
     if (there.isPresent()) {
       if (there.get().meta().incarnation() == meta.incarnation()) {
@@ -154,7 +171,7 @@ public final class ReplicaHost {
             return;
           }
           if (!machines.containsKey(meta.volume())) {
-            add(engine.replica(meta.volume()).orElseThrow());
+            add(engine.replica(meta.volume()).orElseThrow(), hydrationDelayNanos);
           }
           done.accept(Optional.empty());
         });

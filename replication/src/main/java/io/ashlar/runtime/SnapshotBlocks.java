@@ -48,7 +48,8 @@ public final class SnapshotBlocks {
   }
 
   /**
-   * @param base to compare with; none: everything that holds data
+   * @param base to compare with; none: everything that holds data. If it was deleted, the holes of
+   *     extents that have changed since are listed too
    * @param done empty: this copy cannot tell
    */
   public static void list(
@@ -106,6 +107,8 @@ public final class SnapshotBlocks {
         (result, older) -> {
           if (result == Result.OK) {
             add(first, its, older);
+          } else if (result == Result.GONE && !store.snapshots().contains(base.get())) {
+            addSinceDeleted(first, its);
           } else {
             done.accept(Optional.empty());
           }
@@ -117,6 +120,19 @@ public final class SnapshotBlocks {
       long before = olderOrNull == null ? Version.NONE : versionOfData(olderOrNull, i);
       // Two unknown versions may differ.
       if (versionOfData(its, i) != before || its.kinds()[i] == BlockKind.CORRUPT) {
+        add(first + i);
+      }
+    }
+    nextExtent();
+  }
+
+  /**
+   * Data that is no newer than the base is the base's. A hole may have been trimmed since: its
+   * tombstone expires, and only the extent's version remains.
+   */
+  private void addSinceDeleted(long first, BlockRun its) {
+    for (int i = 0; i < its.count(); i++) {
+      if (its.kinds()[i] != BlockKind.DATA || its.versions()[i] > base.get().version()) {
         add(first + i);
       }
     }

@@ -410,7 +410,8 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
   public void deleteSnapshot(
       DeleteSnapshotRequest request, StreamObserver<DeleteSnapshotResponse> observer) {
     String id = request.getSnapshotId();
-    backupsFor(id).ifPresentOrElse(it -> it.delete(id), () -> services.snapshots().delete(id));
+    backupsFor(id)
+        .ifPresentOrElse(it -> it.delete(id), () -> services.snapshots().deleteKeepingBookmark(id));
     respond(observer, DeleteSnapshotResponse.getDefaultInstance());
   }
 

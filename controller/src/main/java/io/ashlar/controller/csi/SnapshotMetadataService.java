@@ -16,9 +16,11 @@ import io.ashlar.csi.v1.GetMetadataAllocatedResponse;
 import io.ashlar.csi.v1.GetMetadataDeltaRequest;
 import io.ashlar.csi.v1.GetMetadataDeltaResponse;
 import io.ashlar.csi.v1.SnapshotMetadataGrpc.SnapshotMetadataImplBase;
+import io.ashlar.model.Snapshot;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -51,7 +53,7 @@ public final class SnapshotMetadataService extends SnapshotMetadataImplBase {
     long capacity = snapshot.info().sizeBytes();
     stream(
         snapshot,
-        0,
+        Optional.empty(),
         request.getStartingOffset(),
         request.getMaxResults(),
         ranges ->
@@ -67,19 +69,10 @@ public final class SnapshotMetadataService extends SnapshotMetadataImplBase {
   @Override
   public void getMetadataDelta(
       GetMetadataDeltaRequest request, StreamObserver<GetMetadataDeltaResponse> observer) {
-    SnapshotContent base = snapshots.requireContent(request.getBaseSnapshotId());
     SnapshotContent target = snapshots.requireContent(request.getTargetSnapshotId());
-    boolean inOrder =
-        base.volume().id().equals(target.volume().id())
-            && base.info().number() < target.info().number();
-    if (!inOrder) {
-      throw Checks.invalid(
-          "base_snapshot_id %s must be an older snapshot of the volume of %s",
-          request.getBaseSnapshotId(), request.getTargetSnapshotId());
-    }
     stream(
         target,
-        base.info().number(),
+        Optional.of(snapshots.requireBase(request.getBaseSnapshotId(), target)),
         request.getStartingOffset(),
         request.getMaxResults(),
         ranges ->
@@ -94,7 +87,7 @@ public final class SnapshotMetadataService extends SnapshotMetadataImplBase {
 
   private void stream(
       SnapshotContent snapshot,
-      int base,
+      Optional<Snapshot> base,
       long startingOffset,
       int maxResults,
       Consumer<List<BlockMetadata>> message) {

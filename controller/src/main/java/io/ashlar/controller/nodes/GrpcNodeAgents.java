@@ -12,6 +12,7 @@ import io.ashlar.control.v1.DeleteReplicaRequest;
 import io.ashlar.control.v1.FenceReply;
 import io.ashlar.control.v1.FenceRequest;
 import io.ashlar.control.v1.HoldAnswersRequest;
+import io.ashlar.control.v1.HydrateRequest;
 import io.ashlar.control.v1.ListBlocksReply;
 import io.ashlar.control.v1.ListBlocksRequest;
 import io.ashlar.control.v1.ListCatalogRequest;
@@ -44,6 +45,7 @@ import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRecovery.Copy;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import io.ashlar.tls.Tls;
@@ -62,6 +64,9 @@ import java.util.function.Function;
 
 /** {@link NodeAgents} over gRPC; one channel per node and address, a deadline on every call. */
 public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
+  /** Longer than most backups from a temporary clone. CloneProgress ends the delay if need be. */
+  private static final int HYDRATION_DELAY_SECONDS = 3600;
+
   private static final int CATALOG_BYTES_MAX = 32 << 20;
 
   /** Whom to reach, and where. */
@@ -93,7 +98,11 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
             .setSizeBytes(sizeBytes)
             .setPool(member.pool())
             .setView(MembershipMapping.message(view));
-    source.ifPresent(it -> request.setSource(MembershipMapping.message(it)));
+    source.ifPresent(
+        it ->
+            request
+                .setSource(MembershipMapping.message(it))
+                .setHydrationDelaySeconds(HYDRATION_DELAY_SECONDS));
     call(member.node(), "creating a replica", stub -> stub.createReplica(request.build()));
   }
 
@@ -250,6 +259,27 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
             .build();
     return call(node, "listing blocks of a snapshot", stub -> stub.listBlocks(request));
   }
+
+  @Override
+  public ListBlocksReply listBlocksSince(
+      NodeId node, VolumeId volume, int snapshot, Snapshot base, long fromBlock)
+      throws AgentException {
+    ListBlocksRequest request =
+        ListBlocksRequest.newBuilder()
+            .setVolumeId(volume.value())
+            .setSnapshot(snapshot)
+            .setBaseSnapshot(base.number())
+            .setBaseVersion(base.version())
+            .setFromBlock(fromBlock)
+            .build();
+    return call(node, "listing blocks of a snapshot", stub -> stub.listBlocks(request));
+  }
+
+  @Override
+  public boolean hydrate(NodeId node, VolumeId volume, boolean start) throws AgentException {
+    HydrateRequest request =
+        HydrateRequest.newBuilder().setVolumeId(volume.value()).setStart(start).build();
+    return call(node, "hydrating a clone", stub -> stub.hydrate(request)).getDeferred(); }
 
   @Override
   public boolean takeSnapshot(CoordinatorRef coordinator, VolumeId volume, int number)

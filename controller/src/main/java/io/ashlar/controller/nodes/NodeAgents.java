@@ -14,6 +14,7 @@ import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRecovery.Copy;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
@@ -98,6 +99,23 @@ public interface NodeAgents {
   /** True only if the replica is known to have no coordinator that holds a lease. */
   default boolean leaseExpired(Member member) throws AgentException {
     return false;
+  }
+
+  /**
+   * Whether a clone's replica still defers copying its source.
+   *
+   * @param start ends the deferral
+   */
+  default boolean hydrate(NodeId node, VolumeId volume, boolean start) throws AgentException {
+    return false;
+  }
+
+  /** Like {@link #listBlocks}, for a base that was deleted. It may include unchanged holes. */
+  default ListBlocksReply listBlocksSince(
+      NodeId node, VolumeId volume, int snapshot, Snapshot base, long fromBlock)
+      throws AgentException {
+    throw new AgentException(
+        AgentException.Kind.REFUSED, node, "listing blocks", "not supported", null);
   }
 
   Testimony testimony(NodeId node) throws AgentException;

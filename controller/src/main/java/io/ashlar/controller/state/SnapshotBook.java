@@ -1,11 +1,14 @@
 package io.ashlar.controller.state;
 
+import io.ashlar.model.Snapshot;
 import io.ashlar.model.StoredAs;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The snapshots of a volume that users want, oldest first.
@@ -14,6 +17,7 @@ import java.util.function.UnaryOperator;
  * @param sourceDeleted the user has deleted the volume itself: it goes with the last snapshot
  * @param deletionUntold members may still keep one that was deleted: a coordinator has to tell them
  * @param rollbackInDoubt see {@link RecoveredRollback}; false is stored as empty
+ * @param bookmarks the versions of recently deleted snapshots, oldest first, as bases for deltas
  */
 public record SnapshotBook(
     @StoredAs("lastNumber") int lastNumber,
@@ -21,11 +25,18 @@ public record SnapshotBook(
     @StoredAs("sourceDeleted") boolean sourceDeleted,
     @StoredAs("deletionUntold") boolean deletionUntold,
     @StoredAs(value = "rollbackInDoubt", since = RecoveredRollback.LEVEL)
-        Optional<Boolean> rollbackInDoubt) {
+        Optional<Boolean> rollbackInDoubt,
+    @StoredAs(value = "bookmarks", since = SnapshotBook.BOOKMARKS_LEVEL) List<Snapshot> bookmarks) {
+  /** The feature level at which bookmarks can be stored. */
+  public static final int BOOKMARKS_LEVEL = 3;
+
+  private static final int BOOKMARKS_MAX = 64;
+
   public static final SnapshotBook EMPTY = new SnapshotBook(0, List.of(), false, false);
 
   public SnapshotBook {
     all = List.copyOf(all);
+    bookmarks = bookmarks == null ? List.of() : List.copyOf(bookmarks);
     rollbackInDoubt =
         Optional.of(true).equals(rollbackInDoubt) ? rollbackInDoubt : Optional.empty();
   }
@@ -33,6 +44,16 @@ public record SnapshotBook(
   public SnapshotBook(
       int lastNumber, List<VolumeSnapshot> all, boolean sourceDeleted, boolean deletionUntold) {
     this(lastNumber, all, sourceDeleted, deletionUntold, Optional.empty());
+  }
+
+  /** With no bookmarks. */
+  public SnapshotBook(
+      int lastNumber,
+      List<VolumeSnapshot> all,
+      boolean sourceDeleted,
+      boolean deletionUntold,
+      Optional<Boolean> rollbackInDoubt) {
+    this(lastNumber, all, sourceDeleted, deletionUntold, rollbackInDoubt, List.of());
   }
 
   public Optional<VolumeSnapshot> named(String name, boolean hidden) {
@@ -53,7 +74,8 @@ public record SnapshotBook(
         next,
         sourceDeleted,
         deletionUntold,
-        rollbackInDoubt);
+        rollbackInDoubt,
+        bookmarks);
   }
 
   /** With one of them changed. */
@@ -63,7 +85,8 @@ public record SnapshotBook(
         all.stream().map(each -> each.number() == number ? change.apply(each) : each).toList(),
         sourceDeleted,
         deletionUntold,
-        rollbackInDoubt);
+        rollbackInDoubt,
+        bookmarks);
   }
 
   /** With those only that are wanted. */
@@ -73,18 +96,38 @@ public record SnapshotBook(
         all.stream().filter(wanted).toList(),
         sourceDeleted,
         deletionUntold,
-        rollbackInDoubt);
+        rollbackInDoubt,
+        bookmarks);
   }
 
   public SnapshotBook withSourceDeleted() {
-    return new SnapshotBook(lastNumber, all, true, deletionUntold, rollbackInDoubt);
+    return new SnapshotBook(lastNumber, all, true, deletionUntold, rollbackInDoubt, bookmarks);
   }
 
   public SnapshotBook withDeletionUntold(boolean untold) {
-    return new SnapshotBook(lastNumber, all, sourceDeleted, untold, rollbackInDoubt);
+    return new SnapshotBook(lastNumber, all, sourceDeleted, untold, rollbackInDoubt, bookmarks);
   }
 
   public SnapshotBook withRollbackInDoubt(boolean inDoubt) {
-    return new SnapshotBook(lastNumber, all, sourceDeleted, deletionUntold, Optional.of(inDoubt));
+    return new SnapshotBook(
+        lastNumber, all, sourceDeleted, deletionUntold, Optional.of(inDoubt), bookmarks);
+  }
+
+  public Optional<Snapshot> bookmark(int number) {
+    return bookmarks.stream().filter(each -> each.number() == number).findFirst();
+  }
+
+  /** Keeps the newest snapshots' bookmarks, since a backup tool builds on its latest backup. */
+  public SnapshotBook withBookmark(Snapshot deleted) {
+    List<Snapshot> next =
+        Stream.concat(bookmarks.stream(), Stream.of(deleted))
+            .distinct()
+            .sorted(Comparator.comparingInt(Snapshot::number))
+            .toList();
+    return withBookmarks(next.subList(Math.max(0, next.size() - BOOKMARKS_MAX), next.size()));
+  }
+
+  SnapshotBook withBookmarks(List<Snapshot> next) {
+    return new SnapshotBook(lastNumber, all, sourceDeleted, deletionUntold, rollbackInDoubt, next);
   }
 }

@@ -387,10 +387,13 @@ public record VolumeRecord(
     Membership next = MembershipRules.promoted(membership, replica, complete);
     return withMembership(next)
         .withSnapshots(
-            snapshots.only(
-                each ->
-                    membership.snapshot(each.number()).isEmpty()
-                        || next.snapshot(each.number()).isPresent()))
+            snapshots
+                .only(
+                    each ->
+                        membership.snapshot(each.number()).isEmpty()
+                            || next.snapshot(each.number()).isPresent())
+                // Blocks may have gone back to older versions, which a delta would miss.
+                .withBookmarks(List.of()))
         .withPublication(Optional.empty())
         .withLoss(DataLoss.of(this).withReplicaFound())
         .withOperations(operations.withFencing(Optional.empty()));

@@ -15,6 +15,7 @@ import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.internal.SnapshotTerms;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.CoordinatorRef;
+import io.ashlar.model.Member;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,7 +81,7 @@ public final class GroupSnapshotService {
       }
       List<VolumeRecord> volumes =
           volumeIds.stream().map(id -> records.require(id).value()).toList();
-      volumes.forEach(GroupSnapshotService::requireIndependent);
+      volumes.forEach(this::requireIndependent);
       if (attempt == 0) {
         SnapshotSync.run(cluster, volumes, deadline);
       }
@@ -165,8 +166,16 @@ public final class GroupSnapshotService {
   }
 
   /** A snapshot would lack the blocks that a clone still reads from its source. */
-  private static void requireIndependent(VolumeRecord record) {
+  private void requireIndependent(VolumeRecord record) {
     if (record.needsSource()) {
+      // The record shows no request yet that would end a deferred hydration.
+      var _ =
+          cluster.toAll(
+              record.membership().members().stream()
+                  .map(Member::node)
+                  .filter(cluster.nodes()::isReachable)
+                  .toList(),
+              node -> cluster.agents().hydrate(node, record.id(), true));
       throw new RefusedException(
           Kind.IN_PROGRESS, "volume %s is still copying data from its source. Retry.", record.id());
     }
@@ -331,7 +340,7 @@ public final class GroupSnapshotService {
               .map(TakenSnapshot::id)
               .filter(snapshotIds::contains)
               .toList());
-      members.forEach(member -> snapshots.delete(member.id()));
+      members.forEach(member -> snapshots.deleteKeepingBookmark(member.id()));
     }
   }
 }

@@ -10,6 +10,7 @@ import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.SnapshotBook;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
@@ -17,6 +18,7 @@ import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.SnapshotTerms;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import java.util.List;
 import java.util.Optional;
@@ -183,11 +185,30 @@ public final class SnapshotService {
    * reads from it.
    */
   public void delete(String snapshotId) {
+    delete(snapshotId, false);
+  }
+
+  /** Like {@link #delete}, but the snapshot remains usable as the base of a delta. */
+  public void deleteKeepingBookmark(String snapshotId) {
+    delete(snapshotId, cluster.volumes().allowsLevel(SnapshotBook.BOOKMARKS_LEVEL));
+  }
+
+  private static VolumeRecord bookmarked(VolumeRecord record, int number) {
+    return record
+        .membership()
+        .snapshot(number)
+        .map(it -> record.withSnapshots(record.snapshots().withBookmark(it)))
+        .orElse(record);
+  }
+
+  private void delete(String snapshotId, boolean bookmark) {
     Checks.requireSnapshotId(snapshotId);
     Optional<SnapshotIds> id = SnapshotIds.parse(snapshotId);
     if (id.isPresent()) {
       int number = id.get().number();
-      updateIfDeletable(id.get(), record -> SnapshotChanges.going(record, number));
+      updateIfDeletable(
+          id.get(),
+          record -> SnapshotChanges.going(bookmark ? bookmarked(record, number) : record, number));
       updateIfDeletable(
           id.get(),
           record ->
@@ -342,18 +363,51 @@ public final class SnapshotService {
   }
 
   /**
+   * The base of a delta: an older snapshot of the target's volume, or the bookmark of a deleted
+   * one.
+   */
+  public Snapshot requireBase(String baseId, SnapshotContent target) {
+    VolumeRecord volume = target.volume();
+    Optional<Snapshot> bookmark =
+        SnapshotIds.parse(baseId)
+            .filter(id -> id.volumeId().equals(volume.id().value()))
+            .flatMap(id -> volume.snapshots().bookmark(id.number()));
+    Optional<Snapshot> base =
+        bookmark.or(
+            () ->
+                Optional.of(requireContent(baseId))
+                    .filter(it -> it.volume().id().equals(volume.id()))
+                    .map(SnapshotContent::snapshot));
+    return base.filter(it -> it.number() < target.info().number())
+        .orElseThrow(
+            () ->
+                Checks.invalid(
+                    "base_snapshot_id %s must be an older snapshot of the volume of %s",
+                    baseId, SnapshotIds.of(volume.id(), target.info().number())));
+  }
+
+  /**
    * One page of a snapshot's allocated blocks, from the first replica that responds.
    *
-   * @param base the number of an older snapshot, to list only the blocks changed since; or 0
+   * @param base to list only the blocks changed since
    */
-  public ListBlocksReply listBlocks(SnapshotContent snapshot, int base, long fromBlock) {
+  public ListBlocksReply listBlocks(
+      SnapshotContent snapshot, Optional<Snapshot> base, long fromBlock) {
+    VolumeId volume = snapshot.volume().id();
+    int number = snapshot.info().number();
+    // Every node then knows base versions, so the base may even be deleted between two pages.
+    boolean byVersion =
+        base.isPresent() && cluster.volumes().allowsLevel(SnapshotBook.BOOKMARKS_LEVEL);
     String failure = "no in-sync replica is reachable";
     for (NodeId node : snapshot.nodes()) {
       if (cluster.nodes().isReachable(node)) {
         try {
-          return cluster
-              .agents()
-              .listBlocks(node, snapshot.volume().id(), snapshot.info().number(), base, fromBlock);
+          return byVersion
+              ? cluster.agents().listBlocksSince(node, volume, number, base.get(), fromBlock)
+              : cluster
+                  .agents()
+                  .listBlocks(
+                      node, volume, number, base.map(Snapshot::number).orElse(0), fromBlock);
         } catch (AgentException failed) {
           failure = failed.getMessage();
         }

@@ -10,6 +10,8 @@ import io.ashlar.control.v1.FenceReply;
 import io.ashlar.control.v1.FenceRequest;
 import io.ashlar.control.v1.HoldAnswersReply;
 import io.ashlar.control.v1.HoldAnswersRequest;
+import io.ashlar.control.v1.HydrateReply;
+import io.ashlar.control.v1.HydrateRequest;
 import io.ashlar.control.v1.ListBlocksReply;
 import io.ashlar.control.v1.ListBlocksRequest;
 import io.ashlar.control.v1.ListReplicasReply;
@@ -141,5 +143,10 @@ public final class AgentService extends NodeAgentGrpc.NodeAgentImplBase {
   public void verifyBlocks(
       VerifyBlocksRequest request, StreamObserver<VerifyBlocksReply> observer) {
     blocks.verifyBlocks(request, observer);
+  }
+
+  @Override
+  public void hydrate(HydrateRequest request, StreamObserver<HydrateReply> observer) {
+    replicas.hydrate(request, observer);
   }
 }

@@ -59,11 +59,13 @@ final class BlockRequests {
         () -> {
           Optional<ReplicaStore> store = trustedStore(request.getVolumeId());
           Optional<Snapshot> base =
-              store.flatMap(
-                  its ->
-                      its.snapshots().stream()
-                          .filter(each -> each.number() == request.getBaseSnapshot())
-                          .findFirst());
+              store
+                  .flatMap(
+                      its ->
+                          its.snapshots().stream()
+                              .filter(each -> each.number() == request.getBaseSnapshot())
+                              .findFirst())
+                  .or(() -> deletedBase(request));
           if (store.isEmpty() || (request.getBaseSnapshot() != 0 && base.isEmpty())) {
             listed(observer, Optional.empty());
           } else {
@@ -75,6 +77,12 @@ final class BlockRequests {
                 page -> listed(observer, page));
           }
         });
+  }
+
+  private static Optional<Snapshot> deletedBase(ListBlocksRequest request) {
+    return request.hasBaseVersion()
+        ? Optional.of(new Snapshot(request.getBaseSnapshot(), request.getBaseVersion()))
+        : Optional.empty();
   }
 
   private static void listed(

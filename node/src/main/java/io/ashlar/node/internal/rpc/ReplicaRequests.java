@@ -12,6 +12,8 @@ import io.ashlar.control.v1.DeleteReplicaReply;
 import io.ashlar.control.v1.DeleteReplicaRequest;
 import io.ashlar.control.v1.FenceReply;
 import io.ashlar.control.v1.FenceRequest;
+import io.ashlar.control.v1.HydrateReply;
+import io.ashlar.control.v1.HydrateRequest;
 import io.ashlar.control.v1.ListReplicasReply;
 import io.ashlar.control.v1.ListReplicasRequest;
 import io.ashlar.control.v1.ResizeReply;
@@ -31,6 +33,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /** Creates, deletes, lists, fences and resizes replicas, on the store loop. */
@@ -73,7 +76,23 @@ final class ReplicaRequests {
               request.hasSource()
                   ? meta.clonedFrom(MembershipMapping.source(request.getSource()))
                   : meta,
+              TimeUnit.SECONDS.toNanos(request.getHydrationDelaySeconds()),
               error -> finish(observer, error, CreateReplicaReply.getDefaultInstance()));
+        });
+  }
+
+  void hydrate(HydrateRequest request, StreamObserver<HydrateReply> observer) {
+    onLoop(
+        loop,
+        observer,
+        () -> {
+          VolumeId volume = new VolumeId(request.getVolumeId());
+          if (request.getStart()) {
+            replicas.startHydration(volume);
+          }
+          respond(
+              observer,
+              HydrateReply.newBuilder().setDeferred(replicas.isHydrationDeferred(volume)).build());
         });
   }
 
