@@ -61,6 +61,13 @@ sidecars:
   # Users' snapshots. Their kinds, snapshot.storage.k8s.io, and the snapshot-controller are the cluster's own business: auto
   # has the sidecar where these kinds are there when the chart is installed or upgraded; or true, false.
   snapshotter: {enabled: auto, image: "registry.k8s.io/sig-storage/csi-snapshotter:v8.6.0"}
+  # Changed block tracking for backup tools (docs/guides/backup-tools.md). Needs the SnapshotMetadataService CRD.
+  snapshotMetadata:
+    enabled: false
+    image: registry.k8s.io/sig-storage/csi-snapshot-metadata:v1.0.0
+    # A TLS Secret for ashlar-snapshot-metadata.NAMESPACE.svc, and its issuer's certificate as PEM. Empty: Helm generates them.
+    tlsSecret: ""
+    caCert: ""
   # Secrets that StorageClasses name, and that the sidecars may read in any namespace. Ondat's classes name storageos-api.
   secretNames: [storageos-api]
   # Longest wait of a sidecar for one CSI call; the work goes on after it.

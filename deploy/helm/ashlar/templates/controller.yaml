@@ -199,7 +199,7 @@ spec:
         {{- end }}
         {{- include "ashlar.sidecar" (dict "root" . "name" "csi-snapshotter" "values" .Values.sidecars.snapshotter "args" $gates) | nindent 8 }}
         {{- end }}
-      volumes:
+      {{- include "ashlar.snapshotMetadata.containerThenVolumes" . | replace "\n" "\n      " }}
         - {name: csi, emptyDir: {}}
         - {name: tmp, emptyDir: {}}
         {{- if (.Values.vault).address }}
