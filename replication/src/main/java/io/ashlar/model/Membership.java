@@ -236,7 +236,13 @@ public record Membership(
   }
 
   public Optional<Snapshot> snapshot(int number) {
-    return snapshots.stream().filter(each -> each.number() == number).findFirst();
+    // No stream: callers do this for each of hundreds of snapshots.
+    for (int i = 0; i < snapshots.size(); i++) {
+      if (snapshots.get(i).number() == number) {
+        return Optional.of(snapshots.get(i));
+      }
+    }
+    return Optional.empty();
   }
 
   /** The same membership with one member changed. */

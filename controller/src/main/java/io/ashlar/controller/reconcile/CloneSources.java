@@ -12,6 +12,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
@@ -19,8 +20,21 @@ import java.util.stream.Stream;
 public final class CloneSources {
   private final Records<VolumeRecord> volumes;
 
+  private final Optional<List<Versioned<VolumeRecord>>> listing;
+
   CloneSources(Records<VolumeRecord> volumes) {
+    this(volumes, Optional.empty());
+  }
+
+  private CloneSources(
+      Records<VolumeRecord> volumes, Optional<List<Versioned<VolumeRecord>>> listing) {
     this.volumes = volumes;
+    this.listing = listing;
+  }
+
+  /** Looks for a snapshot's clones in these records instead of the store. */
+  public CloneSources among(List<Versioned<VolumeRecord>> records) {
+    return new CloneSources(volumes, Optional.of(records));
   }
 
   /**
@@ -46,7 +60,7 @@ public final class CloneSources {
 
   /** The clones of a snapshot. */
   public Stream<VolumeRecord> madeFrom(VolumeId volume, int snapshot) {
-    return volumes.listFor("source", volume.value()).stream()
+    return listing.orElseGet(() -> volumes.listFor("source", volume.value())).stream()
         .map(Versioned::value)
         .filter(record -> record.source().filter(it -> it.is(volume, snapshot)).isPresent());
   }

@@ -5,6 +5,8 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.Snapshot;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * What happens to the snapshots of a volume, each in one change of its record. One is wanted from
@@ -153,8 +155,10 @@ public final class SnapshotChanges {
    */
   public static VolumeRecord tidied(VolumeRecord record) {
     Membership next = record.membership();
+    Set<Integer> wanted =
+        record.snapshots().all().stream().map(VolumeSnapshot::number).collect(Collectors.toSet());
     for (Snapshot snapshot : record.membership().snapshots()) {
-      if (record.snapshots().numbered(snapshot.number()).isEmpty()) {
+      if (!wanted.contains(snapshot.number())) {
         next = MembershipRules.withoutSnapshot(next, snapshot.number());
       }
     }

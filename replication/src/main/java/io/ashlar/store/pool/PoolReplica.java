@@ -503,7 +503,7 @@ public final class PoolReplica implements ReplicaStore {
   @Override
   public void keepSnapshots(List<Snapshot> wanted, Callback done) {
     List<Snapshot> gone = new ArrayList<>(snapshots);
-    gone.removeAll(wanted);
+    gone.removeAll(new HashSet<>(wanted));
     snapshots = List.copyOf(wanted);
     parts.onAll((part, partDone) -> part.keepSnapshots(wanted, partDone), done);
     router.move().ifPresent(move -> move.snapshotsDeleted(gone));

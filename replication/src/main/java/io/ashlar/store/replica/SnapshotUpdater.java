@@ -7,7 +7,9 @@ import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.format.SnapshotStep;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Turns a desired snapshot list into create and delete entries on one disk. Invariant: snapshots
@@ -50,15 +52,16 @@ public final class SnapshotUpdater {
   /** {@link ReplicaStore#keepSnapshots}. */
   public void update(List<Snapshot> wanted, Callback done) {
     List<Snapshot> kept = new ArrayList<>(current);
-    kept.retainAll(wanted);
+    Set<Snapshot> staying = new HashSet<>(wanted);
+    kept.retainAll(staying);
     List<Snapshot> added = new ArrayList<>(wanted);
-    added.removeAll(kept);
+    added.removeAll(new HashSet<>(kept));
     int newest = kept.isEmpty() ? 0 : kept.getLast().number();
     boolean inOrder = added.isEmpty() || added.getFirst().number() > newest;
     boolean possible = inOrder && !isMerging(added);
     List<LogEntry> entries = new ArrayList<>();
     for (Snapshot snapshot : current) {
-      if (!kept.contains(snapshot)) {
+      if (!staying.contains(snapshot)) {
         entries.add(LogEntry.snapshot(replica, snapshot, SnapshotStep.DELETED));
       }
     }

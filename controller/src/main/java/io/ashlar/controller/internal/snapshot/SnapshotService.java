@@ -188,6 +188,11 @@ public final class SnapshotService {
     delete(snapshotId, false);
   }
 
+  /** Like {@link #delete}, but only hides the snapshot. The reconcilers drop many at once. */
+  public void expire(SnapshotIds id) {
+    updateIfDeletable(id, record -> SnapshotChanges.going(record, id.number()));
+  }
+
   /** Like {@link #delete}, but the snapshot remains usable as the base of a delta. */
   public void deleteKeepingBookmark(String snapshotId) {
     delete(snapshotId, cluster.volumes().allowsLevel(SnapshotBook.BOOKMARKS_LEVEL));

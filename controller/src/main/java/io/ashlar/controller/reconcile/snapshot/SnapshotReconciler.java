@@ -31,6 +31,7 @@ public final class SnapshotReconciler {
 
   private final Cluster cluster;
   private final Clock clock;
+  private final SnapshotRelease release;
 
   /** When each hidden snapshot was first seen unused, by this controller's clock. */
   private final Map<Hidden, Long> unusedSinceNanos = new ConcurrentHashMap<>();
@@ -40,6 +41,7 @@ public final class SnapshotReconciler {
   public SnapshotReconciler(Cluster cluster, Clock clock) {
     this.cluster = cluster;
     this.clock = clock;
+    this.release = new SnapshotRelease(cluster, clock);
   }
 
   /** The volume is being deleted. */
@@ -56,7 +58,7 @@ public final class SnapshotReconciler {
 
   public Step step(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
-    VolumeRecord tidied = SnapshotChanges.tidied(record);
+    VolumeRecord tidied = withoutUnused(SnapshotChanges.tidied(record));
     if (!tidied.equals(record)) {
       cluster.volumes().swap(volume, tidied);
       return Step.AGAIN;
@@ -82,7 +84,18 @@ public final class SnapshotReconciler {
     }
   }
 
-  /** Deletes the first hidden snapshot that no clone or rollback needs. */
+  /** Drops the deleted snapshots that no clone or rollback needs. */
+  private VolumeRecord withoutUnused(VolumeRecord record) {
+    VolumeRecord next = record;
+    for (VolumeSnapshot snapshot : record.snapshots().all()) {
+      if (snapshot.isGoing() && release.isUnused(record, snapshot.number())) {
+        next = SnapshotChanges.deleted(next, snapshot.number());
+      }
+    }
+    return next;
+  }
+
+  /** Reveals a committed group's snapshot, or deletes one that was taken for a clone. */
   private Step hidden(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
     List<VolumeSnapshot> hidden =
@@ -95,10 +108,7 @@ public final class SnapshotReconciler {
           return Step.AGAIN;
         }
       }
-      if (snapshot.isGoing() && !cluster.isNeeded(record, snapshot.number())) {
-        cluster.volumes().swap(volume, SnapshotChanges.deleted(record, snapshot.number()));
-        return Step.AGAIN;
-      }
+
       if (!snapshot.isGoing() && isOver(record, snapshot)) {
         cluster.volumes().swap(volume, SnapshotChanges.going(record, snapshot.number()));
         return Step.AGAIN;
@@ -118,7 +128,13 @@ public final class SnapshotReconciler {
 
   /** A snapshot taken for a clone expires if the clone is not created soon. */
   private boolean isOver(VolumeRecord record, VolumeSnapshot snapshot) {
-    List<VolumeRecord> made = cluster.madeFrom(record.id(), snapshot.number()).toList();
+    // The cache suffices: a clone that it lacks still keeps a going snapshot.
+    List<VolumeRecord> made =
+        cluster
+            .cloneSources()
+            .among(cluster.volumes().cached().all())
+            .madeFrom(record.id(), snapshot.number())
+            .toList();
     Hidden key = new Hidden(record.id(), snapshot.number());
     if (made.isEmpty()) {
       long since = unusedSinceNanos.computeIfAbsent(key, first -> clock.nanos());

@@ -7,6 +7,7 @@ import io.ashlar.controller.internal.attachment.AttachRequest;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.internal.request.VolumeUses;
 import io.ashlar.controller.internal.request.VolumeWatch;
+import io.ashlar.controller.internal.snapshot.SnapshotContent;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.internal.space.SpaceAdmission;
 import io.ashlar.controller.internal.status.Finding;
@@ -22,6 +23,7 @@ import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.reconcile.Attention;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.snapshot.SnapshotReconciler;
 import io.ashlar.controller.state.Grave;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.PoolState;
@@ -29,6 +31,7 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
@@ -37,6 +40,7 @@ import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.Records;
+import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.StoreClock;
 import io.ashlar.controller.store.embedded.EmbeddedStore;
 import io.ashlar.controller.telemetry.NodeStats;
@@ -62,6 +66,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -428,5 +433,57 @@ final class ServicesTest {
     assertRefused(
         Kind.IN_PROGRESS, () -> services.attachments().detach(id, "", services.deadline()));
     assertThat(volumes.get(key).orElseThrow().value().operations().fencing()).isPresent();
+  }
+
+  @Test
+  void oneListingServesTheExpiryOfManySnapshots() {
+    List<String> names = List.of("a", "b", "c");
+    Instance controller = new Instance(PATIENT, WAIT);
+    List<TakenSnapshot> taken =
+        names.stream().map(name -> controller.snapshot(volume(name), name)).toList();
+    controller.reconciles = false;
+    SnapshotReconciler reconciler = new SnapshotReconciler(controller.services.cluster(), PATIENT);
+
+    taken.forEach(it -> expire(controller, it));
+    taken.forEach(it -> reconciler.step(stored(it)));
+
+    assertThat(names).allMatch(name -> snapshotsOf(name).isEmpty());
+    assertThat(controller.listings).hasValue(1);
+  }
+
+  @Test
+  void anExpiredSnapshotStaysForACloneThatTheCacheAndAnEarlierListingLack() {
+    Instance first = new Instance(PATIENT, WAIT);
+    TakenSnapshot unused = first.snapshot(volume("a"), "unused");
+    TakenSnapshot cloned = first.snapshot(volume("b"), "cloned");
+    String clone = VolumeKeys.ofId(volume("c")).orElseThrow();
+    Instance second = new Instance(PATIENT, WAIT);
+    second.reconciles = false;
+    second.holdWatch();
+    AtomicLong nanos = new AtomicLong();
+    SnapshotReconciler reconciler = new SnapshotReconciler(second.services.cluster(), nanos::get);
+    expire(second, unused);
+    var _ = reconciler.step(stored(unused));
+
+    SnapshotContent content = first.services.snapshots().requireContent(cloned.id());
+    var _ = volumes.update(clone, record -> record.from(content.asSource(), content.info()));
+    expire(second, cloned);
+    for (int attempt = 0; attempt < 2; attempt++) {
+      var _ = reconciler.step(stored(cloned));
+      assertThat(snapshotsOf("b")).hasSize(1);
+      nanos.addAndGet(Duration.ofSeconds(2).toNanos());
+    }
+
+    var _ = volumes.update(clone, VolumeRecord::takenOver);
+    var _ = reconciler.step(stored(cloned));
+    assertThat(snapshotsOf("b")).isEmpty();
+  }
+
+  private static void expire(Instance controller, TakenSnapshot taken) {
+    controller.services.snapshots().expire(SnapshotIds.parse(taken.id()).orElseThrow());
+  }
+
+  private Versioned<VolumeRecord> stored(TakenSnapshot taken) {
+    return volumes.get(VolumeKeys.ofId(taken.volume().id().value()).orElseThrow()).orElseThrow();
   }
 }
