@@ -279,7 +279,8 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
   public boolean hydrate(NodeId node, VolumeId volume, boolean start) throws AgentException {
     HydrateRequest request =
         HydrateRequest.newBuilder().setVolumeId(volume.value()).setStart(start).build();
-    return call(node, "hydrating a clone", stub -> stub.hydrate(request)).getDeferred(); }
+    return call(node, "hydrating a clone", stub -> stub.hydrate(request)).getDeferred();
+  }
 
   @Override
   public boolean takeSnapshot(CoordinatorRef coordinator, VolumeId volume, int number)

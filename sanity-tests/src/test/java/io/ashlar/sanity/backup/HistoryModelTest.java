@@ -1,0 +1,41 @@
+package io.ashlar.sanity.backup;
+
+import static io.ashlar.sanity.backup.Site.await;
+import static io.ashlar.sanity.cluster.Report.say;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Mixes writes, trims, resizes, snapshots, clones, rewinds, failovers, backups and pruning on a
+ * real cluster, and compares every way of getting data back with a model (docs/internals/model.md).
+ */
+@Tag("server")
+final class HistoryModelTest {
+  @TempDir Path work;
+
+  @Test
+  void everyRestoreMatchesTheModel() throws Exception {
+    long first = Long.getLong("model.seed", 1);
+    Site site = new Site(work, "history", 3);
+    try (SnapshotClient metadata = new SnapshotClient(site.cluster)) {
+
+      await("feature level 3", () -> site.get("/cluster").path("featureLevel").asInt() >= 3);
+      Path target = Files.createDirectory(work.resolve("target"));
+      site.ashlar("backup target set model file://%s", target);
+      for (long seed = first; seed < first + Integer.getInteger("model.seeds", 2); seed++) {
+        Map<String, Integer> comparisons =
+            new HistoryRun(site, metadata, target, seed).run(Integer.getInteger("model.rounds", 2));
+        say("seed %d passed: %s".formatted(seed, comparisons));
+        assertThat(comparisons).containsKeys("restore", "snapshot", "rewind", "failover", "delta");
+      }
+    } finally {
+      site.destroy();
+    }
+  }
+}
