@@ -70,7 +70,7 @@ record ScheduleExpiry(BackupContext context, String name, ScheduleSpec spec) {
   }
 
   private void delete(VolumeRecord volume, VolumeSnapshot snapshot) {
-    context.services().snapshots().delete(SnapshotIds.of(volume.id(), snapshot.number()));
+    context.services().snapshots().expire(new SnapshotIds(volume.id().value(), snapshot.number()));
   }
 
   private void expireBackups(VolumeRecord volume) {
