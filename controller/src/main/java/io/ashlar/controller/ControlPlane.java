@@ -110,7 +110,12 @@ final class ControlPlane {
             platform,
             config.times().nodeSilence(),
             config.times().replaceGrace(),
-            backend.orchestrator().map(it -> StoredDefaults.open(store).appliedTo(it.machines())));
+            backend
+                .orchestrator()
+                .map(
+                    it ->
+                        StoredDefaults.open(store, config.automation().maxFeatureLevel())
+                            .appliedTo(it.machines())));
     NodeLinks links = connect.apply(nodes);
     channels = links.channels();
     cluster = cluster(storeClock, nodes, links.agents());

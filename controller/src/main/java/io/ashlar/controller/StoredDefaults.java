@@ -16,21 +16,27 @@ import java.util.Optional;
 /**
  * The defaults that a cluster was installed with, so that an upgrade changes none. The chart cannot
  * keep them: under {@code helm template} it cannot tell an installation from an upgrade. The record
- * is written only into an empty store, and earlier releases never read it.
+ * is written only into the empty store of a cluster that starts at feature level 3, and earlier
+ * releases never read it.
  *
  * @param avoidEphemeralNodes whether spot and Karpenter nodes are compute-only unless labelled
  */
 record StoredDefaults(@StoredAs("avoidEphemeralNodes") boolean avoidEphemeralNodes) {
   private static final String KEY = "defaults";
+  private static final int LEVEL = 3;
 
   /** That of {@link ClusterIdentity}, which every release writes at its first start. */
   private static final String IDENTITY_KEY = "cluster";
 
-  /** To be called before the cluster gets its identity. Blocks. */
-  static StoredDefaults open(ClusterStore store) {
+  /**
+   * To be called before the cluster gets its identity. Blocks.
+   *
+   * @param maxFeatureLevel the level that a new cluster starts at
+   */
+  static StoredDefaults open(ClusterStore store, int maxFeatureLevel) {
     Records<StoredDefaults> records =
         new Records<>(store, Collection.CLUSTER, StoredDefaults.class);
-    if (store.get(Collection.CLUSTER, IDENTITY_KEY).isEmpty()) {
+    if (maxFeatureLevel >= LEVEL && store.get(Collection.CLUSTER, IDENTITY_KEY).isEmpty()) {
       var _ = records.create(KEY, new StoredDefaults(true));
     }
     return records.get(KEY).map(Versioned::value).orElseGet(() -> new StoredDefaults(false));

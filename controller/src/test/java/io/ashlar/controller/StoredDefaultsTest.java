@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.controller.nodes.ClusterIdentity;
 import io.ashlar.controller.orchestrator.Machine;
 import io.ashlar.controller.orchestrator.Machines;
+import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.embedded.EmbeddedStore;
 import io.ashlar.model.NodeId;
 import java.nio.file.Path;
@@ -21,9 +22,9 @@ final class StoredDefaultsTest {
   @Test
   void aNewClusterKeepsReplicasOffEphemeralNodesAlsoAfterARestart() {
     try (EmbeddedStore store = new EmbeddedStore(folder.resolve("cluster.db"))) {
-      var _ = StoredDefaults.open(store);
+      var _ = StoredDefaults.open(store, 3);
       var _ = new ClusterIdentity(store, () -> 1);
-      StoredDefaults defaults = StoredDefaults.open(store);
+      StoredDefaults defaults = StoredDefaults.open(store, 3);
 
       assertThat(computeOnly(defaults, KARPENTER)).isEqualTo("true");
       assertThat(computeOnly(defaults, Map.of("eks.amazonaws.com/capacityType", "SPOT")))
@@ -42,7 +43,15 @@ final class StoredDefaultsTest {
   void anUpgradeKeepsThePlacement() {
     try (EmbeddedStore store = new EmbeddedStore(folder.resolve("cluster.db"))) {
       var _ = new ClusterIdentity(store, () -> 1);
-      assertThat(computeOnly(StoredDefaults.open(store), KARPENTER)).isNull();
+      assertThat(computeOnly(StoredDefaults.open(store, 3), KARPENTER)).isNull();
+    }
+  }
+
+  @Test
+  void aClusterThatIsHeldAtAReleasedLevelStoresNothingNew() {
+    try (EmbeddedStore store = new EmbeddedStore(folder.resolve("cluster.db"))) {
+      assertThat(computeOnly(StoredDefaults.open(store, 2), KARPENTER)).isNull();
+      assertThat(store.get(Collection.CLUSTER, "defaults")).isEmpty();
     }
   }
 
