@@ -1841,11 +1841,11 @@ metadata:
 template:
   metadata:
     labels:
-      app.kubernetes.io/name: ashlar
+      app.kubernetes.io/component: drain-guard
       app.kubernetes.io/instance: ashlar
+      app.kubernetes.io/name: ashlar
       app.kubernetes.io/version: 0.3.0
       ashlar.io/supported-feature-level: "3"
-      app.kubernetes.io/component: drain-guard
   spec:
     serviceAccountName: ashlar-drain-guard
     automountServiceAccountToken: false

@@ -29,10 +29,7 @@ metadata:
     ashlar.io/eviction-webhook: ashlar-drain-guard
   {{- end }}
 template:
-  metadata:
-    labels:
-      {{- include "ashlar.labels" . | nindent 6 }}
-      app.kubernetes.io/component: drain-guard
+  metadata: {{- include "ashlar.podMetadata" (dict "root" . "component" "drain-guard") | nindent 4 }}
   spec:
     serviceAccountName: ashlar-drain-guard
     automountServiceAccountToken: false
