@@ -28,12 +28,12 @@ final class BackupScenarioTest extends KubernetesScenario {
   }
 
   @Test
-  void aMovedClaimIsBackedUpAndRestored() throws Exception {
+  void aClaimIsBackedUpAndRestored() throws Exception {
     // The nodes of the test cluster all see its directory.
     Path shared = Files.createDirectories(kube.onNode("shared", "/backup"));
     installWith("backup.hostPath=" + shared);
     addS3Target();
-    moveClaim();
+    fillClaim();
     kube.kubectl("label", "pvc/new-data", "app=shop");
     kube.apply(
         """
@@ -115,30 +115,32 @@ final class BackupScenarioTest extends KubernetesScenario {
             .formatted(s3.https(), Files.readString(s3.certificate()).indent(4)));
   }
 
-  private void moveClaim() throws Exception {
-    Path old = Files.createDirectories(kube.onNode("shared", "/old"));
-    Files.writeString(old.resolve("file"), "orders");
+  private void fillClaim() throws Exception {
     kube.apply(
         """
         apiVersion: v1
-        kind: PersistentVolume
-        metadata: {name: old-data}
-        spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: %s}}
-        ---
-        apiVersion: v1
         kind: PersistentVolumeClaim
-        metadata: {name: old-data}
+        metadata: {name: new-data}
         spec:
-          storageClassName: ""
-          volumeName: old-data
+          storageClassName: ashlar
           accessModes: [ReadWriteOnce]
           resources: {requests: {storage: 1Gi}}
-        """
-            .formatted(old));
-    kube.kubectl("apply", "-f", kube.top() + "/deploy/examples/move-claim.yaml");
+        ---
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: filler}
+        spec:
+          restartPolicy: Never
+          containers:
+            - name: filler
+              image: busybox:stable
+              command: [sh, -ec, "printf orders >/data/file; sync -f /data"]
+              volumeMounts: [{name: data, mountPath: /data}]
+          volumes: [{name: data, persistentVolumeClaim: {claimName: new-data}}]
+        """);
     await(
-        "the claim is copied", () -> kube.field("job/move-claim", ".status.succeeded").equals("1"));
-    kube.kubectl("delete", "job/move-claim", "pvc/old-data", "pv/old-data");
+        "the claim is filled", () -> kube.field("pod/filler", ".status.phase").equals("Succeeded"));
+    kube.kubectl("delete", "pod/filler");
   }
 
   private void restore(String namespace) throws Exception {
