@@ -60,9 +60,12 @@ public final class KernelModules {
   private static ChildProcess.Result insertGzipped(Path module, List<String> parameters)
       throws IOException {
     Path plain = Files.createTempFile("module", ".ko");
-    try (InputStream in = new GZIPInputStream(Files.newInputStream(module));
-        OutputStream out = Files.newOutputStream(plain)) {
-      in.transferTo(out);
+    try {
+      // The kernel refuses a module that is still open for writing.
+      try (InputStream in = new GZIPInputStream(Files.newInputStream(module));
+          OutputStream out = Files.newOutputStream(plain)) {
+        in.transferTo(out);
+      }
       return run("insmod", plain.toString(), parameters);
     } finally {
       Files.delete(plain);
