@@ -120,7 +120,19 @@ final class NodePoolTest extends KubernetesScenario {
               volumes: [{name: missing, configMap: {name: missing}}]
         """
             .formatted(places, node));
-    await(node + " is full", () -> podsOn(node, "").size() == places);
+    await(
+        node + " is full",
+        () ->
+            kube.kubectl(
+                        "get",
+                        "pods",
+                        "--all-namespaces",
+                        "--field-selector=spec.nodeName=" + node,
+                        "-o",
+                        "name")
+                    .lines()
+                    .count()
+                == places);
   }
 
   /** With no surge node, and starting with a node that has the only replica of a volume. */
