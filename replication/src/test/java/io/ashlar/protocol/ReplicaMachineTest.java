@@ -2,6 +2,7 @@ package io.ashlar.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyBoolean;
 import static org.mockito.ArgumentMatchers.anyInt;
 import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.Mockito.doAnswer;
@@ -10,6 +11,8 @@ import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import io.ashlar.block.BlockRun;
+import io.ashlar.block.Runs;
 import io.ashlar.env.Link;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.NodeId;
@@ -19,6 +22,7 @@ import io.ashlar.model.ReplicaMeta.Promise;
 import io.ashlar.model.Version;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
+import io.ashlar.protocol.internal.SyncCoverage;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.Result;
@@ -83,6 +87,7 @@ final class ReplicaMachineTest {
     doAnswer(queued(applies, 3))
         .when(mocked)
         .applyRangeIfNewer(anyLong(), anyLong(), anyLong(), any());
+    doAnswer(queued(applies, 2)).when(mocked).applyIfNewer(any(), anyBoolean(), any());
     doAnswer(queued(syncs, 0)).when(mocked).sync(any());
     doAnswer(call -> answered(call.getArgument(0))).when(mocked).vouch(any());
     doAnswer(call -> answered(call.getArgument(1))).when(mocked).keepSnapshots(any(), any());
@@ -146,6 +151,33 @@ final class ReplicaMachineTest {
 
   private static Seal seal(Optional<CoordinatorRef> holder) {
     return new Seal(2, 2, view(2), holder, true);
+  }
+
+  // ---- syncs
+
+  @Test
+  void aSyncThatClaimsEarlierWritesStartsAfterThem() {
+    run();
+    slow = true;
+    BlockRun block = Runs.unmapped(0, 1);
+    block.versions()[0] = Version.of(1, 1);
+    receive(new Message.Write(5, 1, 0, Message.WriteMode.IF_NEWER, block));
+    receive(new Message.Sync(6, 1, 0));
+    assertThat(syncs).isEmpty();
+    applies.remove().done(Result.OK);
+    syncs.remove().done(Result.OK);
+    assertThat(((Message.Done) sent.getLast()).detail()).isEqualTo(SyncCoverage.EARLIER_WRITES);
+  }
+
+  @Test
+  void aSyncNeitherWaitsForATrimNorClaimsIt() {
+    run();
+    slow = true;
+    receive(trim(1));
+    receive(new Message.Sync(6, 1, 0));
+    syncs.remove().done(Result.OK);
+    assertThat(((Message.Done) sent.getLast()).detail())
+        .isEqualTo(SyncCoverage.ACKNOWLEDGED_WRITES);
   }
 
   // ---- its start

@@ -284,6 +284,10 @@ final class ScriptedCluster implements CoordinatorEffects {
     return submit(Kind.TRIM, block, blocks, null);
   }
 
+  CompletableFuture<Status> flush() {
+    return submit(Kind.FLUSH, 0, 0, null);
+  }
+
   CompletableFuture<Status> read(int block) {
     return submit(Kind.READ, block, null);
   }

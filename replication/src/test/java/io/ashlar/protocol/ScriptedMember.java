@@ -7,6 +7,7 @@ import io.ashlar.block.Runs;
 import io.ashlar.env.Link;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Version;
+import io.ashlar.protocol.internal.SyncCoverage;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.BeginAttempt;
 import io.ashlar.wire.Message.Begun;
@@ -41,6 +42,7 @@ final class ScriptedMember {
   long watermark;
   long durable;
   long grantedBlocks = 1_000;
+  long syncCoverage = SyncCoverage.EARLIER_WRITES;
 
   private final ScriptedCluster cluster;
   private final List<Message> heard = new ArrayList<>();
@@ -173,6 +175,7 @@ final class ScriptedMember {
         clean = true;
         yield done(request);
       }
+      case Message.Sync _ -> new Done(request, Outcome.OK, grantedBlocks, syncCoverage);
       case Read read -> new Data(request, read(read));
       case BeginAttempt begin -> new Begun(request, Version.NONE, 0, new long[0]);
       case ListExtents list -> new Extents(request, new long[] {0}, -1);

@@ -27,6 +27,8 @@ final class SimClient {
   /** Of a hundred requests the first ones are writes, then reads, then the rest. */
   private static final int FIRST_READ = 45;
 
+  private static final int FIRST_TRIM = 85;
+
   /** What was asked, and what has to be known to ask it again. */
   static final class Request {
     final Kind kind;
@@ -79,7 +81,7 @@ final class SimClient {
 
   /** The load begins, or begins again after it was off. */
   void begin() {
-    for (int i = 0; i < cluster.options().concurrency(); i++) {
+    for (int i = 0; i < cluster.commits().writers(); i++) {
       next(false);
     }
     next(true);
@@ -154,13 +156,19 @@ final class SimClient {
 
   private Request make(boolean readsOnly) {
     int kind = readsOnly ? FIRST_READ : rng.nextInt(100);
+    if (!readsOnly && cluster.commits().isOn()) {
+      if (cluster.commits().flushesNext()) {
+        return new Request(Kind.FLUSH, 0, 0, 0, false, false);
+      }
+      kind = kind < 90 ? 0 : FIRST_TRIM;
+    }
     if (kind < FIRST_READ && cluster.makesRoom() && rng.oneIn(3)) {
       return trimOfAnExtent();
     }
     if (kind < FIRST_READ) {
       return request(Kind.WRITE, cluster.nextStamp(), rng.oneIn(20), false);
     }
-    if (kind < 85) {
+    if (kind < FIRST_TRIM) {
       return request(Kind.READ, 0, false, readsOnly);
     }
     if (kind < 92) {
@@ -274,6 +282,7 @@ final class SimClient {
       case FLUSH -> {
         cluster.history().flushed(request.start);
         cluster.summary().flushes++;
+        cluster.commits().flushed();
       }
       case WRITE, TRIM, ZERO -> {
         for (History.Op op : request.ops) {

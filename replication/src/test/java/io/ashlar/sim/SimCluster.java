@@ -70,6 +70,7 @@ public final class SimCluster {
   private final Nemesis nemesis;
   private final SimSnapshots snapshots;
   private final SimMoves moves;
+  private final SimCommits commits;
   private final SimClone clone;
   private final StringBuilder trace = new StringBuilder();
   private final boolean verbose;
@@ -91,9 +92,16 @@ public final class SimCluster {
     this.hotSpots = rng.fork("hot spots");
     this.options = SimOptions.of(rng.fork("options"));
     events.runUntil(SECOND);
+    this.commits = new SimCommits(this, rng.fork("commits"));
     this.network =
         new SimNetwork(
-            events, rng.fork("network"), nodes::get, this::sent, this::answered, summary.coverage);
+            events,
+            rng.fork("network"),
+            nodes::get,
+            this::sent,
+            this::answered,
+            summary.coverage,
+            commits::isReleased);
     for (int i = 1; i <= options.nodes(); i++) {
       NodeId id = new NodeId("n" + i);
       SimRng own = rng.fork("node" + i);
@@ -408,6 +416,10 @@ public final class SimCluster {
     } else {
       nemesis.sent(from, message);
     }
+  }
+
+  SimCommits commits() {
+    return commits;
   }
 
   private BlockRun answered(SimNode to, BlockRun run) {

@@ -5,12 +5,14 @@ import io.ashlar.env.Link;
 import io.ashlar.model.NodeId;
 import io.ashlar.wire.Message;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Links as TCP gives them: in order on one link or not at all, with delays, across links in any
@@ -34,6 +36,7 @@ public final class SimNetwork {
   private final BiConsumer<SimNode, Message> sent;
   private final BiFunction<SimNode, BlockRun, BlockRun> answered;
   private final SimCoverage coverage;
+  private final Predicate<NodeId> released;
   private final Set<String> cutDirections = new TreeSet<>();
   private final List<End> ends = new ArrayList<>();
   private Faults faults = Faults.NONE;
@@ -47,6 +50,7 @@ public final class SimNetwork {
    * @param answered may change the blocks that a coordinator has asked for, on their way to its
    *     node
    * @param coverage notes what arrives
+   * @param released whether a node syncs like release 0.2.0, without waiting for earlier writes
    */
   SimNetwork(
       SimEvents events,
@@ -54,7 +58,9 @@ public final class SimNetwork {
       Function<NodeId, SimNode> nodes,
       BiConsumer<SimNode, Message> sent,
       BiFunction<SimNode, BlockRun, BlockRun> answered,
-      SimCoverage coverage) {
+      SimCoverage coverage,
+      Predicate<NodeId> released) {
+    this.released = released;
     this.coverage = coverage;
     this.sent = sent;
     this.answered = answered;
@@ -185,6 +191,9 @@ public final class SimNetwork {
     private final List<Message> keptBack = new ArrayList<>();
     private long lastArrival;
 
+    /** The syncs that were sent to a released node. */
+    private final Set<Long> releasedSyncs = new HashSet<>();
+
     End(SimNode from, SimLoop loop, SimNode to, Link.Handler<Message> handler) {
       this.from = from;
       this.loop = loop;
@@ -229,13 +238,21 @@ public final class SimNetwork {
       if (peer.coordinates && message instanceof Message.Data data) {
         message = new Message.Data(data.request(), answered.apply(to, data.run()));
       }
-      arrive(message);
+      if (message instanceof Message.Done done && peer.releasedSyncs.contains(done.request())) {
+        message = new Message.Done(done.request(), done.outcome(), done.granted(), 0);
+      }
+      if (message instanceof Message.Sync && released.test(to.id())) {
+        releasedSyncs.add(message.request());
+        arrive(message, 1); // overtakes the writes under way
+        return;
+      }
+      lastArrival = Math.max(lastArrival + 1, events.now() + delay());
+      arrive(message, lastArrival - events.now());
     }
 
-    private void arrive(Message message) {
-      lastArrival = Math.max(lastArrival + 1, events.now() + delay());
+    private void arrive(Message message, long afterNanos) {
       events.after(
-          lastArrival - events.now(),
+          afterNanos,
           () -> {
             if (peer.closed) {
               message.discard();

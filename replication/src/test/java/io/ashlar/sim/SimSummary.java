@@ -38,6 +38,7 @@ public final class SimSummary {
   long resent;
   long partialWrites;
   long blackouts;
+  long commitBlackouts;
   long powerCuts;
   long darkInUse;
   long waitsStopped;
@@ -103,6 +104,7 @@ public final class SimSummary {
     resent += other.resent;
     partialWrites += other.partialWrites;
     blackouts += other.blackouts;
+    commitBlackouts += other.commitBlackouts;
     powerCuts += other.powerCuts;
     darkInUse += other.darkInUse;
     waitsStopped += other.waitsStopped;
@@ -130,7 +132,7 @@ public final class SimSummary {
             + " converged_blocks=%d repaired=%d reads_overlapping_writes=%d"
             + " uncertain_compare_and_sets=%d resets=%d duplicates=%d no_space=%d bit_rot=%d"
             + " forged=%d unreadable_blocks=%d session_losses=%d requests_sent_again=%d"
-            + " partial_writes=%d blackouts=%d power_cuts=%d dark_in_use=%d"
+            + " partial_writes=%d blackouts=%d commit_blackouts=%d power_cuts=%d dark_in_use=%d"
             + " waits_stopped=%d failed_in_use=%d"
             + " switched_off=%d restored_stores=%d rotten_ends=%d vouched_ends=%d rotten_across=%d"
             + " rotten_snapshots=%d lost_blocks=%d saved_blocks=%d lost_at_joins=%d"
@@ -171,6 +173,7 @@ public final class SimSummary {
         resent,
         partialWrites,
         blackouts,
+        commitBlackouts,
         powerCuts,
         darkInUse,
         waitsStopped,

@@ -16,7 +16,8 @@ import java.util.Map;
 
 /**
  * Flushes with group commit: requests that arrive during one round of syncs share the next. A flush
- * succeeds only when every required member has synced (I11). Loop thread only.
+ * succeeds only when every required member has synced (I11). A client's flush needs no round if
+ * earlier syncs cover its writes (I23). Loop thread only.
  */
 public final class FlushPath {
   /** Receives the outcome. */
@@ -29,8 +30,20 @@ public final class FlushPath {
    */
   private record Waiter(Callback done, boolean clientVisible) {}
 
+  /** A client's flush, and the highest version that was acknowledged before it. */
+  private record Commit(Callback done, long version) {}
+
   private final CoordinatorContext context;
   private final WritePipeline writes;
+  private final SyncedVersions synced;
+  private final CommitPattern pattern = new CommitPattern();
+
+  /** Null before the first. */
+  private EarlySync early;
+
+  /** Those for which it is not known yet whether they need a round. */
+  private final List<Commit> commits = new ArrayList<>();
+
   private final List<Waiter> next = new ArrayList<>();
 
   private List<Waiter> current = List.of();
@@ -45,11 +58,18 @@ public final class FlushPath {
   public FlushPath(CoordinatorContext context, WritePipeline writes) {
     this.context = context;
     this.writes = writes;
+    this.synced = new SyncedVersions(context, writes);
   }
 
   /** Makes everything acknowledged so far durable. */
   public void flush(Callback done) {
     next.add(new Waiter(done, true));
+  }
+
+  /** Like {@link #flush}, but only for writes, trims and zeroes. */
+  void flushWrites(Callback done) {
+    pattern.flushed(writes.issuedWrites());
+    commits.add(new Commit(done, writes.lastAcknowledged()));
   }
 
   /** Like {@link #flush}, but succeeds with fewer replicas than the failure mode requires. */
@@ -58,6 +78,12 @@ public final class FlushPath {
   }
 
   public void pump() {
+    if (!current.isEmpty()) {
+      completeIfDone();
+    }
+    if (!commits.isEmpty()) {
+      decideCommits();
+    }
     if (current.isEmpty() && !next.isEmpty()) {
       current = List.copyOf(next);
       next.clear();
@@ -68,8 +94,35 @@ public final class FlushPath {
     }
     if (!current.isEmpty()) {
       send();
-      completeIfDone();
+    } else if (pattern.expectsFlush(writes.issuedWrites())) {
+      early = new EarlySync(context, synced, pattern::pause);
     }
+  }
+
+  /** Completes those that are covered. The others wait for a sync under way, or get a round. */
+  private void decideCommits() {
+    List<Commit> undecided = List.copyOf(commits);
+    commits.clear();
+    for (Commit commit : undecided) {
+      if (isCovered(commit, false) && context.policy().mayAcknowledge()) {
+        commit.done.done(Status.OK);
+      } else if (!current.isEmpty() || (!isCovered(commit, false) && isCovered(commit, true))) {
+        commits.add(commit);
+      } else {
+        next.add(new Waiter(commit.done, true));
+      }
+    }
+  }
+
+  private boolean isCovered(Commit commit, boolean orSoon) {
+    long covered = 0;
+    for (MemberLink member : context.members().all()) {
+      if (synced.covers(member, commit.version)
+          || (orSoon && early != null && early.mayCover(member, commit.version))) {
+        covered |= member.bit();
+      }
+    }
+    return (context.sets().requiredMask() & ~covered) == 0;
   }
 
   private void send() {
@@ -86,12 +139,14 @@ public final class FlushPath {
   }
 
   private void sendTo(MemberLink member, long forRound) {
+    SyncedVersions.Sent sent = synced.sending(member);
     member.send(
         new Sync(context.members().nextRequest(), context.epoch(), writes.watermark()),
         new ResponseHandler() {
           @Override
           public void onResponse(Message response, long now) {
             if (response instanceof Done done && done.outcome() == Outcome.OK) {
+              synced.confirmed(sent, done);
               if (forRound == round) {
                 syncedMask |= member.bit();
                 context
@@ -138,6 +193,8 @@ public final class FlushPath {
 
   public void failAll() {
     finish(Status.SHUT_DOWN);
+    commits.forEach(commit -> next.add(new Waiter(commit.done, true)));
+    commits.clear();
     current = List.copyOf(next);
     next.clear();
     finish(Status.SHUT_DOWN);

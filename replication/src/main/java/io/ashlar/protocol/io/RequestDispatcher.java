@@ -157,7 +157,7 @@ public final class RequestDispatcher {
       case READ -> startRead(client);
       case WRITE -> startWrite(client);
       case TRIM, ZERO -> startRange(client);
-      case FLUSH -> flushes.flush(status -> complete(client, status, null));
+      case FLUSH -> flushes.flushWrites(status -> complete(client, status, null));
     }
   }
 
@@ -429,7 +429,7 @@ public final class RequestDispatcher {
       return;
     }
     if (client.status() == Status.OK && client.request.fua()) {
-      flushes.flush(synced -> complete(client, synced, null));
+      flushes.flushWrites(synced -> complete(client, synced, null));
     } else {
       complete(client, client.status(), null);
     }

@@ -62,6 +62,8 @@ public final class WritePipeline {
   private long sequence;
   private long lastVersion;
   private long watermark;
+  private long lastAcknowledged;
+  private long issuedWrites;
   private long inFlightVersions;
 
   /** The required members at the last {@link #recheck}. */
@@ -92,6 +94,15 @@ public final class WritePipeline {
   /** The highest version issued. */
   public long lastVersion() {
     return lastVersion;
+  }
+
+  /** The highest version acknowledged to the client. */
+  long lastAcknowledged() {
+    return lastAcknowledged;
+  }
+
+  long issuedWrites() {
+    return issuedWrites;
   }
 
   /** The version at which a new resync target enters the stream. */
@@ -233,6 +244,7 @@ public final class WritePipeline {
     long first = Version.of(context.epoch(), sequence + 1);
     sequence += op.versions();
     op.issue(first, codec.encoder(), context.now());
+    issuedWrites++;
     lastVersion = op.lastVersion();
     listener.issued(op.firstBlock, op.blocks);
     inFlight.add(op);
@@ -355,6 +367,7 @@ public final class WritePipeline {
     }
     if (context.policy().mayAcknowledge() && !context.policy().holdsAcks()) {
       op.acknowledge();
+      lastAcknowledged = Math.max(lastAcknowledged, op.lastVersion());
       locks.release(op);
       List<Runnable> parked = List.copyOf(op.parkedReads);
       op.parkedReads.clear();

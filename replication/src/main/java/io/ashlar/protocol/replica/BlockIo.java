@@ -7,6 +7,7 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.Version;
 import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.protocol.Timing;
+import io.ashlar.protocol.internal.SyncCoverage;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.UnderWay;
@@ -29,6 +30,9 @@ public final class BlockIo {
   /** Larger requests are refused. */
   static final int RUN_BLOCKS_MAX = 256;
 
+  /** A sync waits for the writes in flight up to this size. More would delay it noticeably. */
+  private static final int AWAITED_BLOCKS_MAX = 256;
+
   private final ReplicaStore store;
   private final MetaWriter metaWriter;
   private final Timing timing;
@@ -39,6 +43,9 @@ public final class BlockIo {
 
   /** Applies in flight in the store. */
   private int applying;
+
+  /** The blocks of the writes among them; other applies count as too many. */
+  private long applyingBlocks;
 
   private final Deque<Runnable> whenApplied = new ArrayDeque<>();
 
@@ -100,11 +107,17 @@ public final class BlockIo {
    * @return to be run when the apply ends
    */
   Runnable applyStarted() {
+    return applyStarted(AWAITED_BLOCKS_MAX + 1);
+  }
+
+  private Runnable applyStarted(int blocks) {
     applying++;
+    applyingBlocks += blocks;
     unconfirmed = true;
     Runnable endApply = applies.begin();
     return () -> {
       applying--;
+      applyingBlocks -= blocks;
       endApply.run();
       while (applying == 0 && !whenApplied.isEmpty()) {
         whenApplied.poll().run();
@@ -132,7 +145,8 @@ public final class BlockIo {
     }
     boolean late = isLate(lowestVersion(run)) || write.mode() == WriteMode.EXACT;
     noteReceived(highestVersion(run));
-    ReplicaStore.Callback callback = applying(session, write.request(), late);
+    ReplicaStore.Callback callback =
+        applying(session, write.request(), late, applyStarted(run.count()));
     switch (write.mode()) {
       case IF_NEWER -> store.applyIfNewer(run, true, callback);
       case EXACT -> {
@@ -156,7 +170,7 @@ public final class BlockIo {
         range.firstBlock(),
         range.blocks(),
         range.version(),
-        applying(session, range.request(), late));
+        applying(session, range.request(), late, applyStarted()));
   }
 
   /**
@@ -182,9 +196,9 @@ public final class BlockIo {
     }
   }
 
-  /** Registers an apply and returns its completion callback. */
-  private ReplicaStore.Callback applying(ReplicaSession session, long request, boolean late) {
-    Runnable endApply = applyStarted();
+  /** Returns an apply's completion callback. */
+  private ReplicaStore.Callback applying(
+      ReplicaSession session, long request, boolean late, Runnable endApply) {
     ReplicaStore.Callback callback =
         result -> {
           respond(session, request, result);
@@ -255,7 +269,23 @@ public final class BlockIo {
 
   public void sync(ReplicaSession session, Sync sync, boolean trusted) {
     noteWatermark(sync.watermark());
-    syncStore(trusted, result -> respond(session, sync.request(), result));
+    if (applyingBlocks > AWAITED_BLOCKS_MAX) {
+      syncFor(session, sync, trusted, SyncCoverage.ACKNOWLEDGED_WRITES);
+    } else {
+      afterEarlier(() -> syncFor(session, sync, trusted, SyncCoverage.EARLIER_WRITES));
+    }
+  }
+
+  private void syncFor(ReplicaSession session, Sync sync, boolean trusted, long coverage) {
+    syncStore(
+        trusted,
+        result -> {
+          if (result == Result.OK) {
+            session.done(sync.request(), Outcome.OK, coverage);
+          } else {
+            respond(session, sync.request(), result);
+          }
+        });
   }
 
   /**

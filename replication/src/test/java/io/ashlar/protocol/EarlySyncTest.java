@@ -1,0 +1,124 @@
+package io.ashlar.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.block.BlockRequest.Status;
+import io.ashlar.model.Snapshot;
+import io.ashlar.protocol.internal.SyncCoverage;
+import io.ashlar.wire.Message.Sync;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** When a commit takes one round trip, and when it must not (I23). */
+final class EarlySyncTest {
+  private final ScriptedCluster cluster = ScriptedCluster.serving(2);
+  private final ScriptedMember remote = cluster.member(2);
+
+  private int syncs() {
+    return remote.heard(Sync.class).size();
+  }
+
+  private void write(int writes) {
+    for (int i = 0; i < writes; i++) {
+      assertThat(cluster.write(i)).isCompletedWithValue(Status.OK);
+    }
+  }
+
+  /** Returns the syncs that the flush itself sent. */
+  private int flush() {
+    int before = syncs();
+    assertThat(cluster.flush()).isCompletedWithValue(Status.OK);
+    return syncs() - before;
+  }
+
+  private void learn(int... lengths) {
+    for (int i = 0; i < 4; i++) {
+      for (int length : lengths) {
+        write(length);
+        var _ = flush();
+      }
+    }
+  }
+
+  @Test
+  void aFlushWithNothingUnsyncedSendsNothing() {
+    assertThat(flush()).as("an earlier coordinator's writes").isOne();
+    assertThat(flush()).isZero();
+    write(1);
+    assertThat(flush()).isOne();
+    assertThat(flush()).isZero();
+    assertThat(cluster.trim(0)).isCompletedWithValue(Status.OK);
+    assertThat(flush()).isOne();
+  }
+
+  @Test
+  void aJournalGetsOneEarlySyncForEachFlush() {
+    learn(2, 1);
+    int before = syncs();
+    write(1);
+    assertThat(syncs()).as("more writes are expected").isEqualTo(before);
+    write(1);
+    assertThat(flush()).isZero();
+    write(1);
+    assertThat(flush()).isZero();
+    assertThat(syncs()).isEqualTo(before + 2);
+  }
+
+  @Test
+  void bulkWritesGetAtMostOneEarlySync() {
+    learn(1);
+    int before = syncs();
+    write(100);
+    assertThat(syncs()).isEqualTo(before + 1);
+    assertThat(flush()).as("the early sync covers only the first write").isOne();
+  }
+
+  @Test
+  void aFlushWaitsForTheEarlySyncOfEveryMember() {
+    learn(1);
+    remote.keepBack(Sync.class);
+    write(1);
+    int before = syncs();
+    CompletableFuture<Status> flush = cluster.flush();
+    cluster.pass(100);
+    assertThat(flush).isNotDone();
+    remote.answerKeptBack();
+    assertThat(flush).isCompletedWithValue(Status.OK);
+    assertThat(syncs()).isEqualTo(before);
+  }
+
+  @Test
+  void anEarlySyncOfAReleasedReplicaCountsForNothing() {
+    learn(1);
+    remote.syncCoverage = SyncCoverage.ACKNOWLEDGED_WRITES;
+    write(1);
+    assertThat(flush()).isOne();
+    int before = syncs();
+    learn(1);
+    assertThat(syncs()).as("no more are wasted").isEqualTo(before + 4);
+  }
+
+  @Test
+  void aFlushIsRepeatedWhenTheEarlySyncIsLostWithItsConnection() {
+    learn(1);
+    remote.keepBack(Sync.class);
+    write(1);
+    CompletableFuture<Status> flush = cluster.flush();
+    remote.keepBack(_ -> false);
+    int before = syncs();
+    remote.loseLink();
+    cluster.pass(500);
+    assertThat(flush).isCompletedWithValue(Status.OK);
+    assertThat(syncs()).isEqualTo(before + 1);
+  }
+
+  @Test
+  void aSnapshotIsSyncedEvenIfAllWritesAre() {
+    learn(1);
+    int before = syncs();
+    CompletableFuture<Optional<Snapshot>> taken = cluster.takeSnapshot(1);
+    cluster.passUntil(_ -> taken.isDone());
+    assertThat(syncs()).isGreaterThan(before);
+  }
+}
