@@ -10,6 +10,9 @@ enum Cell {
   WRITE_1("4 KiB random write, QD1", "IOPS"),
   SYNC_32("4 KiB O_DSYNC write, QD32", "IOPS"),
   SYNC_1("4 KiB write + fdatasync", "IOPS"),
+  DSYNC_1("4 KiB O_DSYNC write, QD1", "IOPS"),
+  APPEND("4 KiB append + fsync on ext4", "IOPS"),
+  READ_BESIDE_SYNC("QD1 reads beside the volume's write + fdatasync", "IOPS"),
   LARGE_WRITE("1 MiB write, QD4", "MiB/s"),
   NEIGHBOUR("QD1 reads beside a neighbour's QD64 writes", "IOPS"),
   PGBENCH_8("pgbench, 8 clients", "TPS"),
@@ -30,10 +33,16 @@ enum Cell {
   /** Cells that need a second volume use two replicas only. fio's NBD engine has no O_DSYNC. */
   boolean appliesTo(Subject subject) {
     return switch (this) {
-      case NEIGHBOUR, PGBENCH_1, PGBENCH_8 -> subject == Subject.RAW || subject.replicas == 2;
-      case SYNC_32 -> subject != Subject.QEMU;
+      case NEIGHBOUR, APPEND, READ_BESIDE_SYNC, PGBENCH_1, PGBENCH_8 ->
+          subject == Subject.RAW || subject.replicas == 2;
+      case SYNC_32, DSYNC_1 -> subject != Subject.QEMU;
       default -> true;
     };
+  }
+
+  /** Whether one client commits, and waits for each commit. */
+  boolean isSerialCommit() {
+    return this == SYNC_1 || this == DSYNC_1 || this == APPEND || this == PGBENCH_1;
   }
 
   /** The name on the command line. */

@@ -68,6 +68,18 @@ public final class PodBenchMain implements Callable<Integer> {
   int sizeMebibytes = 256;
 
   @Option(
+      names = "--delay",
+      paramLabel = "MS",
+      description = "Network delay in each direction, after the warm-up. Default: none.")
+  int delayMillis;
+
+  @Option(
+      names = "--release",
+      paramLabel = "COMMIT",
+      description = "What the release subjects run. Default: ${DEFAULT-VALUE}.")
+  String release = "92c968b";
+
+  @Option(
       names = "--profile",
       description = "Profile the attached node's daemon with perf, in an extra round.")
   boolean profile;
@@ -107,10 +119,13 @@ public final class PodBenchMain implements Callable<Integer> {
     }
     Files.createDirectories(out);
     try (Testbed testbed =
-        new Testbed(top, folder, (long) sizeMebibytes << 20, warmUpSeconds > 0)) {
+        new Testbed(top, folder, (long) sizeMebibytes << 20, warmUpSeconds > 0, release)) {
       try {
         List<Entry> entries = prepare(testbed);
         warmUp(entries);
+        if (delayMillis > 0) {
+          testbed.delay(delayMillis);
+        }
         measure(entries);
         if (profile) {
           profile(testbed, entries);
@@ -143,6 +158,7 @@ public final class PodBenchMain implements Callable<Integer> {
     checkRange("--seconds", seconds, 1, 600);
     checkRange("--rounds", rounds, 1, 100);
     checkRange("--warm-up", warmUpSeconds, 0, 600);
+    checkRange("--delay", delayMillis, 0, 100);
     checkRange("--size", sizeMebibytes, 32, 65_536);
     if (cells.stream().noneMatch(cell -> subjects.stream().anyMatch(cell::appliesTo))) {
       throw invalid(
@@ -209,7 +225,10 @@ public final class PodBenchMain implements Callable<Integer> {
               100 * patience.worst());
       Files.writeString(
           out.resolve("speed.md"),
-          method + "![Speed by workload](speed.svg)\n\n" + SpeedTables.render(results));
+          method
+              + "![Speed by workload](speed.svg)\n\n"
+              + SpeedTables.render(results)
+              + SpeedTables.roundTrips(results, delayMillis));
       Files.writeString(out.resolve("speed.svg"), SpeedChart.render(results));
     }
   }

@@ -23,6 +23,23 @@ final class SpeedTables {
         + table("CPU per I/O (µs)", "%,.1f", results, figures(results, Sample::cpuMicros));
   }
 
+  /** The time of a commit in network round trips, local work included. Empty without a delay. */
+  static String roundTrips(Results results, int delayMillis) {
+    List<Column> columns =
+        results.subjects().stream()
+            .filter(subject -> subject.replicas > 1 && delayMillis > 0)
+            .map(
+                subject ->
+                    new Column(
+                        subject.title(),
+                        cell ->
+                            cell.isSerialCommit()
+                                ? 1000 / results.speed(cell, subject) / (2 * delayMillis)
+                                : Double.NaN))
+            .toList();
+    return table(line("Round trips of %d ms", 2 * delayMillis), "%.2f", results, columns);
+  }
+
   private static List<Column> figures(Results results, ToDoubleFunction<Sample> figure) {
     return results.subjects().stream()
         .map(subject -> new Column(subject.title(), cell -> results.median(cell, subject, figure)))

@@ -32,6 +32,7 @@ final class Testbed implements AutoCloseable {
   private final long sizeBytes;
   private final long diskBytes;
   private final boolean precondition;
+  private final String releaseCommit;
   private final Peers peers;
   private final Map<String, DevCluster> clusters = new HashMap<>();
   private final Map<String, Target> targets = new HashMap<>();
@@ -40,7 +41,9 @@ final class Testbed implements AutoCloseable {
   /**
    * @param precondition whether to overwrite the nodes' disks first; see {@link Bench#fill(int)}
    */
-  Testbed(Path top, Path folder, long sizeBytes, boolean precondition) throws IOException {
+  Testbed(Path top, Path folder, long sizeBytes, boolean precondition, String releaseCommit)
+      throws IOException {
+    this.releaseCommit = releaseCommit;
     this.top = top;
     this.folder = folder;
     this.sizeBytes = sizeBytes;
@@ -58,7 +61,8 @@ final class Testbed implements AutoCloseable {
     boolean release = subject.product == Product.RELEASE;
     String name = release ? "release" : "ashlar";
     if (!clusters.containsKey(name)) {
-      String tree = release ? script("release").lines().toList().getLast() : top.toString();
+      String tree =
+          release ? script("release", releaseCommit).lines().toList().getLast() : top.toString();
       String disk = (diskBytes >> 20) + "M";
       clusters.put(
           name,
@@ -109,6 +113,28 @@ final class Testbed implements AutoCloseable {
       targets.put(name, target);
     }
     return targets.get(name);
+  }
+
+  /** A path on a new file system; for the raw subject, on the host's. */
+  Target fileOnExt4(Subject subject) throws IOException, InterruptedException {
+    String name = subject + "-files";
+    DevCluster cluster = cluster(subject);
+    return subject.isVolume()
+        ? Target.device(
+            name,
+            cluster.execCommand(CLIENT, List.of()),
+            volume(subject, name, 2 * sizeBytes, CsiVolume.EXT4).resolve("file").toString(),
+            cluster.daemons())
+        : Target.file(name, folder.resolve(name).toString());
+  }
+
+  /** Delays every frame to and from the nodes other than the client's. */
+  void delay(int milliseconds) throws IOException, InterruptedException {
+    for (DevCluster cluster : clusters.values()) {
+      for (String node : OTHERS) {
+        cluster.act("delay", node, Integer.toString(milliseconds));
+      }
+    }
   }
 
   Pgbench database(Subject subject) throws IOException, InterruptedException {

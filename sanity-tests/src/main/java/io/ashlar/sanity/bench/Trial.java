@@ -17,6 +17,9 @@ interface Trial {
       case WRITE_32 -> fio(testbed, subject, Workload.RANDOM_WRITE_32, List.of());
       case SYNC_1 -> fio(testbed, subject, Workload.RANDOM_WRITE_1, flushEachWrite(subject));
       case SYNC_32 -> fio(testbed, subject, Workload.RANDOM_WRITE_32, List.of("--sync=dsync"));
+      case DSYNC_1 -> fio(testbed, subject, Workload.RANDOM_WRITE_1, List.of("--sync=dsync"));
+      case APPEND -> append(testbed, subject);
+      case READ_BESIDE_SYNC -> besideCommits(testbed, subject);
       case LARGE_WRITE -> fio(testbed, subject, Workload.SEQUENTIAL_WRITE, List.of());
       case NEIGHBOUR -> besideNeighbour(testbed, subject);
       case PGBENCH_1 -> pgbench(testbed.database(subject), 1);
@@ -51,6 +54,40 @@ interface Trial {
             "--rw=randwrite",
             "--bs=4k",
             "--iodepth=64",
+            "--norandommap",
+            "--time_based",
+            "--runtime=1h"));
+    Trial both = fio(testbed, subject, Workload.RANDOM_READ_1, options);
+    return seconds -> both.run(seconds).withoutCpu();
+  }
+
+  /** Each measurement grows a new file. */
+  private static Trial append(Testbed testbed, Subject subject)
+      throws IOException, InterruptedException {
+    Target file = testbed.fileOnExt4(subject);
+    List<String> options =
+        List.of(
+            "--ioengine=psync",
+            "--direct=0",
+            "--rw=write",
+            "--fsync=1",
+            "--fallocate=none",
+            "--create_on_open=1",
+            "--unlink=1");
+    return seconds ->
+        Bench.measure(Workload.RANDOM_WRITE_1, file, testbed.sizeBytes(), seconds, options);
+  }
+
+  private static Trial besideCommits(Testbed testbed, Subject subject)
+      throws IOException, InterruptedException {
+    List<String> options = new ArrayList<>(List.of("--exitall", "--name=commits"));
+    options.addAll(testbed.target(subject).engine());
+    options.addAll(flushEachWrite(subject));
+    options.addAll(
+        List.of(
+            "--direct=1",
+            "--rw=randwrite",
+            "--bs=4k",
             "--norandommap",
             "--time_based",
             "--runtime=1h"));
