@@ -354,8 +354,9 @@ final class FrontEndContractTest {
               });
       Thread.ofPlatform().daemon().start(expansion);
       guest.await("[ -e /run/killed ]");
+      assertThatThrownBy(expansion::get).hasMessageContaining("UNAVAILABLE");
       node.awaitReady();
-      expansion.get();
+      volume.expandAtNode(); // as the kubelet retries
       guest.await("! kill $1", load);
 
       assertThat(volume.run("blockdev --getsize64 $1")).isEqualTo(Long.toString(256 * MIB));
