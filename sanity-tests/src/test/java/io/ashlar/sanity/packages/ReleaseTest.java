@@ -55,7 +55,8 @@ final class ReleaseTest {
             image());
     assertThat(work.resolve("index.json")).content().contains("\"amd64\"", "\"arm64\"");
     assertThat(rendered)
-        .contains(image() + "@sha256:" + digest, "[\"amd64\",\"arm64\"]")
+        .contains(image() + "@sha256:" + digest)
+        .containsPattern("- amd64\\s+- arm64")
         .doesNotContain("ashlar.io/ashlar:", "SNAPSHOT");
   }
 
