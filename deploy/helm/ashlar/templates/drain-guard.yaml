@@ -82,11 +82,13 @@ rules:
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [list, watch, create, patch, delete]
+  {{- if include "ashlar.enabled" .Values.podPlacement }}
   # No such pod exists. The request tests whether the API server reaches the webhook below.
   - apiGroups: [""]
     resources: [pods/eviction]
     resourceNames: [ashlar-drain-guard-webhook-probe]
     verbs: [create]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
