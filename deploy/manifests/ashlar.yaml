@@ -1486,6 +1486,8 @@ spec:
             - {name: kubelet, mountPath: /var/lib/kubelet, mountPropagation: Bidirectional}
             - {name: run, mountPath: /run/ashlar}
             - {name: dev, mountPath: /dev}
+            # The daemon asks systemd whether it is being stopped for a shutdown.
+            - {name: systemd, mountPath: /run/systemd, readOnly: true}
             - {name: udev-rules, mountPath: /run/udev/rules.d}
             - {name: modules, mountPath: /lib/modules, readOnly: true}
             - {name: identity, mountPath: /var/run/secrets/ashlar.io, readOnly: true}
@@ -1499,6 +1501,8 @@ spec:
           hostPath: {path: /run/ashlar, type: DirectoryOrCreate}
         - name: dev
           hostPath: {path: /dev, type: Directory}
+        - name: systemd
+          hostPath: {path: /run/systemd, type: DirectoryOrCreate}
         - name: udev-rules
           hostPath: {path: /run/udev/rules.d, type: DirectoryOrCreate}
         - name: modules

@@ -120,6 +120,8 @@ spec:
             - {name: kubelet, mountPath: {{ .Values.node.kubeletDir }}, mountPropagation: Bidirectional}
             - {name: run, mountPath: {{ .Values.node.runDir }}}
             - {name: dev, mountPath: /dev}
+            # The daemon asks systemd whether it is being stopped for a shutdown.
+            - {name: systemd, mountPath: /run/systemd, readOnly: true}
             {{- if dig "udevRules" true .Values.node }}
             - {name: udev-rules, mountPath: /run/udev/rules.d}
             {{- end }}
@@ -175,6 +177,8 @@ spec:
           hostPath: {path: {{ .Values.node.runDir }}, type: DirectoryOrCreate}
         - name: dev
           hostPath: {path: /dev, type: Directory}
+        - name: systemd
+          hostPath: {path: /run/systemd, type: DirectoryOrCreate}
         {{- if dig "udevRules" true .Values.node }}
         - name: udev-rules
           hostPath: {path: /run/udev/rules.d, type: DirectoryOrCreate}

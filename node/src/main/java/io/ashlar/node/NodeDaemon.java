@@ -82,6 +82,9 @@ final class NodeDaemon implements AutoCloseable {
   public void close() {
     LOG.info("event=stopping");
     endpoints.close();
+    if (HostShutdown.isUnderWay(HostShutdown.SYSTEMD)) {
+      devices.removeForHostShutdown();
+    }
     mounts.close();
     agent.close();
     devices.close();

@@ -6,13 +6,16 @@ import io.ashlar.node.attach.AttachmentKeys;
 import io.ashlar.node.attach.AttachmentNotes;
 import io.ashlar.node.attach.Attachments;
 import io.ashlar.node.attach.NodeExports;
+import io.ashlar.node.frontend.FrontEnd;
 import io.ashlar.node.frontend.fuse.holder.HolderClient;
 import io.ashlar.node.frontend.nbd.NbdServer;
 import io.ashlar.node.http.NodeMetrics;
+import io.ashlar.node.mount.ChildProcess;
 import io.ashlar.node.qos.FairScheduler;
 import io.ashlar.runtime.ReplicaHost;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,12 +25,16 @@ final class VolumeDevices implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeDevices.class);
   private static final Duration HOLDER_TIMEOUT = Duration.ofSeconds(10);
 
+  /** Well within the 90 s after which systemd kills the daemon. */
+  private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(30);
+
   final KeySources keySources;
   final FrontEndSetup frontEnds;
   final Attachments attachments;
   private final NodeResources node;
   private final ReplicaHost replicas;
   private final HolderClient holder;
+  private final FrontEnd frontEnd;
 
   VolumeDevices(NodeResources node, ControllerClient controller, Engine engine, NodeMetrics metrics)
       throws IOException {
@@ -37,6 +44,7 @@ final class VolumeDevices implements AutoCloseable {
     this.holder = new HolderClient(config.holderSocket(), HOLDER_TIMEOUT);
     this.keySources = new KeySources(config.keyFile(), config.vaultLoginDir());
     this.frontEnds = new FrontEndSetup(config, node.level::current);
+    this.frontEnd = frontEnds.frontEnds(node.loops.volumes(), holder);
     this.attachments =
         new Attachments(
             config.node(),
@@ -44,7 +52,7 @@ final class VolumeDevices implements AutoCloseable {
             engine.volumeLoops,
             new FairScheduler(node.clock, node.storeLoop, config.scheduling().fair()),
             controller,
-            frontEnds.frontEnds(node.loops.volumes(), holder),
+            frontEnd,
             new AttachmentNotes(node.stateDir.path().resolve("attachments")),
             new AttachmentKeys(
                 holder, controller::recordKey, keySources, Optional.of(controller::dataKey)),
@@ -61,6 +69,20 @@ final class VolumeDevices implements AutoCloseable {
       var _ = server.listen(config.nbdListen().get().address());
       LOG.warn("event=nbd_listens address={} it is not protected", config.nbdListen().get());
     }
+  }
+
+  /**
+   * No daemon follows before the reboot. Whatever then reads a device, as LVM does at every
+   * shutdown, would wait for minutes, so the devices are synced and removed.
+   */
+  void removeForHostShutdown() {
+    LOG.info("event=host_shutdown");
+    try {
+      var _ = ChildProcess.require(SYNC_TIMEOUT, List.of("sync"));
+    } catch (IOException failed) {
+      LOG.warn("event=sync_failed reason=\"{}\"", failed.getMessage());
+    }
+    frontEnd.removeAll();
   }
 
   @Override

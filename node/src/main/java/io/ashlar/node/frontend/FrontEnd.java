@@ -39,6 +39,11 @@ public interface FrontEnd {
   /** Removes the volume's abandoned devices, or makes them fail their requests. */
   default void sweep(VolumeId volume) throws IOException {}
 
+  /**
+   * Removes the devices whose requests would wait for a next process. For a host that shuts down.
+   */
+  default void removeAll() {}
+
   /** Prepares for the end of the process. Devices stay, and their requests wait. */
   default void stop() {}
 }

@@ -90,6 +90,11 @@ public final class FrontEndRouter implements FrontEnd {
   }
 
   @Override
+  public void removeAll() {
+    frontEnds.values().forEach(FrontEnd::removeAll);
+  }
+
+  @Override
   public void stop() {
     frontEnds.values().forEach(FrontEnd::stop);
   }

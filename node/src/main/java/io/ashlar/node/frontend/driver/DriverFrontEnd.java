@@ -221,6 +221,23 @@ public final class DriverFrontEnd implements FrontEnd {
   }
 
   @Override
+  public void removeAll() {
+    for (DriverDevice device : devices.values()) {
+      try {
+        device.closeGate();
+        device.remove();
+        LOG.info(
+            "event=device_removed volume={} disk={}", device.id().volume(), device.disk().name());
+      } catch (IOException failed) {
+        LOG.warn(
+            "event=remove_failed volume={} reason=\"{}\"",
+            device.id().volume(),
+            failed.getMessage());
+      }
+    }
+  }
+
+  @Override
   public void stop() {
     driver.stop();
   }
