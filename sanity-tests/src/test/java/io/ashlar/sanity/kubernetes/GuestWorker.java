@@ -62,13 +62,23 @@ record GuestWorker(Kube kube) {
     kube.machine("poweroff", NAME);
   }
 
-  /** Returns what the console showed meanwhile. */
-  String reboot() throws Exception {
+  /**
+   * Returns what the console showed meanwhile.
+   *
+   * @param graceful whether the kubelet may first stop its pods, which by default it does not
+   */
+  String reboot(boolean graceful) throws Exception {
     String before = bootId();
     int shown = console().length();
-    run("systemd-run --quiet --on-active=1 --timer-property=AccuracySec=1 systemctl reboot");
+    run(
+        "systemd-run --quiet --on-active=1 --timer-property=AccuracySec=1 systemctl "
+            + (graceful ? "reboot" : "start reboot.target --job-mode=replace-irreversibly"));
     kube.await("the guest has rebooted", BOOT_SECONDS, () -> !bootId().equals(before));
-    return console().substring(shown);
+    String shutdown = console().substring(shown).replaceAll("\\x1b\\[[0-9;]*m", "");
+    assertThat(shutdown)
+        .as("LVM waited for a device")
+        .doesNotContain("lvm2-monitor.service/stop running (1min");
+    return shutdown;
   }
 
   private String bootId() throws Exception {

@@ -163,7 +163,9 @@ final class RealNodeTest extends RealNodeScenario {
   @Order(7)
   void rebootWithoutADrainLosesNoAcknowledgedWrite() throws Exception {
     startPods();
-    assertThat(guest.reboot()).contains("reboot: Restarting system").doesNotContain("I/O error");
+    assertThat(guest.reboot(true))
+        .contains("reboot: Restarting system")
+        .doesNotContain("I/O error");
     // Kubernetes keeps the pods that a shutdown has ended.
     await("the node is back", () -> isReady(GuestWorker.NAME));
     kube.kubectl(
@@ -172,6 +174,14 @@ final class RealNodeTest extends RealNodeScenario {
         "--selector=test=writer",
         "--field-selector=status.phase!=Running,status.phase!=Pending");
 
+    verifyBothAfterBoot();
+  }
+
+  @Test
+  @Order(8)
+  void rebootWithoutTheKubeletsGracefulShutdownDoesNotHang() throws Exception {
+    startPods();
+    assertThat(guest.reboot(false)).contains("reboot: Restarting system");
     verifyBothAfterBoot();
   }
 

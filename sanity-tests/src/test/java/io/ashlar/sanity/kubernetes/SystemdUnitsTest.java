@@ -35,7 +35,7 @@ final class SystemdUnitsTest extends KubernetesScenario {
     guest.run("sysctl vm.dirty_expire_centisecs=60000");
     String unsynced = guest.run("head -c 16M /dev/urandom | tee /mnt/data/file | cksum");
 
-    String console = guest.reboot().replaceAll("\\x1b\\[[0-9;]*m", "");
+    String console = guest.reboot(true);
 
     assertThat(console)
         .containsSubsequence(
