@@ -6,6 +6,7 @@ import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.model.Snapshot;
 import io.ashlar.protocol.internal.SyncCoverage;
 import io.ashlar.wire.Message.Sync;
+import io.ashlar.wire.Message.Write;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,15 @@ final class EarlySyncTest {
     assertThat(flush()).isOne();
     assertThat(flush()).isZero();
     assertThat(cluster.trim(0)).isCompletedWithValue(Status.OK);
+    assertThat(flush()).isOne();
+  }
+
+  @Test
+  void aWriteThatOvertookAnotherIsSynced() {
+    var _ = flush();
+    remote.keepBack(message -> message instanceof Write write && write.run().firstBlock() == 7);
+    assertThat(cluster.write(7)).isNotDone();
+    write(1);
     assertThat(flush()).isOne();
   }
 
