@@ -268,7 +268,9 @@ final class BackupProofTest extends BlockScenario {
     int written = awaitSnapshotsAfterRuns(2, 3);
     volume.unmount("node1");
     volume.detach("node1");
-    awaitSnapshotsAfterRuns(written);
+    // The detachment starts a new epoch, whose versions differ from all earlier ones.
+    int detached = awaitSnapshotsAfterRuns(written, written + 1);
+    awaitSnapshotsAfterRuns(detached);
     site.unschedule("idle");
   }
 
