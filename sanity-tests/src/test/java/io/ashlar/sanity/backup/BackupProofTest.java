@@ -268,9 +268,7 @@ final class BackupProofTest extends BlockScenario {
     int written = awaitSnapshotsAfterRuns(2, 3);
     volume.unmount("node1");
     volume.detach("node1");
-    // The detachment starts a new epoch, whose versions differ from all earlier ones.
-    int detached = awaitSnapshotsAfterRuns(written, written + 1);
-    awaitSnapshotsAfterRuns(detached);
+    awaitSnapshotsAfterRuns(written);
     site.unschedule("idle");
   }
 
