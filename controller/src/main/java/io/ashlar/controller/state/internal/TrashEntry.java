@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Marks a deleted volume that can still be restored. Its replicas are repaired and moved as before.
+ * Marks a deleted volume that can still be restored. Its replicas are still repaired and moved.
  *
  * @param held only an operator purges it: its restore is unfinished, or may have been forgotten
  *     with a lost metadata store
