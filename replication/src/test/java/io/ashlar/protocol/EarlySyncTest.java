@@ -3,6 +3,8 @@ package io.ashlar.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.block.BlockRequest.Status;
+import io.ashlar.model.FailureMode;
+import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Snapshot;
 import io.ashlar.protocol.internal.SyncCoverage;
 import io.ashlar.wire.Message.Sync;
@@ -121,6 +123,37 @@ final class EarlySyncTest {
     cluster.pass(500);
     assertThat(flush).isCompletedWithValue(Status.OK);
     assertThat(syncs()).isEqualTo(before + 1);
+  }
+
+  @Test
+  void aConfirmationEndsWithItsConnection() {
+    learn(1);
+    remote.loseLink();
+    cluster.pass(500);
+    assertThat(flush()).isOne();
+  }
+
+  @Test
+  void aConfirmationEndsWithItsEpoch() {
+    learn(1);
+    remote.disappear();
+    cluster.passUntil(it -> it.membership().inSync().size() == 1);
+    cluster.pass(200);
+    int before = cluster.member(1).heard(Sync.class).size();
+    assertThat(cluster.flush()).isCompletedWithValue(Status.OK);
+    assertThat(cluster.member(1).heard(Sync.class)).hasSize(before + 1);
+  }
+
+  @Test
+  void aCoveredFlushStillNeedsTheReplicasOfTheFailureMode() {
+    ScriptedCluster hard = new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC);
+    hard.setMode(FailureMode.HARD);
+    hard.open();
+    hard.member(2).disappear();
+    hard.passUntil(it -> it.membership().inSync().size() == 1);
+    hard.pass(200);
+    assertThat(hard.flush()).isNotDone();
+    assertThat(hard.flush()).as("covered by the first one's sync").isNotDone();
   }
 
   @Test
