@@ -6,6 +6,11 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.Optional;
 
 /** Channels to other daemons. */
@@ -16,6 +21,14 @@ public final class Channels {
    */
   private static final int CONNECT_MILLIS_MAX = 1_000;
 
+  /**
+   * Not gRPC's default of epoll. When the node itself rejects a connection, as kube-proxy does for
+   * a Service without endpoints, that transport keeps the socket open and spins on its error.
+   */
+  private static final EventLoopGroup LOOPS =
+      new MultiThreadIoEventLoopGroup(
+          new DefaultThreadFactory("grpc-client", true), NioIoHandler.newFactory());
+
   private Channels() {}
 
   /**
@@ -25,6 +38,8 @@ public final class Channels {
   public static ManagedChannel to(String host, int port, Optional<Tls> tls, String name) {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(host, port)
+            .channelType(NioSocketChannel.class)
+            .eventLoopGroup(LOOPS)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX);
     if (tls.isEmpty()) {
       return builder.usePlaintext().build();
