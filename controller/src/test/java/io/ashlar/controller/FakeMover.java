@@ -2,6 +2,8 @@ package io.ashlar.controller;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.BackupAgentGrpc;
+import io.ashlar.control.v1.DecideReply;
+import io.ashlar.control.v1.DecideRequest;
 import io.ashlar.control.v1.JobRef;
 import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.JobStatus;
@@ -38,6 +40,15 @@ public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
   public volatile boolean unreachable;
 
   private final Map<String, JobSpec> jobs = new ConcurrentHashMap<>();
+
+  private final Map<String, String> decisions = new ConcurrentHashMap<>();
+
+  @Override
+  public void decide(DecideRequest request, StreamObserver<DecideReply> observer) {
+    String decision = decisions.computeIfAbsent(request.getSubject(), _ -> request.getProposal());
+    observer.onNext(DecideReply.newBuilder().setDecision(decision).build());
+    observer.onCompleted();
+  }
 
   /** As a restart of the daemon does. */
   public void loseJobs() {

@@ -114,6 +114,14 @@ record SwitchoverSteps(BackupContext context, BackupSnapshots snapshots) {
         .anyMatch(it -> it.volumeId().equals(volume.id().value()))) {
       return true;
     }
+    if (!new Succession(context, restore.source().target()).claim(volume, last.get().id(), false)) {
+      if (restore.phase() == Phase.TAKING_OVER) {
+        throw new RefusedException(
+            Kind.WRONG_STATE,
+            "the demotion of its source was cancelled, or another standby has taken over");
+      }
+      return true; // an ordinary promotion, which the source does not follow
+    }
     String name = RestoreChanges.fallbackName(volume).orElseThrow();
     SnapshotChanges.taken(volume, name, false)
         .ifPresentOrElse(

@@ -194,6 +194,9 @@ record Switchovers(BackupContext context) {
   VolumeRecord cancel(VolumeRecord volume) {
     if (RestoreChanges.active(volume).filter(Restore::demoted).isPresent()) {
       awaitListing(volume);
+      if (following(volume).demoted()) {
+        requireNoPromotion(volume);
+      }
     }
     return new Restores(context)
         .update(
@@ -213,6 +216,23 @@ record Switchovers(BackupContext context) {
               }
               return RestoreChanges.with(now, restore.get().in(Phase.RESUMING).with(Attempt.NONE));
             });
+  }
+
+  private void requireNoPromotion(VolumeRecord volume) {
+    Restore restore = RestoreChanges.of(volume);
+    Optional<String> last =
+        restore
+            .applied()
+            .map(Restore.Applied::backup)
+            .or(() -> finalBackup(volume).map(BackupRecord::id));
+    if (last.isPresent()
+        && !new Succession(context, restore.source().target()).claim(volume, last.get(), true)) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "cannot cancel the demotion of volume %s: a standby has taken over. The volume follows"
+              + " it once its first backup is complete, and you can then fail back",
+          volume.spec().name());
+    }
   }
 
   /** The volume's restore, moved on to the volume that has taken over from the one it follows. */

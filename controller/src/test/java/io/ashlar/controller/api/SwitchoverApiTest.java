@@ -190,4 +190,35 @@ final class SwitchoverApiTest {
     letJobsSucceed();
     demote("retried");
   }
+
+  @Test
+  void aDemotionCannotBeCancelledOnceAStandbyIsPromoted() throws Exception {
+    backedUp("late");
+    standbyOf("late");
+    demote("late");
+    mover.outcome = job -> job.hasBackup() ? State.RUNNING : State.DONE;
+    assertThat(takeOver("late-standby").status()).isEqualTo(200);
+    awaitState("late-standby", "done");
+
+    assertThat(ask("POST", "/restores/late/cancel-demotion", "").text("detail"))
+        .contains("a standby has taken over");
+    assertThatThrownBy(() -> publish("late")).hasMessageContaining("it is demoted");
+    letJobsSucceed();
+    awaitState("late", "standby");
+  }
+
+  @Test
+  void aStandbyCannotTakeOverWhileTheCancellingBackupRuns() throws Exception {
+    backedUp("early");
+    standbyOf("early");
+    demote("early");
+    mover.outcome = job -> job.hasBackup() ? State.RUNNING : State.DONE;
+    ok("POST", "/restores/early/cancel-demotion", "");
+
+    assertThat(takeOver("early-standby").status()).isEqualTo(200);
+    await(() -> api.get("/restores/early-standby").text("message").contains("was cancelled"));
+    letJobsSucceed();
+    awaitState("early", "done");
+    awaitState("early-standby", "standby");
+  }
 }

@@ -5,7 +5,10 @@ import io.ashlar.backup.Manifest;
 import io.ashlar.backup.Meter;
 import io.ashlar.backup.ObjectStore;
 import io.ashlar.backup.Repository;
+import io.ashlar.backup.internal.Decisions;
 import io.ashlar.control.v1.BackupAgentGrpc;
+import io.ashlar.control.v1.DecideReply;
+import io.ashlar.control.v1.DecideRequest;
 import io.ashlar.control.v1.ImageChunk;
 import io.ashlar.control.v1.JobRef;
 import io.ashlar.control.v1.JobSpec;
@@ -90,6 +93,19 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
       }
       return ManifestText.newBuilder().setDamage(failed.getMessage()).build();
     }
+  }
+
+  @Override
+  public void decide(DecideRequest request, StreamObserver<DecideReply> observer) {
+    withStore(
+        request.getTarget(),
+        observer,
+        store -> {
+          var _ = Repository.open(store); // an unmounted directory would accept any proposal
+          Optional<String> decision =
+              new Decisions(store).decide(request.getSubject(), request.getProposal());
+          observer.onNext(DecideReply.newBuilder().setDecision(decision.orElse("")).build());
+        });
   }
 
   @Override
