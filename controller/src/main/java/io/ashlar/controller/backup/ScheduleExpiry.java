@@ -22,7 +22,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Applies a schedule's retention. Backups that were found in a target never expire. */
-record ScheduleExpiry(BackupContext context, String name, ScheduleSpec spec) {
+record ScheduleExpiry(
+    BackupContext context, RepeatedSnapshots repeats, String name, ScheduleSpec spec) {
   /** Returns the schedule with its current note of deleted volumes. */
   ScheduleRecord apply(ScheduleRecord schedule, long nowMillis) {
     for (VolumeRecord volume : context.cluster().volumes().cached().values()) {
@@ -47,26 +48,11 @@ record ScheduleExpiry(BackupContext context, String name, ScheduleSpec spec) {
             .sorted(Comparator.comparingInt(VolumeSnapshot::number).reversed())
             .toList();
     List<VolumeSnapshot> counted =
-        spec.skipUnchanged().isPresent() ? withoutRepeats(volume, taken) : taken;
+        spec.skipUnchanged().isPresent() ? repeats.without(volume, taken) : taken;
     Set<VolumeSnapshot> kept =
         RetentionTiers.kept(spec, counted, it -> RunNames.due(name, it.name()));
     counted.stream().limit(spec.keep()).forEach(kept::add);
     taken.stream().filter(it -> !kept.contains(it)).forEach(it -> delete(volume, it));
-  }
-
-  /** A snapshot's version is that of the last write before it. The first of equal ones stays. */
-  private static List<VolumeSnapshot> withoutRepeats(
-      VolumeRecord volume, List<VolumeSnapshot> newestFirst) {
-    Set<List<Long>> seen = new HashSet<>();
-    return newestFirst.reversed().stream()
-        .filter(
-            it ->
-                seen.add(
-                    List.of(
-                        volume.membership().snapshot(it.number()).orElseThrow().version(),
-                        it.sizeBytes())))
-        .toList()
-        .reversed();
   }
 
   private void delete(VolumeRecord volume, VolumeSnapshot snapshot) {

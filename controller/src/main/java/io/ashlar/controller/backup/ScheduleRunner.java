@@ -36,6 +36,7 @@ final class ScheduleRunner {
   private final BackupContext context;
   private final Catalog catalog;
   private final BackupSnapshots snapshots;
+  private final RepeatedSnapshots repeats;
   private final Map<String, Long> expiredMillis = new ConcurrentHashMap<>();
 
   /** By schedule and volume. Losing an entry costs one more snapshot. */
@@ -46,6 +47,7 @@ final class ScheduleRunner {
     this.context = context;
     this.catalog = context.catalog();
     this.snapshots = snapshots;
+    this.repeats = new RepeatedSnapshots(context);
   }
 
   Step step(String name) {
@@ -85,7 +87,7 @@ final class ScheduleRunner {
               || Math.abs(now - expiredMillis.getOrDefault(name, 0L))
                   > EXPIRY_INTERVAL.toMillis())) {
         expiredMillis.put(name, now);
-        next = new ScheduleExpiry(context, name, schedule.spec()).apply(next, now);
+        next = new ScheduleExpiry(context, repeats, name, schedule.spec()).apply(next, now);
       }
       return next;
     } catch (RefusedException | IllegalArgumentException failed) {
@@ -149,7 +151,7 @@ final class ScheduleRunner {
       }
       snapshots.take(name, volumes.stream().map(it -> it.id().value()).toList());
     } else if (volumes.stream()
-        .flatMap(it -> new ScheduleExpiry(context, schedule, spec).backups(it).stream())
+        .flatMap(it -> new ScheduleExpiry(context, repeats, schedule, spec).backups(it).stream())
         .anyMatch(it -> it.unfinished() && !it.manifest().name().startsWith(run))) {
       throw new RefusedException(
           Kind.WRONG_STATE, "skipped, because the previous backup is still running");

@@ -17,6 +17,8 @@ import java.util.Set;
 
 /** Requests about schedules, and which volumes they select. */
 public record Schedules(BackupContext context) {
+  private static final int OFFSETS_LEVEL = 3;
+
   public List<Versioned<ScheduleRecord>> list() {
     return records().cached().all();
   }
@@ -29,6 +31,13 @@ public record Schedules(BackupContext context) {
   public Versioned<ScheduleRecord> put(String name, ScheduleSpec spec) {
     Catalog.requireName("schedule", name);
     spec.validate();
+    if (spec.timeZone().matches("[-+].*") && !records().allowsLevel(OFFSETS_LEVEL)) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "an offset as time zone needs cluster feature level %d: name a zone, or finish the"
+              + " upgrade",
+          OFFSETS_LEVEL);
+    }
     if (!spec.target().isEmpty()) {
       new Targets(context).requireWritable(spec.target());
     }

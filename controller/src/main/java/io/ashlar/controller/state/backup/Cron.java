@@ -17,8 +17,10 @@ public interface Cron {
 
   static Cron parse(String text, String zone) {
     require(
-        zone.equals("UTC") || ZoneId.getAvailableZoneIds().contains(zone),
-        "unknown time zone '%s'. Example: Europe/Berlin",
+        zone.equals("UTC")
+            || ZoneId.getAvailableZoneIds().contains(zone)
+            || zone.matches("[-+](0[0-9]|1[0-4])(:[0-5][0-9]){1,2}"),
+        "unknown time zone '%s'. Examples: Europe/Berlin, +02:00",
         zone);
     String lower = text.strip().toLowerCase(Locale.ROOT);
     if (lower.matches("@every [1-9][0-9]{0,5}[smh]")) {

@@ -1,0 +1,71 @@
+package io.ashlar.controller.backup;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.ashlar.control.v1.ListBlocksReply;
+import io.ashlar.controller.internal.snapshot.SnapshotContent;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSnapshot;
+import io.ashlar.model.Snapshot;
+import io.ashlar.model.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the snapshots that hold the same data as the one before. Thread-safe. */
+final class RepeatedSnapshots {
+  private final BackupContext context;
+
+  /** Pairs of snapshots that the replicas have compared. Losing an entry costs a comparison. */
+  private final Cache<List<Object>, Boolean> compared =
+      CacheBuilder.newBuilder().maximumSize(100_000).build();
+
+  RepeatedSnapshots(BackupContext context) {
+    this.context = context;
+  }
+
+  /** The first of equal ones stays. */
+  List<VolumeSnapshot> without(VolumeRecord volume, List<VolumeSnapshot> newestFirst) {
+    List<VolumeSnapshot> distinct = new ArrayList<>();
+    for (VolumeSnapshot snapshot : newestFirst.reversed()) {
+      if (distinct.isEmpty() || !repeats(volume, distinct.getLast(), snapshot)) {
+        distinct.add(snapshot);
+      }
+    }
+    return distinct.reversed();
+  }
+
+  /**
+   * A snapshot's version is that of the last write before it. Without a write in its epoch it is
+   * the epoch's start, and only the replicas know whether an earlier coordinator wrote.
+   */
+  private boolean repeats(VolumeRecord volume, VolumeSnapshot older, VolumeSnapshot newer) {
+    Snapshot base = volume.membership().snapshot(older.number()).orElseThrow();
+    Snapshot next = volume.membership().snapshot(newer.number()).orElseThrow();
+    return older.sizeBytes() == newer.sizeBytes()
+        && (base.version() == next.version()
+            || (Version.sequence(next.version()) == 0
+                && hasSameBlocks(new SnapshotContent(volume, newer, next), base)));
+  }
+
+  private boolean hasSameBlocks(SnapshotContent newer, Snapshot base) {
+    List<Object> pair = List.of(newer.volume().id(), base, newer.snapshot());
+    Boolean known = compared.getIfPresent(pair);
+    if (known != null) {
+      return known;
+    }
+    try {
+      ListBlocksReply page;
+      long from = 0;
+      do {
+        page = context.services().snapshots().listBlocks(newer, Optional.of(base), from);
+        from = page.getNextBlock();
+      } while (page.getRangesCount() == 0 && page.hasNextBlock());
+      compared.put(pair, page.getRangesCount() == 0);
+      return page.getRangesCount() == 0;
+    } catch (RefusedException unreachable) {
+      return false;
+    }
+  }
+}
