@@ -29,6 +29,10 @@ public abstract class Deletion<T extends ApiObject> extends Verb {
       Confirmation.ask("Delete " + what + " and all its data?", what + " was not deleted");
     }
     api.send(delete(found));
-    out().println(what + " is deleted");
+    out().println(what + " " + outcome(api, found));
+  }
+
+  protected String outcome(Api api, T deleted) throws InterruptedException {
+    return "is deleted";
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.cli.internal.command.volume;
 
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.binding.Call;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Volume;
@@ -30,6 +32,16 @@ final class VolumeDelete extends Deletion<Volume> {
   @Override
   protected Call<?> delete(Volume found) {
     return Operations.deleteVolume(found.id());
+  }
+
+  @Override
+  protected String outcome(Api api, Volume deleted) throws InterruptedException {
+    try {
+      api.send(Operations.getTrashed(deleted.id()));
+      return "is in the trash: 'ashlar trash restore %s' brings it back".formatted(deleted.id());
+    } catch (Failure notTrashed) {
+      return super.outcome(api, deleted);
+    }
   }
 
   @Override
