@@ -28,22 +28,43 @@ final class HostShutdownTest {
     return out.put(text.getBytes(US_ASCII)).array();
   }
 
+  private static byte[] flag(int value) {
+    ByteBuffer out = ByteBuffer.allocate(32).order(ByteOrder.LITTLE_ENDIAN);
+    out.put(new byte[] {'l', 2, 0, 1}).putInt(8).putInt(1).putInt(7);
+    return out.put(new byte[] {8, 1, 'g', 0, 1, 'v', 0, 0, 1, 'b', 0, 0}).putInt(value).array();
+  }
+
   private boolean isUnderWay(byte[]... replies) throws Exception {
-    Path socket = folder.resolve("private");
+    return isUnderWay(
+        "systemd/private",
+        7 + HostShutdown.SYSTEM_STATE.request().limit(),
+        "SystemState\0",
+        replies);
+  }
+
+  /** The replies are sent once so many bytes have followed the authentication. */
+  private boolean isUnderWay(String name, int requestBytes, String requestEnd, byte[]... replies)
+      throws Exception {
+    Path socket = folder.resolve(name);
+    Files.createDirectories(socket.getParent());
     Files.deleteIfExists(socket);
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       server.bind(UnixDomainSocketAddress.of(socket));
-      FutureTask<Boolean> query = new FutureTask<>(() -> HostShutdown.isUnderWay(socket));
+      FutureTask<Boolean> query = new FutureTask<>(() -> HostShutdown.isUnderWay(folder));
       Thread.startVirtualThread(query);
       try (SocketChannel client = server.accept()) {
         InputStream in = Channels.newInputStream(client);
         assertThat(in.readNBytes(19)).asString(US_ASCII).isEqualTo("\0AUTH EXTERNAL 30\r\n");
         client.write(US_ASCII.encode("OK 0123\r\n"));
-        assertThat(in.readNBytes(7 + HostShutdown.request().limit()))
-            .asString(US_ASCII)
-            .endsWith("SystemState\0");
+        assertThat(in.readNBytes(requestBytes)).asString(US_ASCII).endsWith(requestEnd);
         for (byte[] reply : replies) {
           client.write(ByteBuffer.wrap(reply));
+        }
+        if (name.startsWith("dbus")) {
+          assertThat(in.readAllBytes())
+              .asString(US_ASCII)
+              .contains("Hello")
+              .endsWith("PreparingForShutdown\0");
         }
       }
       return query.get();
@@ -56,6 +77,14 @@ final class HostShutdownTest {
     assertThat(isUnderWay(message(4, "stopping"), message(2, "running"))).isFalse();
     assertThat(isUnderWay(message(3, "stopping"))).as("an error").isFalse();
     assertThat(HostShutdown.isUnderWay(folder.resolve("no systemd"))).isFalse();
+  }
+
+  @Test
+  void aShutdownThatLogindDelaysIsOneToo() throws Exception {
+    String bus = "dbus/system_bus_socket";
+    assertThat(isUnderWay(bus, 7, "BEGIN\r\n", message(2, ":1.7"), message(4, ":1.7"), flag(1)))
+        .isTrue();
+    assertThat(isUnderWay(bus, 7, "BEGIN\r\n", message(2, ":1.7"), flag(0))).isFalse();
   }
 
   @Test
