@@ -32,6 +32,9 @@ final class RealNodeLvmTest extends RealNodeScenario {
         loop=$(losetup --find --show /root/image)
         vgcreate inner $loop
         lvcreate --activate n --zero n --size 8M inner
+        udevadm settle
+        while systemctl --quiet is-active 'lvm-activate-*'; do sleep 1; done
+        vgchange -an inner
         losetup --detach $loop
         """);
     assertThat(activatedFrom("/dev/vdc")).as("from an ordinary disk").contains("inner");
@@ -48,6 +51,7 @@ final class RealNodeLvmTest extends RealNodeScenario {
     return guest.run(
         """
         rm -f /run/lvm/*_online/* # LVM activates a group only the first time that it sees it
+        systemctl reset-failed # a failed activation would keep its unit's name
         dd if=/root/image of=%1$s bs=1M count=1 conv=fsync status=none
         udevadm trigger --settle --action=change %1$s
         udevadm trigger --settle --action=add %1$s

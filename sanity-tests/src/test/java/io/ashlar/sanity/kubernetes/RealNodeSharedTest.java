@@ -29,5 +29,6 @@ final class RealNodeSharedTest extends RealNodeScenario {
 
     assertThat(web.pod()).isEqualTo(pod);
     web.verifyNoError();
+    kube.kubectl("delete", "deployment/web", "pvc/web", "--wait=false");
   }
 }

@@ -122,12 +122,15 @@ final class RealNodeTest extends RealNodeScenario {
     String id = volumes.id(leaving.volume());
     kube.kubectl("label", "pvc/leaving", "ashlar.io/bandwidth-write-limit=1Mi");
     awaitEvent("leaving", "LabelsApplied");
-    // The page cache holds the data until the unmount, which then takes over a minute.
-    guest.run("sysctl vm.dirty_expire_centisecs=60000");
+    // The page cache holds the data until the unmount, which then outlasts the daemon's own
+    // timeouts.
+    guest.run(
+        "sysctl vm.dirty_expire_centisecs=60000 vm.dirty_background_ratio=40 vm.dirty_ratio=60");
     String staging = guest.run("findmnt -nfo TARGET /dev/ashlar/" + id);
 
     guest.run("pkill -STOP -f '^/bin/writer.*/acks/leaving'"); // its syncs would write the data too
-    String written = guest.run("head -c 70M /dev/urandom | tee %s/bulk | cksum".formatted(staging));
+    String written =
+        guest.run("head -c 110M /dev/urandom | tee %s/bulk | cksum".formatted(staging));
     kube.kubectl("scale", "deployment/leaving", "--replicas=0");
     guest.run("until pgrep -f '^(umount|sync) .*globalmoun[t]'; do sleep 1; done");
 
