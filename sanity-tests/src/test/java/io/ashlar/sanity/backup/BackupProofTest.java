@@ -239,18 +239,22 @@ final class BackupProofTest extends BlockScenario {
                 .toSecondOfDay()
             + 1;
     ZoneOffset zone = ZoneOffset.ofTotalSeconds(seconds <= 43_200 ? -seconds : 86_400 - seconds);
-    site.ashlar(
-        "schedule set tiered --cron '@every 3s' --volume tiered --target offsite --keep-daily 2"
-            + " --time-zone=%s",
-        zone);
+    String schedule =
+        "schedule set tiered --cron '%s' --volume tiered --target offsite --keep-daily 2"
+            + " --time-zone=%s";
+    site.ashlar(schedule, "@every 3s", zone);
     Set<String> today = new HashSet<>();
     await(
-        "only the newest of each day is left",
+        "three more runs",
         () -> {
-          List<String> now = names("/backups?volume=tiered");
-          now.stream().filter(it -> !before.contains(it)).forEach(today::add);
-          return today.size() >= 3 && now.size() == 2;
+          names("/backups?volume=tiered").stream()
+              .filter(it -> !before.contains(it))
+              .forEach(today::add);
+          return today.size() >= 3;
         });
+    // While runs follow each other this closely, one is always unfinished or about to expire.
+    site.ashlar(schedule, "@yearly", zone);
+    await("only the newest of each day is left", () -> names("/backups?volume=tiered").size() == 2);
     site.unschedule("tiered");
     assertThat(names("/backups?volume=tiered").getFirst()).isEqualTo(before.getLast());
     site.ashlar("backup restore %s yesterday", before.getLast());
