@@ -40,6 +40,9 @@ public interface CoordinatorEffects {
   /** Logs one line. */
   void log(VolumeId volume, String event);
 
+  /** The coordinator has work again after {@link CoordinatorMachine#suspendTicks}. */
+  default void resumeTicks() {}
+
   /** {@link io.ashlar.env.Timers#stalledNanos} of the coordinator's loop. */
   default long stalledNanos(long windowNanos) {
     return 0;

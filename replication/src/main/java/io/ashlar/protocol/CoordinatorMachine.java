@@ -90,6 +90,7 @@ public final class CoordinatorMachine {
 
   private boolean advancing;
   private boolean closeRequested;
+  private boolean ticksSuspended;
   private Optional<GracefulShutdown> shutdown = Optional.empty();
   private Optional<Rollback> rollback = Optional.empty();
 
@@ -154,6 +155,25 @@ public final class CoordinatorMachine {
   public void tick(long time) {
     status.setNow(time);
     advance();
+  }
+
+  /**
+   * Returns true if only the heartbeat needs a tick, until {@link CoordinatorEffects#resumeTicks}.
+   */
+  public boolean suspendTicks() {
+    ticksSuspended = isIdle();
+    return ticksSuspended;
+  }
+
+  private boolean isIdle() {
+    return state() == CoordinatorState.SERVING
+        && requests.idle()
+        && !closeRequested
+        && rollback.isEmpty()
+        && !record.busy()
+        && !record.uncertain()
+        && !membersMissing()
+        && members.areIdle(context.now());
   }
 
   /** Takes ownership of a front-end request. */
@@ -335,6 +355,10 @@ public final class CoordinatorMachine {
       step();
     } while (status.isPassRequested());
     advancing = false;
+    if (ticksSuspended && !status.isEnded() && !isIdle()) {
+      ticksSuspended = false;
+      effects.resumeTicks();
+    }
   }
 
   private void step() {

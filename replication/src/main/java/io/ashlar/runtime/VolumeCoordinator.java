@@ -3,6 +3,7 @@ package io.ashlar.runtime;
 import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.block.BlockDevice;
+import io.ashlar.block.BlockDevice.MappedCallback;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.block.DeviceGeometry;
 import io.ashlar.block.Payload;
@@ -54,6 +55,7 @@ public final class VolumeCoordinator implements BlockDevice {
   private final Deque<Completed> completed = new ArrayDeque<>();
   private boolean submitting;
   private boolean ended;
+  private long scheduledTick;
 
   /**
    * @param generation of the attachment to serve, or empty to bring the members in sync only
@@ -86,8 +88,25 @@ public final class VolumeCoordinator implements BlockDevice {
   private void tick() {
     if (!ended) {
       machine.tick(now());
-      ports.timers().after(ports.timing().tick(), this::tick);
+      scheduleTick(machine.suspendTicks() ? ports.timing().renew() : ports.timing().tick());
     }
+  }
+
+  /**
+   * At the next multiple of the interval, so that a loop wakes once for all its volumes. It
+   * replaces the tick that was scheduled before.
+   */
+  private void scheduleTick(long intervalNanos) {
+    long mine = ++scheduledTick;
+    ports
+        .timers()
+        .after(
+            intervalNanos - Math.floorMod(now(), intervalNanos),
+            () -> {
+              if (mine == scheduledTick) {
+                tick();
+              }
+            });
   }
 
   /** Drains and leaves the record; {@link Listener#closed} tells when. */
@@ -197,6 +216,11 @@ public final class VolumeCoordinator implements BlockDevice {
     @Override
     public long stalledNanos(long windowNanos) {
       return ports.timers().stalledNanos(windowNanos);
+    }
+
+    @Override
+    public void resumeTicks() {
+      scheduleTick(ports.timing().tick());
     }
 
     @Override

@@ -29,6 +29,10 @@ final class InflightRequests {
     }
   }
 
+  int size() {
+    return byId.size();
+  }
+
   void failAll() {
     List<Entry> failed = new ArrayList<>(byId.values());
     byId.clear();

@@ -20,8 +20,16 @@ public final class Lease {
     expiresAt = Long.MIN_VALUE;
   }
 
+  /** Once in each interval of the node's clock, so that all its volumes renew in one wake-up. */
   boolean isRenewalDue(long now, Timing timing) {
-    return !renewing && (renewedAt == 0 || now - renewedAt >= timing.renew());
+    return !renewing
+        && (renewedAt == 0
+            || Math.floorDiv(now, timing.renew()) != Math.floorDiv(renewedAt, timing.renew()));
+  }
+
+  /** Whether a renewal is in flight, and too recent to be overdue. */
+  boolean isRenewingSince(long time) {
+    return renewing && renewedAt >= time;
   }
 
   /** Makes the next renewal due immediately. */

@@ -216,6 +216,11 @@ public final class MemberLink {
 
   // ---- timeouts
 
+  /** Whether nothing but a recent heartbeat is in flight, so that no timeout is near. */
+  public boolean isIdle(long now, Timing timing) {
+    return welcomed && inflight.size() == (lease.isRenewingSince(now - timing.renew() / 2) ? 1 : 0);
+  }
+
   public boolean respondedSince(long time) {
     return welcomed && lastResponseAt >= time;
   }

@@ -190,6 +190,16 @@ public final class Members {
     listener.memberLost(member, now);
   }
 
+  /** Whether every link {@linkplain MemberLink#isIdle is idle}. */
+  public boolean areIdle(long now) {
+    for (MemberLink member : all) {
+      if (!member.isIdle(now, timing)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   public void closeAll() {
     for (MemberLink member : all()) {
       member.close();
