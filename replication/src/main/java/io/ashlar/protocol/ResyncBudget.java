@@ -10,10 +10,10 @@ import java.util.Optional;
  * Admission control for the resyncs into one node: a number of slots, and one token bucket for the
  * rate. It is enforced at the target, because the coordinators are spread over the cluster.
  *
- * <p>Scheduling is preemptive at the boundaries of parts (one PULL, at most 32 MiB). The slots
- * belong to the resyncs that rank first at that moment; a preempted one stays in the live stream
- * and keeps its progress. Sources serve without a slot and a waiting resync holds nothing on
- * another node, so nodes cannot deadlock. Loop thread only.
+ * <p>Scheduling is preemptive at the boundaries of parts (one PULL: 32 MiB, or what takes half a
+ * second). The slots belong to the resyncs that rank first at that moment; a preempted one stays in
+ * the live stream and keeps its progress. Sources serve without a slot and a waiting resync holds
+ * nothing on another node, so nodes cannot deadlock. Loop thread only.
  */
 public final class ResyncBudget {
   /** The coordinator's timeout for one part. */

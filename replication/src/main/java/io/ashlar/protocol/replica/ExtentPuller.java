@@ -41,8 +41,14 @@ import java.util.Set;
  * must not prevent a rebuild. Loop thread only.
  */
 final class ExtentPuller {
-  /** Requests in flight per source. */
-  private static final int WINDOW = 4;
+  /** Requests in flight per source: few for the small parts of a throttled resync. */
+  private static final int WINDOW_MIN = 4;
+
+  private static final int WINDOW_MAX = 16;
+  private static final int WINDOWS_PER_PART = 16;
+
+  /** Backpressure from a disk that is slower than the sources: 8 MiB. */
+  private static final int APPLYING_MAX = 32;
 
   /** Called once at the end; detail is the replica id of the source that failed, or 0. */
   interface Finished {
@@ -57,6 +63,9 @@ final class ExtentPuller {
   private final Finished finished;
   private final List<Link<Message>> links = new ArrayList<>();
   private final List<SourceHandler> sources = new ArrayList<>();
+
+  /** One entry for each request that a source may be sent. */
+  private final Deque<SourceHandler> openSlots = new ArrayDeque<>();
 
   private int nextExtent;
   private int unfinished;
@@ -190,15 +199,11 @@ final class ExtentPuller {
       while (!waiting.isEmpty()) {
         send(waiting.poll()); // only once, even after a duplicate WELCOME
       }
-      for (int i = 0; i < WINDOW; i++) {
-        requestNext();
+      int window = Math.clamp(pull.extents().length / WINDOWS_PER_PART, WINDOW_MIN, WINDOW_MAX);
+      for (int i = 0; i < window; i++) {
+        openSlots.add(this);
       }
-    }
-
-    private void requestNext() {
-      if (nextExtent < pull.extents().length) {
-        send(new ExtentRequest(pull.extents()[nextExtent++], new HashSet<>()));
-      }
+      requestMore();
     }
 
     private void send(ExtentRequest request) {
@@ -223,8 +228,18 @@ final class ExtentPuller {
         data.discard();
         return;
       }
-      requestNext();
+      openSlots.add(this);
+      requestMore();
       apply(this, request, data);
+    }
+  }
+
+  private void requestMore() {
+    while (!ended
+        && nextExtent < pull.extents().length
+        && applying < APPLYING_MAX
+        && !openSlots.isEmpty()) {
+      openSlots.poll().send(new ExtentRequest(pull.extents()[nextExtent++], new HashSet<>()));
     }
   }
 
@@ -240,6 +255,7 @@ final class ExtentPuller {
         result -> {
           applying--;
           if (result == Result.OK) {
+            requestMore();
             raise(request, data.extentVersion(), corrupt, endApply);
           } else if (result == Result.NO_SPACE && applying > 0 && !ended) {
             // The other applies reserved more than they will use, so a retry may fit.

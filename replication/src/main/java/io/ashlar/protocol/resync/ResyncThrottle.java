@@ -6,8 +6,14 @@ package io.ashlar.protocol.resync;
  * client I/O, or with writes blocked on this resync, it runs at the ceiling. Loop thread only.
  */
 public final class ResyncThrottle {
-  /** Extents of the largest part: 32 MiB. */
-  static final int PART_EXTENTS_MAX = 128;
+  /** The limit of a part, 32 MiB, until parts have proven quick. */
+  private static final int PART_EXTENTS_INITIAL = 128;
+
+  /** 256 MiB. Each part costs new connections and drains the pipeline. */
+  private static final int PART_EXTENTS_MAX = 1024;
+
+  /** Parts grow while they take less, and shrink above twice that: a part cannot be preempted. */
+  private static final long QUICK_PART_NANOS = 250_000_000;
 
   private static final int PART_EXTENTS_MIN = 4;
   private static final double PARTS_PER_SECOND = 10;
@@ -30,6 +36,7 @@ public final class ResyncThrottle {
   private double rate;
   private boolean moving;
   private int partExtents;
+  private int partExtentsMax = PART_EXTENTS_INITIAL;
   private long partBegun;
   private long pauseUntil;
 
@@ -65,7 +72,7 @@ public final class ResyncThrottle {
       return 0;
     }
     double part = Math.max(PART_EXTENTS_MIN, rate / PARTS_PER_SECOND);
-    return (int) Math.min(PART_EXTENTS_MAX, part);
+    return (int) Math.min(partExtentsMax, part);
   }
 
   void partBegins(int extents, long now) {
@@ -81,6 +88,11 @@ public final class ResyncThrottle {
     moving = false;
     windowExtents += partExtents;
     boolean hasClients = requestsMoving + requestsPausing > 0;
+    if (hasClients || now - partBegun > 2 * QUICK_PART_NANOS) {
+      partExtentsMax = PART_EXTENTS_INITIAL;
+    } else if (partExtents == partExtentsMax && now - partBegun < QUICK_PART_NANOS) {
+      partExtentsMax = Math.min(2 * partExtentsMax, PART_EXTENTS_MAX);
+    }
     long due = partBegun + (long) (partExtents / rate * SECOND);
     pauseUntil = Math.max(due, hasClients ? now + (now - partBegun) / 10 : now);
     if (now - windowBegun >= SECOND) {

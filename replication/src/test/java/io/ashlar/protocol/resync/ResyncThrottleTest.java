@@ -75,4 +75,24 @@ final class ResyncThrottleTest {
     assertThat(run(new ResyncThrottle(100), 5, 0)).isBetween(80L, 110L);
     assertThat(run(new ResyncThrottle(100), 20, MILLI)).isBetween(80L, 110L);
   }
+
+  private int partAfter(ResyncThrottle pace, long partNanos) {
+    pace.partBegins(pace.nextPart(now), now);
+    now += partNanos;
+    pace.partEnds(now);
+    now += partNanos / 10;
+    return pace.nextPart(now);
+  }
+
+  @Test
+  void partsGrowOnlyWhileTheyAreQuickAndNoClientWaits() {
+    ResyncThrottle pace = new ResyncThrottle(0);
+    assertThat(partAfter(pace, 100 * MILLI)).isEqualTo(256);
+    assertThat(partAfter(pace, 100 * MILLI)).isEqualTo(512);
+    assertThat(partAfter(pace, 300 * MILLI)).isEqualTo(512);
+    assertThat(partAfter(pace, SECOND)).isEqualTo(128);
+    assertThat(partAfter(pace, 100 * MILLI)).isEqualTo(256);
+    pace.recordLatency(MILLI);
+    assertThat(partAfter(pace, 100 * MILLI)).isEqualTo(128);
+  }
 }
