@@ -1,43 +1,82 @@
 package io.ashlar.node.gateway;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 
-/** Copies one direction of a connection, with backpressure. */
+/**
+ * Relays one direction of a connection, with backpressure. Without TLS it reads only the beginning
+ * of a large message, and {@link Splicer} moves the rest.
+ */
 final class Relay extends ChannelInboundHandlerAdapter {
   private static final int BUFFER_BYTES = 1 << 20;
 
-  private final Channel other;
+  /** Most calls and replies without file data fit. */
+  private static final int SPLICING_READ_BYTES = 8 << 10;
 
-  private Relay(Channel other) {
+  private final Channel other;
+  private final boolean splices;
+
+  /** Bytes since the last flush. After a short read, nothing is waiting in the socket. */
+  private int readBytes;
+
+  private Relay(Channel other, boolean splices) {
     this.other = other;
+    this.splices = splices;
   }
 
   /** Joins two channels of one event loop until either closes. */
   static void join(Channel first, Channel second) {
-    forward(first, second);
-    forward(second, first);
+    boolean splices = Splicer.supports(first) && Splicer.supports(second);
+    forward(first, second, splices);
+    forward(second, first, splices);
   }
 
-  private static void forward(Channel from, Channel to) {
+  private static void forward(Channel from, Channel to, boolean splices) {
     from.closeFuture().addListener(_ -> Sockets.close(to));
-    from.pipeline().addLast(new Relay(to));
+    from.pipeline().addLast(new Relay(to, splices));
+    // Splicing resumes only once nothing is queued, so it leaves the buffering to the sockets.
     from.config()
-        .setWriteBufferWaterMark(new WriteBufferWaterMark(BUFFER_BYTES / 2, BUFFER_BYTES))
-        .setAutoRead(true);
+        .setWriteBufferWaterMark(
+            splices
+                ? new WriteBufferWaterMark(1, 4 * SPLICING_READ_BYTES)
+                : new WriteBufferWaterMark(BUFFER_BYTES / 2, BUFFER_BYTES));
+    if (splices) {
+      from.config()
+          .setRecvByteBufAllocator(
+              new FixedRecvByteBufAllocator(SPLICING_READ_BYTES).maxMessagesPerRead(1));
+    }
+    from.config().setAutoRead(true);
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) {
+    readBytes += ((ByteBuf) bytes).readableBytes();
     other.write(bytes).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
   }
 
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
     other.flush();
+    boolean more = splices && readBytes >= SPLICING_READ_BYTES;
+    readBytes = 0;
+    if (more) {
+      splice(context.channel());
+    }
+  }
+
+  private void splice(Channel from) {
+    ReplyGate gate = from.pipeline().get(ReplyGate.class);
+    if (gate == null) {
+      var _ = Splicer.move(from, other, Integer.MAX_VALUE);
+    } else if (gate.passableBytes() > 0) {
+      gate.passed(from.pipeline().context(gate), Splicer.move(from, other, gate.passableBytes()));
+      other.flush();
+    }
   }
 
   @Override

@@ -56,6 +56,19 @@ final class ReplyGate extends ChannelInboundHandlerAdapter {
     }
   }
 
+  /** How many of the next bytes need no inspection. */
+  int passableBytes() {
+    return state == State.PASSING && markerBytesLeft == 0 ? bodyBytesLeft : 0;
+  }
+
+  /** At most {@link #passableBytes} have been relayed past this handler. */
+  void passed(ChannelHandlerContext context, int bytes) {
+    bodyBytesLeft -= bytes;
+    if (bodyBytesLeft == 0) {
+      endFragment(context);
+    }
+  }
+
   private ByteBuf nextPiece(ByteBuf in) {
     if (markerBytesLeft > 0) {
       marker = marker << 8 | in.getUnsignedByte(in.readerIndex());
@@ -82,10 +95,14 @@ final class ReplyGate extends ChannelInboundHandlerAdapter {
       inspect(context);
     }
     if (fragmentEnds) {
-      markerBytesLeft = Integer.BYTES;
-      if (marker < 0) {
-        endRecord(context);
-      }
+      endFragment(context);
+    }
+  }
+
+  private void endFragment(ChannelHandlerContext context) {
+    markerBytesLeft = Integer.BYTES;
+    if (marker < 0) {
+      endRecord(context);
     }
   }
 
