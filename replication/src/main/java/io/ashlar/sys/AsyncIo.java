@@ -1,5 +1,7 @@
 package io.ashlar.sys;
 
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
@@ -19,6 +21,7 @@ import java.util.Optional;
  * struct iocb, 64 bytes: 0 data, 12 rw_flags, 16 opcode (u16), 20 fd, 24 address, 32 length, 40 offset, 56 flags,
  *                        60 eventfd; the rest is zero
  * struct io_event, 32 bytes: 0 data, 16 result
+ * struct aio_ring, at the context's address: 4 size, 8 head, 12 tail, 16 magic, 24 incompatible features, 32 events
  * </pre>
  */
 public final class AsyncIo implements AutoCloseable {
@@ -37,7 +40,16 @@ public final class AsyncIo implements AutoCloseable {
 
   private static final Architecture CALLS = Architecture.CURRENT;
 
+  private static final int RING_MAGIC = 0xa10a10a1;
+  private static final int RING_HEAD = 8;
+  private static final int RING_TAIL = 12;
+  private static final int RING_EVENTS = 32;
+
   private final long context;
+
+  /** The kernel's completion ring, which saves a system call. Empty if its layout is unknown. */
+  private final Optional<ByteBuffer> ring;
+
   private final int eventFd;
   private final ByteBuffer blocks = memory(AT_ONCE * IOCB_BYTES);
   private final ByteBuffer pointers = memory(AT_ONCE * Long.BYTES);
@@ -52,10 +64,23 @@ public final class AsyncIo implements AutoCloseable {
 
     this.context = context;
     this.eventFd = eventFd;
+    this.ring = ringAt(context);
     long address = DirectMemory.addressOf(blocks);
     for (int i = 0; i < AT_ONCE; i++) {
       pointers.putLong(i * Long.BYTES, address + (long) i * IOCB_BYTES);
     }
+  }
+
+  private static Optional<ByteBuffer> ringAt(long context) {
+    ByteBuffer header = view(context, RING_EVENTS);
+    return header.getInt(16) == RING_MAGIC && header.getInt(24) == 0
+        ? Optional.of(view(context, RING_EVENTS + header.getInt(4) * EVENT_BYTES))
+        : Optional.empty();
+  }
+
+  @SuppressWarnings("restricted") // io_setup returns a bare address
+  private static ByteBuffer view(long address, int lengthBytes) {
+    return SharedMapping.view(MemorySegment.ofAddress(address).reinterpret(lengthBytes));
   }
 
   static ByteBuffer memory(int lengthBytes) {
@@ -157,9 +182,26 @@ public final class AsyncIo implements AutoCloseable {
 
   /** Fetches results without waiting; returns their number. */
   public int fetch() {
+    if (ring.isPresent()) {
+      return fetchFrom(ring.get());
+    }
     long count =
         Syscalls.call(CALLS.ioGetEvents, context, 0, AT_ONCE, eventsAddress, noTimeAddress);
     return (int) Math.max(0, count);
+  }
+
+  private int fetchFrom(ByteBuffer shared) {
+    int size = (shared.capacity() - RING_EVENTS) / EVENT_BYTES;
+    int head = shared.getInt(RING_HEAD);
+    int tail = shared.getInt(RING_TAIL);
+    VarHandle.acquireFence();
+    int count = 0;
+    for (; head != tail && count < AT_ONCE; head = (head + 1) % size) {
+      events.put(count++ * EVENT_BYTES, shared, RING_EVENTS + head * EVENT_BYTES, EVENT_BYTES);
+    }
+    VarHandle.releaseFence();
+    shared.putInt(RING_HEAD, head);
+    return count;
   }
 
   public long data(int index) {
