@@ -1,6 +1,7 @@
 package io.ashlar.sanity.bench;
 
 import java.util.Locale;
+import java.util.Optional;
 
 /** A row of the pod benchmark. */
 enum Cell {
@@ -16,7 +17,11 @@ enum Cell {
   LARGE_WRITE("1 MiB write, QD4", "MiB/s"),
   NEIGHBOUR("QD1 reads beside a neighbour's QD64 writes", "IOPS"),
   PGBENCH_8("pgbench, 8 clients", "TPS"),
-  PGBENCH_1("pgbench, 1 client", "TPS");
+  PGBENCH_1("pgbench, 1 client", "TPS"),
+  WIDE_READ("4 KiB random read, QD32, beyond the map cache", "IOPS"),
+  WIDE_WRITE("4 KiB random write, QD32, beyond the map cache", "IOPS"),
+  AGED_SCAN("1 MiB read, QD4, of randomly written data", "MiB/s"),
+  REBUILD("Building a replica", "MiB/s");
 
   final String title;
   private final String unit;
@@ -35,6 +40,8 @@ enum Cell {
     return switch (this) {
       case NEIGHBOUR, APPEND, READ_BESIDE_SYNC, PGBENCH_1, PGBENCH_8 ->
           subject == Subject.RAW || subject.replicas == 2;
+      case WIDE_READ, WIDE_WRITE -> subject.isVolume() && subject.replicas == 1;
+      case AGED_SCAN, REBUILD -> subject.replicas == 1;
       case SYNC_32, DSYNC_1 -> subject != Subject.QEMU;
       default -> true;
     };
@@ -43,6 +50,16 @@ enum Cell {
   /** Whether one client commits, and waits for each commit. */
   boolean isSerialCommit() {
     return this == SYNC_1 || this == DSYNC_1 || this == APPEND || this == PGBENCH_1;
+  }
+
+  /** The cell that this one is a fraction of, on the same subject. */
+  Optional<Cell> baseline() {
+    return switch (this) {
+      case READ_BESIDE_SYNC, NEIGHBOUR -> Optional.of(READ_1);
+      case WIDE_READ -> Optional.of(READ_32);
+      case WIDE_WRITE -> Optional.of(WRITE_32);
+      default -> Optional.empty();
+    };
   }
 
   /** The name on the command line. */

@@ -6,6 +6,7 @@ import static io.ashlar.sanity.cluster.Report.say;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -69,9 +70,20 @@ public final class PodBenchMain implements Callable<Integer> {
 
   @Option(
       names = "--delay",
+      split = ",",
       paramLabel = "MS",
-      description = "Network delay in each direction, after the warm-up. Default: none.")
-  int delayMillis;
+      description =
+          "Repeat the commit cells of two replicas with each of these network delays in each"
+              + " direction; 0 for none. Default: 1,2.")
+  List<Integer> delaysMillis = List.of(1, 2);
+
+  @Option(
+      names = "--idle",
+      paramLabel = "VOLUMES",
+      description =
+          "At the end, attach so many more volumes and measure the idle daemon; 0 for none."
+              + " Default: ${DEFAULT-VALUE}.")
+  int idleVolumes = 100;
 
   @Option(
       names = "--release",
@@ -119,16 +131,18 @@ public final class PodBenchMain implements Callable<Integer> {
     }
     Files.createDirectories(out);
     try (Testbed testbed =
-        new Testbed(top, folder, (long) sizeMebibytes << 20, warmUpSeconds > 0, release)) {
+        new Testbed(top, folder, (long) sizeMebibytes << 20, warmUpSeconds > 0, release, cells)) {
       try {
         List<Entry> entries = prepare(testbed);
         warmUp(entries);
-        if (delayMillis > 0) {
-          testbed.delay(delayMillis);
-        }
-        measure(entries);
+        measure(entries, this::report);
         if (profile) {
           profile(testbed, entries);
+        }
+        measureWithDelays(testbed, entries);
+        if (idleVolumes > 0) {
+          progress("attaching idle volumes");
+          append(IdleCost.measure(testbed, replicatedSubjects(), idleVolumes));
         }
       } finally {
         testbed.keepLogs(out.resolve("logs"));
@@ -158,7 +172,8 @@ public final class PodBenchMain implements Callable<Integer> {
     checkRange("--seconds", seconds, 1, 600);
     checkRange("--rounds", rounds, 1, 100);
     checkRange("--warm-up", warmUpSeconds, 0, 600);
-    checkRange("--delay", delayMillis, 0, 100);
+    delaysMillis.forEach(delay -> checkRange("--delay", delay, 0, 100));
+    checkRange("--idle", idleVolumes, 0, 110);
     checkRange("--size", sizeMebibytes, 32, 65_536);
     if (cells.stream().noneMatch(cell -> subjects.stream().anyMatch(cell::appliesTo))) {
       throw invalid(
@@ -195,15 +210,19 @@ public final class PodBenchMain implements Callable<Integer> {
   /** All cells run before any is measured, because a new kind of request deoptimises JIT code. */
   private void warmUp(List<Entry> entries) throws InterruptedException {
     for (Entry entry : entries) {
-      if (warmUpSeconds > 0 && entry.subject.isVolume()) {
+      if (warmUpSeconds > 0 && (entry.subject.isVolume() || entry.cell == Cell.REBUILD)) {
         progress(line("warming up %s %s", entry.cell, entry.subject));
         attempt(entry.subject, () -> entry.trial.run(warmUpSeconds));
       }
     }
   }
 
-  /** Writes the report after every round, so that an interrupted run leaves one. */
-  private void measure(List<Entry> entries) throws IOException, InterruptedException {
+  private interface Progress {
+    void roundEnded(Results results, int round, double steal) throws IOException;
+  }
+
+  private Results measure(List<Entry> entries, Progress listener)
+      throws IOException, InterruptedException {
     Results results = new Results();
     Patience patience = new Patience((long) (rounds - 1) * subjects.size() * seconds);
     for (int round = 1; round <= rounds; round++) {
@@ -212,24 +231,53 @@ public final class PodBenchMain implements Callable<Integer> {
         attempt(
             entry.subject, () -> results.add(entry.cell, entry.subject, sample(entry, patience)));
       }
-      String method =
-          line(
-              "Medians of %d rounds of %d s after %d s of warm-up, on %d MiB. %d CPUs, Linux %s, up"
-                  + " to %.0f%% CPU steal.%n%n",
-              round,
-              seconds,
-              warmUpSeconds,
-              sizeMebibytes,
-              Runtime.getRuntime().availableProcessors(),
-              System.getProperty("os.version"),
-              100 * patience.worst());
-      Files.writeString(
-          out.resolve("speed.md"),
-          method
-              + "![Speed by workload](speed.svg)\n\n"
-              + SpeedTables.render(results)
-              + SpeedTables.roundTrips(results, delayMillis));
-      Files.writeString(out.resolve("speed.svg"), SpeedChart.render(results));
+      listener.roundEnded(results, round, patience.worst());
+    }
+    return results;
+  }
+
+  /** After every round, so that an interrupted run leaves a report. */
+  private void report(Results results, int round, double steal) throws IOException {
+    String method =
+        line(
+            "Medians of %d rounds of %d s after %d s of warm-up, on %d MiB. %d CPUs, Linux %s, up"
+                + " to %.0f%% CPU steal.%n%n",
+            round,
+            seconds,
+            warmUpSeconds,
+            sizeMebibytes,
+            Runtime.getRuntime().availableProcessors(),
+            System.getProperty("os.version"),
+            100 * steal);
+    Files.writeString(
+        out.resolve("speed.md"),
+        method + "![Speed by workload](speed.svg)\n\n" + SpeedTables.render(results));
+    Files.writeString(out.resolve("speed.svg"), SpeedChart.render(results));
+  }
+
+  private void append(String tables) throws IOException {
+    Files.writeString(out.resolve("speed.md"), tables, StandardOpenOption.APPEND);
+  }
+
+  private List<Subject> replicatedSubjects() {
+    return EnumSet.copyOf(subjects).stream()
+        .filter(it -> it.replicas == 2 && !failed.contains(it))
+        .toList();
+  }
+
+  private void measureWithDelays(Testbed testbed, List<Entry> entries)
+      throws IOException, InterruptedException {
+    List<Entry> commits =
+        entries.stream()
+            .filter(it -> it.cell.isSerialCommit() && replicatedSubjects().contains(it.subject))
+            .toList();
+    for (int delay : delaysMillis) {
+      if (delay > 0 && !commits.isEmpty()) {
+        progress(line("delay of %d ms", delay));
+        testbed.delay(delay);
+        append(SpeedTables.roundTrips(measure(commits, (_, _, _) -> {}), delay));
+        testbed.delay(0);
+      }
     }
   }
 

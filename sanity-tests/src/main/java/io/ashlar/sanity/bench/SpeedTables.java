@@ -19,15 +19,30 @@ final class SpeedTables {
   static String render(Results results) {
     return table(SPEED, "%,.0f", results, figures(results, Sample::operations))
         + table("Speed ratio", "%.2f", results, ratios(results))
+        + table("Of reads alone, or of a cached map", "%.2f", results, fractions(results))
         + table("p99 latency (µs)", "%,.0f", results, figures(results, Sample::p99Micros))
         + table("CPU per I/O (µs)", "%,.1f", results, figures(results, Sample::cpuMicros));
   }
 
-  /** The time of a commit in network round trips, local work included. Empty without a delay. */
+  private static List<Column> fractions(Results results) {
+    return results.subjects().stream()
+        .map(
+            subject ->
+                new Column(
+                    subject.title(),
+                    cell ->
+                        cell.baseline()
+                            .filter(results.cells()::contains)
+                            .map(it -> results.speed(cell, subject) / results.speed(it, subject))
+                            .orElse(Double.NaN)))
+        .toList();
+  }
+
+  /** The commit rate under a delay, and a commit's time in round trips, local work included. */
   static String roundTrips(Results results, int delayMillis) {
     List<Column> columns =
         results.subjects().stream()
-            .filter(subject -> subject.replicas > 1 && delayMillis > 0)
+            .filter(subject -> subject.replicas > 1)
             .map(
                 subject ->
                     new Column(
@@ -37,7 +52,12 @@ final class SpeedTables {
                                 ? 1000 / results.speed(cell, subject) / (2 * delayMillis)
                                 : Double.NaN))
             .toList();
-    return table(line("Round trips of %d ms", 2 * delayMillis), "%.2f", results, columns);
+    return table(
+            line("Per second, %d ms each way", delayMillis),
+            "%,.0f",
+            results,
+            figures(results, Sample::operations))
+        + table(line("Round trips of %d ms", 2 * delayMillis), "%.2f", results, columns);
   }
 
   private static List<Column> figures(Results results, ToDoubleFunction<Sample> figure) {

@@ -31,18 +31,27 @@ final class Testbed implements AutoCloseable {
   private final Path folder;
   private final long sizeBytes;
   private final long diskBytes;
+  private final long largeDiskBytes;
   private final boolean precondition;
   private final String releaseCommit;
   private final Peers peers;
   private final Map<String, DevCluster> clusters = new HashMap<>();
   private final Map<String, Target> targets = new HashMap<>();
+  private final Map<Subject, LargeTrials> large = new EnumMap<>(Subject.class);
   private final Map<Subject, Pgbench> databases = new EnumMap<>(Subject.class);
 
   /**
    * @param precondition whether to overwrite the nodes' disks first; see {@link Bench#fill(int)}
    */
-  Testbed(Path top, Path folder, long sizeBytes, boolean precondition, String releaseCommit)
+  Testbed(
+      Path top,
+      Path folder,
+      long sizeBytes,
+      boolean precondition,
+      String releaseCommit,
+      List<Cell> cells)
       throws IOException {
+    this.largeDiskBytes = LargeTrials.diskBytes(sizeBytes, cells);
     this.releaseCommit = releaseCommit;
     this.top = top;
     this.folder = folder;
@@ -61,28 +70,55 @@ final class Testbed implements AutoCloseable {
     boolean release = subject.product == Product.RELEASE;
     String name = release ? "release" : "ashlar";
     if (!clusters.containsKey(name)) {
-      String tree =
-          release ? script("release", releaseCommit).lines().toList().getLast() : top.toString();
-      String disk = (diskBytes >> 20) + "M";
-      clusters.put(
-          name,
-          DevCluster.up(
-              top,
-              folder.resolve(name),
-              3,
-              "--tls",
-              "--mtu",
-              "1500",
-              "--disk-size",
-              disk,
-              "--tree",
-              tree));
+      clusters.put(name, up(name, 3, diskBytes, subject));
       if (precondition) {
         Target everywhere = target(release ? Subject.RELEASE_3 : Subject.ASHLAR_3);
         new Bench(List.of(everywhere), sizeBytes).fill((int) (diskBytes / sizeBytes));
       }
     }
     return clusters.get(name);
+  }
+
+  private DevCluster up(String name, int nodes, long bytes, Subject subject)
+      throws IOException, InterruptedException {
+    String disk = (bytes >> 20) + "M";
+    String tree = tree(subject).toString();
+    return DevCluster.up(
+        top,
+        folder.resolve(name),
+        nodes,
+        "--tls",
+        "--mtu",
+        "1500",
+        "--disk-size",
+        disk,
+        "--tree",
+        tree);
+  }
+
+  /** The built source tree that runs the subject's daemons. */
+  Path tree(Subject subject) throws IOException, InterruptedException {
+    return subject.product == Product.RELEASE
+        ? Path.of(script("release", releaseCommit).lines().toList().getLast())
+        : top;
+  }
+
+  LargeTrials large(Subject subject) {
+    return large.computeIfAbsent(subject, _ -> new LargeTrials(this, subject));
+  }
+
+  DevCluster largeCluster(Subject subject) throws IOException, InterruptedException {
+    String name = subject + "-large";
+    if (!clusters.containsKey(name)) {
+      clusters.put(name, up(name, 2, largeDiskBytes, subject));
+      clusters.get(name).upgrade(CLIENT, tree(subject), "--map-cache", LargeTrials.MAP_CACHE);
+    }
+    return clusters.get(name);
+  }
+
+  /** On the file system of the nodes' disks. */
+  Path file(String name) {
+    return folder.resolve(name);
   }
 
   Target target(Subject subject) throws IOException, InterruptedException {
@@ -128,11 +164,14 @@ final class Testbed implements AutoCloseable {
         : Target.file(name, folder.resolve(name).toString());
   }
 
-  /** Delays every frame to and from the nodes other than the client's. */
+  /** Delays every frame to and from the nodes other than the client's; 0 ends that. */
   void delay(int milliseconds) throws IOException, InterruptedException {
-    for (DevCluster cluster : clusters.values()) {
-      for (String node : OTHERS) {
-        cluster.act("delay", node, Integer.toString(milliseconds));
+    for (String name : List.of("ashlar", "release")) {
+      for (String node : clusters.containsKey(name) ? OTHERS : List.<String>of()) {
+        clusters.get(name).act("heal", node);
+        if (milliseconds > 0) {
+          clusters.get(name).act("delay", node, Integer.toString(milliseconds));
+        }
       }
     }
   }
@@ -160,7 +199,11 @@ final class Testbed implements AutoCloseable {
   /** Provisions a volume as for a pod on the client node, and returns the pod's path. */
   private Path volume(Subject subject, String name, long bytes, String use)
       throws IOException, InterruptedException {
-    DevCluster cluster = cluster(subject);
+    return volume(cluster(subject), name, bytes, subject.replicas, use).target(CLIENT);
+  }
+
+  static CsiVolume volume(DevCluster cluster, String name, long bytes, int replicas, String use)
+      throws IOException, InterruptedException {
     Topology client = Topology.newBuilder().putSegments("topology.ashlar.io/node", CLIENT).build();
     CsiVolume volume =
         CsiVolume.create(
@@ -169,13 +212,13 @@ final class Testbed implements AutoCloseable {
                 .setName(name)
                 .setCapacityRange(CapacityRange.newBuilder().setRequiredBytes(bytes))
                 .addVolumeCapabilities(CsiVolume.capability(use))
-                .putParameters("ashlar.io/replicas", Integer.toString(subject.replicas - 1))
+                .putParameters("ashlar.io/replicas", Integer.toString(replicas - 1))
                 .setAccessibilityRequirements(
                     TopologyRequirement.newBuilder().addPreferred(client)));
     String node = new Copies(cluster, volume.id()).holder(List.of(CLIENT));
     volume.attach(node);
     volume.mount(node);
-    return volume.target(node);
+    return volume;
   }
 
   private Target ceph(DevCluster cluster) throws IOException, InterruptedException {

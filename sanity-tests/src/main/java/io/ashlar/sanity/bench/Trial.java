@@ -24,6 +24,10 @@ interface Trial {
       case NEIGHBOUR -> besideNeighbour(testbed, subject);
       case PGBENCH_1 -> pgbench(testbed.database(subject), 1);
       case PGBENCH_8 -> pgbench(testbed.database(subject), 8);
+      case WIDE_READ -> testbed.large(subject).beyondMapCache(Workload.RANDOM_READ_32);
+      case WIDE_WRITE -> testbed.large(subject).beyondMapCache(Workload.RANDOM_WRITE_32);
+      case AGED_SCAN -> testbed.large(subject).agedScan();
+      case REBUILD -> testbed.large(subject).rebuild();
     };
   }
 

@@ -25,6 +25,10 @@ import org.slf4j.LoggerFactory;
 public final class FillMain {
   private static final List<Integer> LEVELS = List.of(50, 80, 90);
   private static final int HIGHEST = 90;
+
+  /** Here it also sends nine writes of ten to a tenth of the data. */
+  private static final int SKEWED_LEVEL = 80;
+
   private static final int MEBIBYTE = 1 << 20;
   private static final int BLOCK_BYTES = 4096;
   private static final int IDLE_SECONDS = 10;
@@ -73,7 +77,10 @@ public final class FillMain {
       long wanted = (pool / 100 * level - LOAD_BYTES) / MEBIBYTE * MEBIBYTE;
       fill(volume, filled, wanted);
       filled = wanted;
-      overwrite(volume, level, filled);
+      overwrite(volume, level, filled, "random");
+      if (level == SKEWED_LEVEL) {
+        overwrite(volume, level, filled, "zoned:90/10:10/90");
+      }
     }
     idle();
     restarts(load, restarts);
@@ -98,7 +105,8 @@ public final class FillMain {
     say(line("filled to %d MiB at %.0f MiB/s", to >> 20, (to - from) / took / MEBIBYTE));
   }
 
-  private void overwrite(CsiVolume volume, int level, long bytes) throws Exception {
+  private void overwrite(CsiVolume volume, int level, long bytes, String distribution)
+      throws Exception {
     final long writtenBefore = node.writtenBytes();
     final long collectedBefore = node.collectedBlocks();
     JsonNode side =
@@ -111,6 +119,7 @@ public final class FillMain {
                     "--iodepth=32",
                     "--size=" + bytes,
                     "--norandommap",
+                    "--random_distribution=" + distribution,
                     "--time_based",
                     "--runtime=" + seconds))
             .path("jobs")
@@ -123,9 +132,11 @@ public final class FillMain {
     JsonNode latency = side.path("clat_ns");
     say(
         line(
-            "%d %% full: %.0f random writes of 4 KiB a second at QD32 for %d s; bytes written per"
-                + " byte accepted %.2f; %d blocks collected; latency p99.9 %.1f ms, worst %.1f ms",
+            "%d %% full, %s: %.0f random writes of 4 KiB a second at QD32 for %d s; bytes written"
+                + " per byte accepted %.2f; %d blocks collected; latency p99.9 %.1f ms, worst %.1f"
+                + " ms",
             level,
+            distribution,
             side.path("iops").asDouble(),
             seconds,
             (node.writtenBytes() - writtenBefore) / (double) accepted,
