@@ -281,7 +281,7 @@ metadata:
   name: ashlarschedules.ashlar.io
   annotations:
     # Raise with every change: the controllers apply a definition only if it is newer.
-    ashlar.io/definition-revision: "2"
+    ashlar.io/definition-revision: "3"
 spec:
   group: ashlar.io
   scope: Cluster
@@ -327,6 +327,9 @@ spec:
                 keepMonthly: {type: integer, minimum: 0, maximum: 899, description: "Also keep the newest of each of this many months."}
                 expireDeleted: {type: string, description: "Delete those of a deleted volume after this time, such as 30d."}
                 skipUnchanged: {type: boolean, description: "Keep no snapshot that equals the previous one."}
+                drill: {type: string, enum: [verify, restore], description: "verify downloads and checks a backup; restore also checks its file system, on a scratch volume."}
+                drillEvery: {type: integer, minimum: 1, maximum: 1000, description: "Drill every nth backup. Default: 1."}
+                drillKeySecret: {type: string, description: "Holds the wrapping key for restore drills."}
                 suspend: {type: boolean, default: false, description: "Neither create nor delete anything."}
             status:
               type: object
@@ -1445,6 +1448,7 @@ spec:
             - --resync-rate=0
           env:
             - {name: ASHLAR_HEAP, value: 256m}
+            - {name: ASHLAR_MAP_CACHE, value: auto}
             - {name: ASHLAR_FRONT_END, value: auto}
             - {name: ASHLAR_DATA_LOOPS, value: "auto"}
             - {name: ASHLAR_FAIR_SCHEDULING, value: "true"}
@@ -1486,8 +1490,9 @@ spec:
             - {name: kubelet, mountPath: /var/lib/kubelet, mountPropagation: Bidirectional}
             - {name: run, mountPath: /run/ashlar}
             - {name: dev, mountPath: /dev}
-            # The daemon asks systemd whether it is being stopped for a shutdown.
+            # The daemon asks systemd and logind whether it is being stopped for a shutdown.
             - {name: systemd, mountPath: /run/systemd, readOnly: true}
+            - {name: dbus, mountPath: /run/dbus, readOnly: true}
             - {name: udev-rules, mountPath: /run/udev/rules.d}
             - {name: modules, mountPath: /lib/modules, readOnly: true}
             - {name: identity, mountPath: /var/run/secrets/ashlar.io, readOnly: true}
@@ -1503,6 +1508,8 @@ spec:
           hostPath: {path: /dev, type: Directory}
         - name: systemd
           hostPath: {path: /run/systemd, type: DirectoryOrCreate}
+        - name: dbus
+          hostPath: {path: /run/dbus, type: DirectoryOrCreate}
         - name: udev-rules
           hostPath: {path: /run/udev/rules.d, type: DirectoryOrCreate}
         - name: modules

@@ -111,6 +111,9 @@ node:
   # Snapshots take some 3 KiB of it for each 4 GiB of their volumes, disks 1 MiB for each TiB: more for hundreds of snapshots
   # of large volumes, and for more than 64 TiB.
   heap: 256m
+  # Memory for block maps, at most twice the heap. It fills with 4 MiB for each GiB in active use, so raise the memory request
+  # with it. auto is 1/32 of the machine's memory, or less under a memory limit.
+  mapCache: auto
   # On a saturated node, all its volumes share the requested CPU. For full speed there, request a core for each data loop.
   resources:
     requests: {cpu: 250m, memory: 512Mi}

@@ -74,6 +74,7 @@ spec:
             {{- end }}
           env:
             - {name: ASHLAR_HEAP, value: {{ .Values.node.heap }}}
+            - {name: ASHLAR_MAP_CACHE, value: {{ .Values.node.mapCache | default "auto" }}}
             - {name: ASHLAR_FRONT_END, value: {{ .Values.node.frontEnd | default "auto" }}}
             - {name: ASHLAR_DATA_LOOPS, value: {{ .Values.node.dataLoops | default "auto" | quote }}}
             - {name: ASHLAR_FAIR_SCHEDULING, value: {{ ne (toString .Values.node.fairScheduling) "false" | quote }}}
@@ -120,8 +121,9 @@ spec:
             - {name: kubelet, mountPath: {{ .Values.node.kubeletDir }}, mountPropagation: Bidirectional}
             - {name: run, mountPath: {{ .Values.node.runDir }}}
             - {name: dev, mountPath: /dev}
-            # The daemon asks systemd whether it is being stopped for a shutdown.
+            # The daemon asks systemd and logind whether it is being stopped for a shutdown.
             - {name: systemd, mountPath: /run/systemd, readOnly: true}
+            - {name: dbus, mountPath: /run/dbus, readOnly: true}
             {{- if dig "udevRules" true .Values.node }}
             - {name: udev-rules, mountPath: /run/udev/rules.d}
             {{- end }}
@@ -179,6 +181,8 @@ spec:
           hostPath: {path: /dev, type: Directory}
         - name: systemd
           hostPath: {path: /run/systemd, type: DirectoryOrCreate}
+        - name: dbus
+          hostPath: {path: /run/dbus, type: DirectoryOrCreate}
         {{- if dig "udevRules" true .Values.node }}
         - name: udev-rules
           hostPath: {path: /run/udev/rules.d, type: DirectoryOrCreate}

@@ -9,7 +9,6 @@ import io.ashlar.node.attach.internal.PowerLossService;
 import io.ashlar.node.backup.BackupAgentService;
 import io.ashlar.node.backup.DataMover;
 import io.ashlar.node.csi.StatusMapper;
-import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.node.internal.rpc.AgentService;
 import io.ashlar.node.internal.rpc.StatsService;
 import io.ashlar.node.loop.PerLoop;
@@ -40,7 +39,7 @@ final class AgentServer implements AutoCloseable {
       VolumeDevices devices,
       MountServices mounts,
       DisksService disks,
-      NodeMetrics metrics)
+      Telemetry telemetry)
       throws IOException {
     DataLoop loop = node.storeLoop;
     ReplicaHost replicas = engine.replicas;
@@ -66,10 +65,11 @@ final class AgentServer implements AutoCloseable {
             engine.disks.pool(),
             disks,
             coordinators,
-            metrics,
+            telemetry.metrics,
             node.clock::nanos,
             devices.frontEnds::choice,
-            powerLoss::addReport);
+            reply ->
+                powerLoss.addReport(reply.setMapCacheAdvice(telemetry.sampler.mapCache.advice())));
     this.server =
         cluster
             .setup

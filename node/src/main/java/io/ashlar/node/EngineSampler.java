@@ -18,6 +18,7 @@ final class EngineSampler {
 
   private final DataLoop loop;
   private final NodeMetrics metrics;
+  final MapCacheAdvisor mapCache = new MapCacheAdvisor();
   private volatile Space space = new Space(0, 0, 0, 0);
   private volatile boolean diskFailed;
   private volatile boolean computeOnly;
@@ -68,6 +69,7 @@ final class EngineSampler {
           samplePool(disks);
           inventory.run();
           disks.observe(metrics);
+          mapCache.sample(disks.activity());
           metrics.observe(disks.pool().replicas());
           metrics.observeResyncs(replicas.resyncBudget());
           for (Coordinators each : coordinators.all()) {

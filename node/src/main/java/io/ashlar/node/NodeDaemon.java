@@ -6,6 +6,7 @@ import io.ashlar.node.pool.Opening;
 import io.ashlar.node.rehearsal.Rehearsal;
 import io.ashlar.seal.NativeCodecs;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +53,7 @@ final class NodeDaemon implements AutoCloseable {
     // I/O does not wait for anything below.
     DisksService disks = new DisksService(engine.disks.changes());
     this.mounts = new MountServices(node, cluster.controller, engine, devices.attachments);
-    this.agent = new AgentServer(node, cluster, engine, devices, mounts, disks, telemetry.metrics);
+    this.agent = new AgentServer(node, cluster, engine, devices, mounts, disks, telemetry);
     devices.serveNbd();
     telemetry.sampleOnce(engine, agent.service);
     cluster.controller.reportNow();
@@ -82,7 +83,7 @@ final class NodeDaemon implements AutoCloseable {
   public void close() {
     LOG.info("event=stopping");
     endpoints.close();
-    if (HostShutdown.isUnderWay(HostShutdown.SYSTEMD)) {
+    if (HostShutdown.isUnderWay(Path.of("/run"))) {
       devices.removeForHostShutdown();
     }
     mounts.close();

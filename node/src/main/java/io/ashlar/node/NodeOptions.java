@@ -36,11 +36,6 @@ import picocli.CommandLine.Option;
 final class NodeOptions {
   static final String TLS_CA = "--tls-ca";
 
-  private static final long MAP_CACHE_BYTES_MIN = DiskSettings.MAP_CACHE_BYTES_MIN;
-
-  /** What the launcher allows the process outside of the heap has to hold it. */
-  private static final long MAP_CACHE_BYTES_MAX = 512L << 20;
-
   @Option(names = "--node-id", required = true, description = "Name of this node in the cluster.")
   private String nodeId;
 
@@ -80,9 +75,11 @@ final class NodeOptions {
 
   @Option(
       names = "--map-cache",
-      defaultValue = "64M",
+      defaultValue = "${env:ASHLAR_MAP_CACHE:-auto}",
       description =
-          "Memory for the maps of what the data disks hold, all together; each gets 8M at least.")
+          "Memory for the block maps of all data disks; each gets at least 8M. auto derives it from"
+              + " the machine's memory, the memory limit and the heap. Default: ASHLAR_MAP_CACHE,"
+              + " or auto.")
   private String mapCache;
 
   @Option(
@@ -342,11 +339,7 @@ final class NodeOptions {
   }
 
   private StoreOptions store() {
-    long bytes = ByteSizes.parse(mapCache);
-    require(
-        bytes >= MAP_CACHE_BYTES_MIN && bytes <= MAP_CACHE_BYTES_MAX,
-        "--map-cache %s: want 8M to 512M",
-        mapCache);
+    long bytes = MapCacheSize.parse(mapCache, MapCacheSize.Memory.ofThisProcess());
     require(scrubDays >= 0 && scrubDays <= 365, "--scrub-days %s: want 0 to 365", scrubDays);
     ScrubPlan scrub =
         scrubDays == 0

@@ -68,6 +68,7 @@ public final class FileDisk implements Disk {
   private final AsyncTransfers.Fallback waiting = new Waiting();
   private Optional<AsyncTransfers> transfers = Optional.empty();
   private boolean transfersTried;
+  private long threadTransfers;
   private volatile boolean closed;
 
   private FileDisk(
@@ -318,10 +319,16 @@ public final class FileDisk implements Disk {
     return transfers;
   }
 
+  @Override
+  public long threadTransfers() {
+    return threadTransfers;
+  }
+
   /** On one of our own threads. */
   private final class Waiting implements AsyncTransfers.Fallback {
     @Override
     public void transfer(Operation operation, long offset, ByteBuffer buffer, Callback done) {
+      threadTransfers++;
       submit(() -> complete(now(operation, offset, buffer), done));
     }
 

@@ -53,6 +53,11 @@ public interface Disk extends AutoCloseable {
    */
   void sync(Callback done);
 
+  /** How many operations needed a thread, because the kernel would not queue them. */
+  default long threadTransfers() {
+    return 0;
+  }
+
   /** Blocking forms for opening a disk, before anything is served from it. */
   void readNow(long offsetBytes, ByteBuffer into) throws IOException;
 

@@ -14,6 +14,7 @@ import io.ashlar.store.engine.EngineStatus;
 import io.ashlar.store.engine.LogIo;
 import io.ashlar.store.engine.ReplicaTable;
 import io.ashlar.store.format.Format;
+import io.ashlar.store.internal.DiskActivity;
 import io.ashlar.store.log.Append;
 import io.ashlar.store.log.TailMarks;
 import io.ashlar.store.map.MapCache;
@@ -105,6 +106,16 @@ public final class LogStore implements StoreEngine {
   /** The amount of log that recovery replayed, for logging. */
   public String opened() {
     return String.format("segments=%s entries=%s", opened.segments(), opened.entries());
+  }
+
+  public DiskActivity activity() {
+    MapCache cache = engine.cache;
+    return new DiskActivity(
+        cache.lookups(),
+        cache.misses(),
+        cache.usedBytes(),
+        cache.limitBytes(),
+        disk.threadTransfers());
   }
 
   SnapshotCensus census() {

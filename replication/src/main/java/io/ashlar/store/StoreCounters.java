@@ -9,6 +9,7 @@ public final class StoreCounters {
   private long scrubbedBytes;
   private long checkpoints;
   private long collectedBlocks;
+  private long defragmentedBlocks;
   private String lastLoss = "";
 
   /** Block reads that failed their checksum. */
@@ -57,6 +58,15 @@ public final class StoreCounters {
 
   public void collected(int blocks) {
     collectedBlocks += blocks;
+  }
+
+  /** Scanned blocks that were rewritten in address order. */
+  public long defragmentedBlocks() {
+    return defragmentedBlocks;
+  }
+
+  public void defragmented(int blocks) {
+    defragmentedBlocks += blocks;
   }
 
   public void corrupt(int blocks) {

@@ -6,6 +6,7 @@ import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Roster;
 import io.ashlar.env.Timers;
+import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.WriteBackBuffer.Entry;
 import io.ashlar.store.WriteBackBuffer.Unflushed;
 import io.ashlar.store.format.Format;
@@ -409,5 +410,10 @@ public final class WriteBackDisk implements Disk {
   public void close() {
     closed = true;
     disk.close();
+  }
+
+  @Override
+  public long threadTransfers() {
+    return disk.threadTransfers();
   }
 }

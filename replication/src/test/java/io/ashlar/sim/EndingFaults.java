@@ -75,6 +75,8 @@ final class EndingFaults {
     if (StoreProbe.offset(storeOf(victim), block).equals(offset)) {
       medium.flipBit(offset.orElseThrow(), 0); // a later batch vouches for it: the damage is known
       cluster.summary().vouchedEnds += settled ? 0 : 1;
+    } else if (!settled && StoreProbe.version(storeOf(victim), block) == version) {
+      cluster.note("a rotten move was discarded, and the block is at its previous location");
     } else if (atRest || settled) {
       throw new SimFailure("block " + block + " rotted at rest, and was taken for torn in flight");
     } else {

@@ -89,7 +89,7 @@ final class StoreArchitectureTest {
     }
     String first = name.substring(ROOT.length() + 1).split("[.$]", 2)[0];
     if (!type.getPackageName().equals(ROOT)) {
-      return first;
+      return first.equals("internal") ? "ports" : first;
     }
     return PORTS.contains(first) ? "ports" : "entry points";
   }

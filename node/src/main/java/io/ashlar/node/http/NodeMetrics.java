@@ -11,6 +11,7 @@ import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.StoreCounters;
 import io.ashlar.store.StoreEngine.Space;
+import io.ashlar.store.internal.DiskActivity;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -228,6 +229,17 @@ public final class NodeMetrics {
     disk.scrubbedBytes.set(counters.scrubbedBytes());
     disk.checkpoints.set(counters.checkpoints());
     disk.collectedBlocks.set(counters.collectedBlocks());
+    disk.defragmentedBlocks.set(counters.defragmentedBlocks());
+  }
+
+  /** Called on the loop. */
+  public void observe(String id, DiskActivity activity) {
+    DiskMeters disk = disks.computeIfAbsent(id, DiskMeters::new);
+    disk.mapLookups.set(activity.mapLookups());
+    disk.mapMisses.set(activity.mapMisses());
+    disk.mapBytes.set(activity.mapBytes());
+    disk.mapLimitBytes.set(activity.mapLimitBytes());
+    disk.threadTransfers.set(activity.threadTransfers());
   }
 
   /** A disk that is not used any more is not told of any more. */
@@ -252,6 +264,12 @@ public final class NodeMetrics {
     private final AtomicLong scrubbedBytes;
     private final AtomicLong checkpoints;
     private final AtomicLong collectedBlocks;
+    private final AtomicLong defragmentedBlocks;
+    private final AtomicLong threadTransfers;
+    private final AtomicLong mapLookups;
+    private final AtomicLong mapMisses;
+    private final AtomicLong mapBytes = new AtomicLong();
+    private final AtomicLong mapLimitBytes = new AtomicLong();
 
     DiskMeters(String id) {
       tags = Tags.of("disk", id);
@@ -268,6 +286,17 @@ public final class NodeMetrics {
       scrubbedBytes = counted("scrubbed_bytes", "Bytes scrubbed.");
       checkpoints = counted("checkpoints", "Checkpoints written.");
       collectedBlocks = counted("collected_blocks", "Blocks moved by garbage collection.");
+      defragmentedBlocks =
+          counted("defragmented_blocks", "Scanned blocks rewritten in address order.");
+      threadTransfers = counted("thread_transfers", "Disk operations that needed a thread.");
+      mapLookups = counted("map_lookups", "Blocks looked up in the block maps.");
+      mapMisses = counted("map_misses", "Index pages read from the disk.");
+      gauge("ashlar_disk_map_cache_bytes", "Cached index pages.", tags, mapBytes::get);
+      gauge(
+          "ashlar_disk_map_cache_limit_bytes",
+          "The disk's share of the map cache.",
+          tags,
+          mapLimitBytes::get);
     }
 
     private AtomicLong counted(String name, String help) {

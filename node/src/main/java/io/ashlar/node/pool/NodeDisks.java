@@ -4,6 +4,7 @@ import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.RosterFile;
 import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.store.LogStore;
+import io.ashlar.store.internal.DiskActivity;
 import io.ashlar.store.pool.DiskPool;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -124,9 +126,17 @@ public final class NodeDisks implements AutoCloseable {
     for (NodeDisk disk : disks) {
       LogStore store = disk.store();
       into.observe(disk.name(), store.counters(), store.space(), store.failed());
+      into.observe(disk.name(), store.activity());
       logFailure(disk);
       logLostPages(disk);
     }
+  }
+
+  /** By disk id. Loop thread only. */
+  public Map<String, DiskActivity> activity() {
+    Map<String, DiskActivity> all = new TreeMap<>();
+    disks.forEach(disk -> all.put(disk.name(), disk.store().activity()));
+    return all;
   }
 
   private void logFailure(NodeDisk disk) {

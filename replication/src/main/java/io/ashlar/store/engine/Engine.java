@@ -14,6 +14,7 @@ import io.ashlar.store.checkpoint.DiskGrowth;
 import io.ashlar.store.format.EntryKind;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.format.Superblock;
+import io.ashlar.store.gc.Defragmenter;
 import io.ashlar.store.gc.GcScheduler;
 import io.ashlar.store.gc.SegmentCleaner;
 import io.ashlar.store.gc.SubtreeReclaimer;
@@ -55,6 +56,7 @@ public final class Engine {
   public final StoreCounters counters = new StoreCounters();
   final GroupCommit groupCommit;
   final LogStream foreground;
+  final Defragmenter defragmenter;
   public final Checkpointer checkpointer;
   public final DiskGrowth growth;
   public final SubtreeReclaimer reclaimer;
@@ -119,6 +121,8 @@ public final class Engine {
     this.cleaner =
         new SegmentCleaner(
             disk, pool, timers, segments, summaries, sequence, cache, gcStream, new CleanerHost());
+    this.defragmenter =
+        new Defragmenter(disk, pool, timers, segments, cache, gcStream, new DefragmenterHost());
     this.checkpointer =
         new Checkpointer(
             disk,
@@ -163,6 +167,7 @@ public final class Engine {
     gc.stop();
     growth.stop();
     cleaner.stop();
+    defragmenter.stop();
     scrubber.stop();
     checkpointer.stop();
     reclaimer.stop();
@@ -321,6 +326,23 @@ public final class Engine {
     }
   }
 
+  private final class DefragmenterHost implements Defragmenter.Host {
+    @Override
+    public OpenReplica replica(int number) {
+      return replicas.replica(number);
+    }
+
+    @Override
+    public boolean hasSpareSegments() {
+      return gc.hasSpareSegments();
+    }
+
+    @Override
+    public void defragmented(int blocks) {
+      counters.defragmented(blocks);
+    }
+  }
+
   private final class ReclaimerHost implements SubtreeReclaimer.Host {
     @Override
     public void reclaimed(DeadNode node, int units) {
@@ -413,6 +435,7 @@ public final class Engine {
       gcStream.pump();
       indexLog.pump();
       gc.checkpointDone();
+      defragmenter.pump();
     }
   }
 }

@@ -148,6 +148,7 @@ public final class LogIo implements ReplicaIo {
       boolean reserved,
       Hold hold,
       ReplicaStore.Callback done) {
+    engine.defragmenter.written();
     LogEntry[] array = entries.entries();
     int dataBlocks = RunEntries.countBlocks(array);
     if (!reserved && dataBlocks > 0 && dataBlocks > freeBlocks() && !status.isFailed()) {
@@ -186,6 +187,11 @@ public final class LogIo implements ReplicaIo {
     } else {
       engine.groupCommit.request(status.completion(done));
     }
+  }
+
+  @Override
+  public void noteRead(OpenReplica replica, BlockLookup located) {
+    engine.defragmenter.read(replica.content().number(), located);
   }
 
   @Override

@@ -100,10 +100,20 @@ public final class GcScheduler {
     }
   }
 
+  private int wantedSegments() {
+    int reserve = SegmentReserve.FOREGROUND.segments(segments);
+    return reserve + 2 + Math.min(WANTED_MAX, segments.count() / 16);
+  }
+
+  /** Whether as many segments are free as garbage collection aims for. */
+  public boolean hasSpareSegments() {
+    return segments.freeCount() >= wantedSegments();
+  }
+
   private void decide() {
     int free = segments.freeCount();
     int reserve = SegmentReserve.FOREGROUND.segments(segments);
-    int wanted = reserve + 2 + Math.min(WANTED_MAX, segments.count() / 16);
+    int wanted = wantedSegments();
     // Each checkpoint fills segments with its record and empties those of the previous record.
     // Counting either would make one checkpoint trigger the next.
     int record = segments.checkpointSegments();

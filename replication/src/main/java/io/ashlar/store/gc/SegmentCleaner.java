@@ -127,7 +127,7 @@ public final class SegmentCleaner {
   }
 
   private void summaryRead(List<PlacedEntry> found, boolean exact) {
-    entries = found;
+    entries = CleaningOrder.of(found);
     allListed = exact;
     next = 0;
     chunks.start();

@@ -12,6 +12,19 @@ record CacheBudget(int leavesMax, int midsMax) {
         (int) Math.max(4, bytes / MIDS_SHARE / InteriorPage.SLOT_BYTES));
   }
 
+  /**
+   * The budget for dirty pages. It stops growing at a cache of 64 MiB, because the segments that
+   * are reserved for a checkpoint must hold all pages that are dirty after a log replay.
+   */
+  CacheBudget forDirtyPages() {
+    CacheBudget most = of(64L << 20);
+    return leavesMax > most.leavesMax ? most : this;
+  }
+
+  long midBytesMax() {
+    return (long) midsMax * InteriorPage.SLOT_BYTES;
+  }
+
   long leafBytesMax() {
     return (long) leavesMax * Leaf.SLOT_BYTES;
   }

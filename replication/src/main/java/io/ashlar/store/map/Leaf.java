@@ -34,6 +34,7 @@ final class Leaf extends Node {
   private static final int BYTES_SHIFT = 12;
   private static final int UNIT_MASK = 0xff;
   private static final int CODEC_MASK = 0xf;
+  private static final byte[] EMPTY = new byte[WIDE_SLOT_BYTES];
 
   final InteriorPage mid;
   final int index;
@@ -165,6 +166,10 @@ final class Leaf extends Node {
 
   /** Makes all blocks tombstones, or unmapped for version 0. */
   void fill(long version) {
+    if (version == 0) {
+      memory.put(base, EMPTY, 0, slotBytes());
+      return;
+    }
     for (int i = 0; i < EXTENT_BLOCKS; i++) {
       set(i, version, 0, 0);
     }

@@ -38,6 +38,7 @@ public final class MapCache {
   private final ResidentPages resident;
   private final PageLoader loader;
   private final ArrayDeque<PinRequest> waiting = new ArrayDeque<>();
+  private long lookups;
 
   /**
    * @param budgetBytes memory for index pages; raised to the minimum that a few operations need
@@ -45,7 +46,7 @@ public final class MapCache {
   public MapCache(NodeStore store, long budgetBytes) {
     this.store = store;
     this.budget = CacheBudget.of(budgetBytes);
-    this.dirty = new DirtyPages(store, budget);
+    this.dirty = new DirtyPages(store, budget.forDirtyPages());
     this.resident = new ResidentPages(budget, dirty);
     this.loader = new PageLoader(store, resident);
   }
@@ -57,6 +58,20 @@ public final class MapCache {
   /** Bytes of cached index pages. */
   public long usedBytes() {
     return resident.usedBytes();
+  }
+
+  public long limitBytes() {
+    return budget.leafBytesMax() + budget.midBytesMax();
+  }
+
+  /** Blocks that reads, writes and garbage collection have looked up. */
+  public long lookups() {
+    return lookups;
+  }
+
+  /** Index pages read from the disk since recovery, for any purpose. */
+  public long misses() {
+    return loader.reads();
   }
 
   /** An upper bound on the index bytes that a checkpoint would write now. */
@@ -88,6 +103,9 @@ public final class MapCache {
       VolumeMap map, long firstBlock, long endBlock, Need need, long version, HoldCallback done) {
     PinRequest request =
         new PinRequest(loader, resident, map, firstBlock, endBlock, need, version, done);
+    if (need == Need.READ || need == Need.WRITE) {
+      lookups += endBlock - firstBlock;
+    }
     if (need != Need.READ && (!waiting.isEmpty() || dirty.tooDirty())) {
       waiting.add(request);
       store.cleaningNeeded();
@@ -99,6 +117,7 @@ public final class MapCache {
   /** Bypasses backpressure, for garbage collection. */
   public void holdAtOnce(
       VolumeMap map, long firstBlock, long endBlock, Need need, HoldCallback done) {
+    lookups += endBlock - firstBlock;
     new PinRequest(loader, resident, map, firstBlock, endBlock, need, 0, done).advance();
   }
 

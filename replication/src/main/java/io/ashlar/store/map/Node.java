@@ -29,10 +29,11 @@ abstract class Node {
   boolean writing;
   byte[] frozen;
 
-  /** Links for the LRU and dirty {@link PageList}s. */
-  final Node[] older = new Node[PageList.KINDS];
-
-  final Node[] newer = new Node[PageList.KINDS];
+  // Links for the LRU and dirty PageLists. Arrays would add half to the heap of a cached page.
+  Node usedBefore;
+  Node usedAfter;
+  Node dirtiedBefore;
+  Node dirtiedAfter;
 
   Node(VolumeMap map, SlabAllocator slots, int slot) {
     this.map = map;

@@ -7,7 +7,6 @@ package io.ashlar.store.map;
 final class PageList {
   static final int BY_USE = 0;
   static final int DIRTY = 1;
-  static final int KINDS = 2;
 
   private final int kind;
   private Node oldest;
@@ -33,37 +32,54 @@ final class PageList {
   }
 
   Node after(Node node) {
-    return node.newer[kind];
+    return kind == BY_USE ? node.usedAfter : node.dirtiedAfter;
+  }
+
+  private Node before(Node node) {
+    return kind == BY_USE ? node.usedBefore : node.dirtiedBefore;
+  }
+
+  /** Null stands for an end of the list. */
+  private void link(Node older, Node newer) {
+    if (older == null) {
+      oldest = newer;
+    } else {
+      setAfter(older, newer);
+    }
+    if (newer == null) {
+      newest = older;
+    } else {
+      setBefore(newer, older);
+    }
+  }
+
+  private void setAfter(Node node, Node after) {
+    if (kind == BY_USE) {
+      node.usedAfter = after;
+    } else {
+      node.dirtiedAfter = after;
+    }
+  }
+
+  private void setBefore(Node node, Node before) {
+    if (kind == BY_USE) {
+      node.usedBefore = before;
+    } else {
+      node.dirtiedBefore = before;
+    }
   }
 
   void add(Node node) {
-    node.older[kind] = newest;
-    node.newer[kind] = null;
-    if (newest == null) {
-      oldest = node;
-    } else {
-      newest.newer[kind] = node;
-    }
-    newest = node;
+    link(newest, node);
+    link(node, null);
     size++;
     bytes += node.slotBytes();
   }
 
   void remove(Node node) {
-    Node before = node.older[kind];
-    Node behind = node.newer[kind];
-    if (before == null) {
-      oldest = behind;
-    } else {
-      before.newer[kind] = behind;
-    }
-    if (behind == null) {
-      newest = before;
-    } else {
-      behind.older[kind] = before;
-    }
-    node.older[kind] = null;
-    node.newer[kind] = null;
+    link(before(node), after(node));
+    setBefore(node, null);
+    setAfter(node, null);
     size--;
     bytes -= node.slotBytes();
   }

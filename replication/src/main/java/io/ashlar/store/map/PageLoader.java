@@ -17,11 +17,16 @@ final class PageLoader {
   private final ResidentPages resident;
 
   private final Map<PageKey, List<PinRequest>> loading = new LinkedHashMap<>();
+  private long reads;
   private boolean stopped;
 
   PageLoader(NodeStore store, ResidentPages resident) {
     this.store = store;
     this.resident = resident;
+  }
+
+  long reads() {
+    return reads;
   }
 
   boolean isStopped() {
@@ -41,6 +46,7 @@ final class PageLoader {
     if (waiters == null) {
       waiters = new ArrayList<>();
       loading.put(key, waiters);
+      reads++;
       store.readNode(word, bytes -> readDone(key, word, bytes));
     }
     waiters.add(waiter);

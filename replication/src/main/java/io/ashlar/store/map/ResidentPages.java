@@ -56,8 +56,9 @@ final class ResidentPages {
   }
 
   void evict() {
-    evict(leaves, budget.leafBytesMax());
-    evict(mids, (long) budget.midsMax() * InteriorPage.SLOT_BYTES);
+    // Dense volumes need one interior page in 256, so leaves may use the rest of that share.
+    evict(leaves, budget.leafBytesMax() + Math.max(0, budget.midBytesMax() - mids.bytes()));
+    evict(mids, budget.midBytesMax());
   }
 
   private void evict(PageList chain, long bytesMax) {

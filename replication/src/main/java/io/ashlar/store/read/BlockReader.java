@@ -15,6 +15,12 @@ import java.nio.ByteBuffer;
  * pinned against reuse during the read. Single use; loop thread only.
  */
 public final class BlockReader {
+  /**
+   * A run of at most so many blocks is joined with the next across one page, such as a batch
+   * header. For longer runs, copying the blocks together would cost more than another read.
+   */
+  private static final int SHORT_RUN_BLOCKS = 4;
+
   private final Disk disk;
   private final Segments segments;
   private final long[] places;
@@ -23,9 +29,13 @@ public final class BlockReader {
   /** Page of the buffer in which each block begins. */
   private final int[] bufferPages;
 
+  /** Whether each block is read together with the one before. */
+  private final boolean[] joined;
+
   private final boolean[] unreadable;
   private final Payload bytes;
   private final Runnable done;
+  private boolean gaps;
   private int outstanding;
 
   /**
@@ -46,9 +56,18 @@ public final class BlockReader {
     this.done = done;
     this.unreadable = new boolean[places.length];
     this.bufferPages = new int[places.length];
+    this.joined = new boolean[places.length];
+    int run = 1;
     for (int i = 1; i < places.length; i++) {
+      int gap = page(i) - page(i - 1) - pages(i - 1); // -1 if packed blocks share a page
+      joined[i] =
+          gap >= -1
+              && gap <= (run <= SHORT_RUN_BLOCKS ? 1 : 0)
+              && segments.segmentOf(page(i)) == segments.segmentOf(page(i - 1));
+      gaps |= joined[i] && gap > 0;
+      run = joined[i] && gap <= 0 ? run + 1 : 1;
       bufferPages[i] =
-          isAdjacent(i)
+          joined[i]
               ? bufferPages[i - 1] + page(i) - page(i - 1)
               : bufferPages[i - 1] + pages(i - 1);
     }
@@ -65,18 +84,16 @@ public final class BlockReader {
     return Math.max(1, Format.pages(Place.offsetBytes(places[index]) + storedBytes[index]));
   }
 
-  /** Whether the block begins where the one before ends, or in the same page. */
-  private boolean isAdjacent(int index) {
-    int end = page(index - 1) + pages(index - 1);
-    boolean close = page(index) == end || page(index) == end - 1;
-    return close && segments.segmentOf(page(index)) == segments.segmentOf(page(index - 1));
+  /** Whether {@link #bytes} has pages between the blocks. */
+  boolean hasGaps() {
+    return gaps;
   }
 
   public void start() {
     outstanding = 1;
     int from = 0;
     for (int i = 1; i <= places.length; i++) {
-      if (i == places.length || !isAdjacent(i)) {
+      if (i == places.length || !joined[i]) {
         read(from, i);
         from = i;
       }

@@ -70,7 +70,7 @@ public final class VerifiedRead {
       }
     }
     BlockSeal[] seals = run.seals();
-    Payload bytes = corrupt == 0 && seals == null ? reads.bytes() : pack();
+    Payload bytes = corrupt == 0 && seals == null && !reads.hasGaps() ? reads.bytes() : pack();
     done.done(
         new BlockRun(run.firstBlock(), run.kinds(), run.versions(), run.crcs(), seals, bytes),
         corrupt);

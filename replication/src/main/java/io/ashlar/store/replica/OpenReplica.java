@@ -218,7 +218,14 @@ public final class OpenReplica {
           }
           done.done(result, run);
         };
-    lookUp(firstBlock, count, done, located -> io.read(located, observed));
+    lookUp(
+        firstBlock,
+        count,
+        done,
+        located -> {
+          io.noteRead(this, located);
+          io.read(located, observed);
+        });
   }
 
   /** See {@link io.ashlar.store.ReplicaStore#corruptBlocks}. */

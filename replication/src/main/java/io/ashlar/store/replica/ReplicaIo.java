@@ -28,6 +28,9 @@ public interface ReplicaIo {
 
   void read(BlockLookup located, ReadCallback done);
 
+  /** Reports a read that may be part of a scan. */
+  default void noteRead(OpenReplica replica, BlockLookup located) {}
+
   /** Completes in a later loop iteration, with FAILED if the disk has failed by then. */
   void completeLater(Callback done);
 }

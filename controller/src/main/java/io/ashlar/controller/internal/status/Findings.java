@@ -138,6 +138,19 @@ final class Findings {
                 "ashlar node get " + node));
   }
 
+  static Optional<Finding> ofMapCache(NodeId node, String advice) {
+    return advice.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Finding(
+                Severity.INFO,
+                "MapCacheTooSmall",
+                "The map cache of node %s slows its I/O down: %s.".formatted(node, advice),
+                "Raise node.mapCache (--map-cache) to 4 MiB for each GiB in active use, and"
+                    + " node.heap to half of that.",
+                "ashlar node get " + node));
+  }
+
   private static Finding ofMissingDisk(NodeId node, Disk disk) {
     return new Finding(
         Severity.WARNING,

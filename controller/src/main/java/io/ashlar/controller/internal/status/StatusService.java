@@ -115,6 +115,7 @@ public final class StatusService {
         (node, sample) -> {
           sample.getDisksList().forEach(disk -> Findings.ofDisk(node, disk).ifPresent(all::add));
           Findings.ofFrontEnd(node, sample.getFrontEndWarning()).ifPresent(all::add);
+          Findings.ofMapCache(node, sample.getMapCacheAdvice()).ifPresent(all::add);
         });
     all.addAll(VolumeFindings.of(volumes));
     all.addAll(

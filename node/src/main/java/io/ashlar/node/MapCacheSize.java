@@ -1,0 +1,77 @@
+package io.ashlar.node;
+
+import static io.ashlar.model.Invariants.require;
+
+import io.ashlar.model.ByteSizes;
+import io.ashlar.node.pool.DiskSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The value of {@code --map-cache}. The cache takes memory only as the pool's data needs it. */
+final class MapCacheSize {
+  private static final long MIB = 1 << 20;
+  private static final long AUTO_BYTES_MIN = 64 * MIB;
+  private static final int MACHINE_FRACTION = 32;
+
+  /** What the daemon needs besides its heap and the cache. */
+  private static final long OTHER_BYTES = 512 * MIB;
+
+  /**
+   * @param limitBytes of the daemon's control group; {@code Long.MAX_VALUE} for none
+   */
+  record Memory(long machineBytes, long limitBytes, long heapBytes) {
+    static Memory ofThisProcess() {
+      // The JVM leaves one survivor space, a thirtieth, out of its maximum.
+      long heap = Math.ceilDiv(Runtime.getRuntime().maxMemory() / 29 * 30, 8 * MIB) * 8 * MIB;
+      long machine = number(Path.of("/proc/meminfo"), "MemTotal: *([0-9]+) kB").orElse(0L) * 1024;
+      String group = match(Path.of("/proc/self/cgroup"), "0::(.*)").orElse("");
+      long limit =
+          number(Path.of("/sys/fs/cgroup" + group, "memory.max"), "([0-9]{1,18})")
+              .or(
+                  () ->
+                      number(
+                          Path.of("/sys/fs/cgroup/memory/memory.limit_in_bytes"), "([0-9]{1,18})"))
+              .orElse(Long.MAX_VALUE);
+      return new Memory(machine, limit, heap);
+    }
+
+    private static Optional<Long> number(Path file, String line) {
+      return match(file, line).map(Long::valueOf);
+    }
+
+    private static Optional<String> match(Path file, String line) {
+      try {
+        Matcher found = Pattern.compile("(?m)^" + line + "$").matcher(Files.readString(file));
+        return found.find() ? Optional.of(found.group(1)) : Optional.empty();
+      } catch (IOException absent) {
+        return Optional.empty();
+      }
+    }
+  }
+
+  private MapCacheSize() {}
+
+  /** Cached pages take a tenth of their size in heap, and the launcher allows twice the heap. */
+  static long parse(String text, Memory memory) {
+    long forHeap = 2 * memory.heapBytes();
+    if (text.equalsIgnoreCase("auto")) {
+      long spare =
+          Math.min(
+              memory.machineBytes() / MACHINE_FRACTION,
+              (memory.limitBytes() - memory.heapBytes() - OTHER_BYTES) / 2);
+      return Math.max(AUTO_BYTES_MIN, Math.min(spare, forHeap));
+    }
+    long bytes = ByteSizes.parse(text);
+    long most = Math.max(512 * MIB, forHeap);
+    require(
+        bytes >= DiskSettings.MAP_CACHE_BYTES_MIN && bytes <= most,
+        "--map-cache %s: want 8M to %sM, or auto. A larger cache needs a heap of half its size",
+        text,
+        most / MIB);
+    return bytes;
+  }
+}
