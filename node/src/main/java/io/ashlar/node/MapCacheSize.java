@@ -26,7 +26,7 @@ final class MapCacheSize {
   record Memory(long machineBytes, long limitBytes, long heapBytes) {
     static Memory ofThisProcess() {
       // The JVM leaves one survivor space, a thirtieth, out of its maximum.
-      long heap = Math.ceilDiv(Runtime.getRuntime().maxMemory() / 29 * 30, 8 * MIB) * 8 * MIB;
+      long heap = Math.round(Runtime.getRuntime().maxMemory() / 29.0 * 30 / (2 * MIB)) * 2 * MIB;
       long machine = number(Path.of("/proc/meminfo"), "MemTotal: *([0-9]+) kB").orElse(0L) * 1024;
       String group = match(Path.of("/proc/self/cgroup"), "0::(.*)").orElse("");
       long limit =

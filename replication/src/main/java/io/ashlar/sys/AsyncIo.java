@@ -48,7 +48,7 @@ public final class AsyncIo implements AutoCloseable {
   private final long context;
 
   /** The kernel's completion ring, which saves a system call. Empty if its layout is unknown. */
-  private final Optional<ByteBuffer> ring;
+  private Optional<ByteBuffer> ring;
 
   private final int eventFd;
   private final ByteBuffer blocks = memory(AT_ONCE * IOCB_BYTES);
@@ -216,6 +216,7 @@ public final class AsyncIo implements AutoCloseable {
   /** Waits for what is under way; its results are lost. */
   @Override
   public void close() {
+    ring = Optional.empty(); // it is unmapped
     Syscalls.call(CALLS.ioDestroy, context, 0, 0, 0, 0);
     LibC.close(eventFd);
   }
