@@ -29,11 +29,11 @@ record DbusProperty(String service, String object, String owner, String name) {
   String read(Path socket) throws IOException {
     try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
       DataInputStream in = new DataInputStream(Channels.newInputStream(channel));
-      channel.write(US_ASCII.encode("\0AUTH EXTERNAL 30\r\n")); // user 0
+      // As user 0. BEGIN goes first, because systemd may not answer a call that arrives with it.
+      channel.write(US_ASCII.encode("\0AUTH EXTERNAL 30\r\nBEGIN\r\n"));
       while (in.readByte() != '\n') {
-        // After a refusal, the peer closes the connection at BEGIN.
+        // After a refusal, the peer closes the connection.
       }
-      channel.write(US_ASCII.encode("BEGIN\r\n"));
       if (!service.isEmpty()) {
         channel.write(call(1, BUS, "/org/freedesktop/DBus", BUS, "Hello"));
         var _ = reply(in);

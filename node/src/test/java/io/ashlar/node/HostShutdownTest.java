@@ -36,10 +36,7 @@ final class HostShutdownTest {
 
   private boolean isUnderWay(byte[]... replies) throws Exception {
     return isUnderWay(
-        "systemd/private",
-        7 + HostShutdown.SYSTEM_STATE.request().limit(),
-        "SystemState\0",
-        replies);
+        "systemd/private", HostShutdown.SYSTEM_STATE.request().limit(), "SystemState\0", replies);
   }
 
   /** The replies are sent once so many bytes have followed the authentication. */
@@ -54,7 +51,9 @@ final class HostShutdownTest {
       Thread.startVirtualThread(query);
       try (SocketChannel client = server.accept()) {
         InputStream in = Channels.newInputStream(client);
-        assertThat(in.readNBytes(19)).asString(US_ASCII).isEqualTo("\0AUTH EXTERNAL 30\r\n");
+        assertThat(in.readNBytes(26))
+            .asString(US_ASCII)
+            .isEqualTo("\0AUTH EXTERNAL 30\r\nBEGIN\r\n");
         client.write(US_ASCII.encode("OK 0123\r\n"));
         assertThat(in.readNBytes(requestBytes)).asString(US_ASCII).endsWith(requestEnd);
         for (byte[] reply : replies) {
@@ -82,9 +81,8 @@ final class HostShutdownTest {
   @Test
   void aShutdownThatLogindDelaysIsOneToo() throws Exception {
     String bus = "dbus/system_bus_socket";
-    assertThat(isUnderWay(bus, 7, "BEGIN\r\n", message(2, ":1.7"), message(4, ":1.7"), flag(1)))
-        .isTrue();
-    assertThat(isUnderWay(bus, 7, "BEGIN\r\n", message(2, ":1.7"), flag(0))).isFalse();
+    assertThat(isUnderWay(bus, 1, "l", message(2, ":1.7"), message(4, ":1.7"), flag(1))).isTrue();
+    assertThat(isUnderWay(bus, 1, "l", message(2, ":1.7"), flag(0))).isFalse();
   }
 
   @Test
