@@ -161,8 +161,13 @@ final class ReplicaExportTest {
     assertNothingIsLeased();
   }
 
+  /** The store reads a corrupt extent again in the background. */
   private void assertNothingIsLeased() throws Exception {
-    long outstanding = onLoop(done -> done.complete(pool.outstanding()));
+    long outstanding = -1;
+    for (int i = 0; i < 1000 && outstanding != 0; i++) {
+      Thread.sleep(10);
+      outstanding = onLoop(done -> done.complete(pool.outstanding()));
+    }
     assertThat(outstanding).isZero();
   }
 
