@@ -58,13 +58,26 @@ final class MainTest {
 
   @Test
   void aDeletionThatWasJoinedTooLateIsDone() throws Exception {
-    try (CannedServer server = answers("200 " + VOLUME.formatted("Healthy"), IN_PROGRESS, GONE)) {
+    try (CannedServer server =
+        answers("200 " + VOLUME.formatted("Healthy"), IN_PROGRESS, GONE, GONE)) {
       assertThat(run("volume", "delete", "a b/c", "--yes", server())).isZero();
       assertThat(server.requests())
           .containsExactly(
               "GET /api/v1/volumes/a%20b%2Fc HTTP/1.1",
-              "DELETE /api/v1/volumes/vol-1 HTTP/1.1", "DELETE /api/v1/volumes/vol-1 HTTP/1.1");
+              "DELETE /api/v1/volumes/vol-1 HTTP/1.1",
+              "DELETE /api/v1/volumes/vol-1 HTTP/1.1",
+              "GET /api/v1/trash/vol-1 HTTP/1.1");
     }
+    assertThat(out.toString()).contains("is deleted");
+  }
+
+  @Test
+  void aDeletionIntoTheTrashSaysSo() throws Exception {
+    try (var _ =
+        answers("200 " + VOLUME.formatted("Healthy"), "200 {}", "200 {\"id\":\"vol-1\"}")) {
+      assertThat(run("volume", "delete", "a", "--yes", server())).isZero();
+    }
+    assertThat(out.toString()).contains("is in the trash", "ashlar trash restore vol-1");
   }
 
   @Test
