@@ -1,4 +1,4 @@
-package io.ashlar.store.gc;
+package io.ashlar.store.gc.internal;
 
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 

@@ -1,4 +1,4 @@
-package io.ashlar.store.gc;
+package io.ashlar.store.gc.internal;
 
 import io.ashlar.env.Timers;
 import io.ashlar.store.segment.Segments;

@@ -1,4 +1,4 @@
-package io.ashlar.store.gc;
+package io.ashlar.store.gc.internal;
 
 import java.util.BitSet;
 import java.util.TreeMap;

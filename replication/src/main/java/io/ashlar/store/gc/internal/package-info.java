@@ -1,0 +1,2 @@
+/** Defragmentation of scanned data. */
+package io.ashlar.store.gc.internal;
