@@ -9,6 +9,7 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.protocol.internal.SyncCoverage;
 import io.ashlar.wire.Message.Sync;
 import io.ashlar.wire.Message.Write;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -98,6 +99,18 @@ final class EarlySyncTest {
     remote.answerKeptBack();
     assertThat(flush).isCompletedWithValue(Status.OK);
     assertThat(syncs()).isEqualTo(before);
+  }
+
+  @Test
+  void anEarlySyncDoesNotCoverAWriteThatFollowedIt() {
+    learn(1);
+    List<ScriptedMember> both = List.of(cluster.member(1), remote);
+    both.forEach(member -> member.keepBack(Sync.class));
+    write(2);
+    both.forEach(member -> member.keepBack(_ -> false));
+    both.forEach(ScriptedMember::answerKeptBack);
+
+    assertThat(flush()).isOne();
   }
 
   @Test
