@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.BlockSeal;
 import io.ashlar.model.VolumeId;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -97,6 +98,22 @@ final class SealedBlocksTest {
     long first = StoreProbe.offset(replica, 0).orElseThrow();
     long last = StoreProbe.offset(replica, 19).orElseThrow();
     assertThat(last - first).isBetween(19 * 16L, 19 * 112L);
+  }
+
+  @Test
+  void theCleanerTellsTwoVersionsInOnePageApart() {
+    assertThat(replica.reserve(1)).isTrue();
+    replica.applyIfNewer(fixture.data(replica, 0, version(0, SMALL)), true, _ -> {});
+    write(0, SMALL);
+    long newest = clock;
+    OptionalLong written = StoreProbe.offset(replica, 0);
+
+    while (StoreProbe.offset(replica, 0).equals(written)) {
+      write(1 + fixture.rng.nextInt(300), PLAIN);
+    }
+
+    assertThat(read(0, 1).kinds()).containsExactly(DATA);
+    assertThat(read(0, 1).versions()).containsExactly(newest);
   }
 
   @Test
