@@ -1,7 +1,6 @@
 package io.ashlar.controller.store;
 
 import com.google.common.hash.HashCode;
-import com.google.common.hash.Hashing;
 import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.store.ClusterStore.Collection;
@@ -18,6 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -159,7 +160,7 @@ public final class Records<T> {
    */
   private Versioned<T> decode(Entry entry) {
     Optional<RecordCache<T>> cache = cached.cache();
-    HashCode digest = Hashing.sha256().hashString(entry.value(), StandardCharsets.UTF_8);
+    HashCode digest = digest(entry.value());
     return cache
         .flatMap(it -> it.decodedFrom(entry.key(), entry.revision(), digest))
         .orElseGet(
@@ -171,6 +172,16 @@ public final class Records<T> {
               cache.ifPresent(it -> it.noteDecoded(record, digest));
               return record;
             });
+  }
+
+  /** Two CRCs: the controller's JIT compiler has intrinsics for them, and none for SHA-256. */
+  private static HashCode digest(String text) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    CRC32 high = new CRC32();
+    CRC32C low = new CRC32C();
+    high.update(bytes);
+    low.update(bytes);
+    return HashCode.fromLong(high.getValue() << Integer.SIZE | low.getValue());
   }
 
   /** Empty if the key is taken. */
