@@ -11,6 +11,7 @@ import io.ashlar.store.StoreProbe;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.zip.CRC32C;
 
 /**
  * What happens to a cluster that is whole again and has no load any more: faults that a run under
@@ -75,7 +76,7 @@ final class EndingFaults {
     if (StoreProbe.offset(storeOf(victim), block).equals(offset)) {
       medium.flipBit(offset.orElseThrow(), 0); // a later batch vouches for it: the damage is known
       cluster.summary().vouchedEnds += settled ? 0 : 1;
-    } else if (!settled && StoreProbe.version(storeOf(victim), block) == version) {
+    } else if (!settled && isIntact(victim, medium, block, version)) {
       cluster.note("a rotten move was discarded, and the block is at its previous location");
     } else if (atRest || settled) {
       throw new SimFailure("block " + block + " rotted at rest, and was taken for torn in flight");
@@ -84,6 +85,20 @@ final class EndingFaults {
     }
     cluster.events().runUntil(cluster.events().now() + 5 * SimCluster.SECOND);
     cluster.await("healed after a rotten end", cluster::allWell);
+  }
+
+  /** True after a discarded move, but not after a discarded write or repair. */
+  private static boolean isIntact(SimNode node, SimMedium medium, long block, long version) {
+    ReplicaStore store = storeOf(node);
+    OptionalLong offset = StoreProbe.offset(store, block);
+    if (offset.isEmpty() || StoreProbe.version(store, block) != version) {
+      return false;
+    }
+    byte[] stored = new byte[StoreProbe.storedBytes(store, block)];
+    medium.read(offset.getAsLong(), stored);
+    CRC32C crc = new CRC32C();
+    crc.update(stored);
+    return (int) crc.getValue() == StoreProbe.peek(store, block, 1).crcs()[0];
   }
 
   private static ReplicaStore storeOf(SimNode node) {
