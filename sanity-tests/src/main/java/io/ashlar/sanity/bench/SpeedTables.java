@@ -40,6 +40,9 @@ final class SpeedTables {
 
   /** The commit rate under a delay, and a commit's time in round trips, local work included. */
   static String roundTrips(Results results, int delayMillis) {
+    if (delayMillis == 0) {
+      return "";
+    }
     List<Column> columns =
         results.subjects().stream()
             .filter(subject -> subject.replicas > 1)

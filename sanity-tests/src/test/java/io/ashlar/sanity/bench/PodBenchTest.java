@@ -37,6 +37,7 @@ final class PodBenchTest {
     results.add(Cell.SYNC_1, Subject.ASHLAR_3, new Sample(100, 1, 1, 2, 3));
     assertThat(SpeedTables.roundTrips(results, 2))
         .endsWith("--:|\n| 4 KiB write + fdatasync | 2.50 |\n\n");
+    assertThat(SpeedTables.roundTrips(results, 0)).isEmpty();
   }
 
   @Test
