@@ -3,7 +3,6 @@ package io.ashlar.runtime;
 import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.block.BlockDevice;
-import io.ashlar.block.BlockDevice.MappedCallback;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.block.DeviceGeometry;
 import io.ashlar.block.Payload;

@@ -58,6 +58,7 @@ final class ScriptedCluster implements CoordinatorEffects {
   private Predicate<Membership> goesOutAt = next -> false;
   private long now = 1_000 * MILLISECOND;
   private long session;
+  private boolean ticksSuspended;
 
   /**
    * @param states of the members, which are replicas 1, 2 ... on nodes of these numbers; the
@@ -350,4 +351,19 @@ final class ScriptedCluster implements CoordinatorEffects {
 
   @Override
   public void log(VolumeId volume, String event) {}
+
+  /** As the runtime does after each tick. */
+  boolean suspendTicks() {
+    ticksSuspended = machine.suspendTicks();
+    return ticksSuspended;
+  }
+
+  boolean ticksAreSuspended() {
+    return ticksSuspended;
+  }
+
+  @Override
+  public void resumeTicks() {
+    ticksSuspended = false;
+  }
 }

@@ -15,6 +15,8 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.sim.SimJournal;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.map.VolumeMap;
+import io.ashlar.store.segment.SegmentReserve;
+import io.ashlar.store.segment.Segments;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -95,6 +97,18 @@ final class DefragmentationTest {
 
     fixture.pass(TimeUnit.DAYS.toNanos(1));
     assertThat(defragmented()).isEqualTo(spent + BLOCKS);
+  }
+
+  @Test
+  void aDiskWithoutSpareSegmentsIsNotDefragmented() {
+    open(1);
+    Segments segments = fixture.store.segments();
+    while (segments.freeCount() > SegmentReserve.FOREGROUND.segments(segments) + 1) {
+      var _ = segments.open(Long.MAX_VALUE); // as if other writers had taken them
+    }
+    fixture.read(replica, 0, BLOCKS);
+    fixture.settle();
+    assertThat(defragmented()).isZero();
   }
 
   @Test
