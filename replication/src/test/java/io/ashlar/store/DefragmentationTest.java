@@ -158,11 +158,16 @@ final class DefragmentationTest {
     SimJournal journal = fixture.medium.record();
 
     fixture.read(replica, 0, BLOCKS);
-    for (int block = (int) seed; block < BLOCKS; block += 7) {
+    // Without waiting, so that moves are logged behind writes that are not applied yet.
+    for (int i = 0; i < BLOCKS / 3; i++) {
+      int block = i * 29 % BLOCKS;
       versions[block] = ++clock;
-      fixture.write(replica, block, clock);
+      replica.applyIfNewer(fixture.data(replica, block, clock), false, _ -> {});
+      fixture.step();
     }
     fixture.settle();
+    fixture.sync(replica);
+    int synced = journal.size();
     fixture.store.checkpoint();
     fixture.settle();
     assertThat(defragmented()).isEqualTo(BLOCKS);
@@ -177,6 +182,9 @@ final class DefragmentationTest {
       assertThat(snapshot.versions()).isEqualTo(before);
       for (int block = 0; block < BLOCKS; block++) {
         assertThat(current.versions()[block]).isIn(before[block], versions[block]);
+      }
+      if (point >= synced) {
+        assertThat(current.versions()).as("replayed at point %s", point).isEqualTo(versions);
       }
       after.settle();
       assertThat(after.store.segments().liveTotal()).isEqualTo(StoreProbe.liveUnits(after.store));
