@@ -91,6 +91,15 @@ final class NodeOptions {
   private int scrubDays;
 
   @Option(
+      names = "--balance-rate",
+      paramLabel = "SIZE",
+      defaultValue = "${env:ASHLAR_BALANCE_RATE:-64M}",
+      description =
+          "Bytes per second at which shards move to emptier disks, unless a disk is about to fill;"
+              + " 0 turns balancing off. Default: ASHLAR_BALANCE_RATE, or 64M.")
+  private String balanceRate;
+
+  @Option(
       names = "--controller",
       defaultValue = "127.0.0.1:7431",
       split = ",",
@@ -335,7 +344,8 @@ final class NodeOptions {
         ByteSizes.parse(diskSize == null ? "10G" : diskSize),
         store(),
         diskSize != null,
-        adoptNewDevices);
+        adoptNewDevices,
+        ByteSizes.parse(balanceRate));
   }
 
   private StoreOptions store() {

@@ -15,6 +15,7 @@ import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.ReplicaStore.TailCallback;
 import io.ashlar.store.engine.LogIo;
+import io.ashlar.store.internal.RangeUsage;
 import io.ashlar.store.map.Hold;
 import io.ashlar.store.map.MapCache.Need;
 import io.ashlar.store.map.NodeWord;
@@ -302,7 +303,23 @@ public final class LogReplica implements ReplicaStore {
     }
   }
 
-  /** Whether any extent in this range was ever written, in the volume or a snapshot. */
+  /** Estimates the content of whole extents without I/O, at the average block size of each map. */
+  public RangeUsage usage(long firstBlock, long endBlock) {
+    long snapshotBlocks = 0;
+    long snapshotBytes = 0;
+    for (VolumeMap map : content.maps()) {
+      if (map != content.map()) {
+        long blocks = map.mappedBlocksIn(firstBlock, endBlock);
+        snapshotBlocks += blocks;
+        snapshotBytes += blocks * map.bytesPerBlock();
+      }
+    }
+    long blocks = content.map().mappedBlocksIn(firstBlock, endBlock);
+    return new RangeUsage(
+        blocks, blocks * content.map().bytesPerBlock(), snapshotBlocks, snapshotBytes);
+  }
+
+  /** Whether an extent in this range was written and not dropped, in the volume or a snapshot. */
   public boolean holdsAnything(long firstBlock, long endBlock) {
     for (VolumeMap map : content.maps()) {
       long extent = map.nextExtentAbove(Version.NONE, firstBlock >>> Blocks.EXTENT_SHIFT);

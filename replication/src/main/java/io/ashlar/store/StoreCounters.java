@@ -10,6 +10,7 @@ public final class StoreCounters {
   private long checkpoints;
   private long collectedBlocks;
   private long defragmentedBlocks;
+  private long balancedBytes;
   private String lastLoss = "";
 
   /** Block reads that failed their checksum. */
@@ -67,6 +68,15 @@ public final class StoreCounters {
 
   public void defragmented(int blocks) {
     defragmentedBlocks += blocks;
+  }
+
+  /** Bytes copied to other disks for balance. */
+  public long balancedBytes() {
+    return balancedBytes;
+  }
+
+  public void balanced(int bytes) {
+    balancedBytes += bytes;
   }
 
   public void corrupt(int blocks) {

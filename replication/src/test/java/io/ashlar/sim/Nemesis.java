@@ -107,7 +107,7 @@ final class Nemesis {
     }
   }
 
-  private void kill(SimNode node) {
+  void kill(SimNode node) {
     if (node.up()) {
       cluster.summary().crashes++;
       cluster.note("kill " + node.id());

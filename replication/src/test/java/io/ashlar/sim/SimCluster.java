@@ -47,6 +47,9 @@ public final class SimCluster {
   private static final VolumeKey KEY = VolumeKey.of(new DataKey(new byte[DataKey.BYTES]), VOLUME);
   private static final long QUIET_SECONDS_MAX = 300;
 
+  /** From this seed to the next range, nodes have several disks and balance them. */
+  static final long FIRST_BALANCING_SEED = 500_000_000;
+
   /** From this seed on, nodes have a small resync budget for which other volumes compete. */
   static final long FIRST_CONTENDED_SEED = 1_000_000_000;
 
@@ -70,6 +73,7 @@ public final class SimCluster {
   private final Nemesis nemesis;
   private final SimSnapshots snapshots;
   private final SimMoves moves;
+  private final SimBalance balance;
   private final SimCommits commits;
   private final SimClone clone;
   private final StringBuilder trace = new StringBuilder();
@@ -90,7 +94,7 @@ public final class SimCluster {
     this.verbose = verbose;
     this.rng = new SimRng(seed);
     this.hotSpots = rng.fork("hot spots");
-    this.options = SimOptions.of(rng.fork("options"));
+    this.options = SimOptions.of(rng.fork("options"), balances());
     events.runUntil(SECOND);
     this.commits = new SimCommits(this, rng.fork("commits"));
     this.network =
@@ -106,7 +110,7 @@ public final class SimCluster {
       NodeId id = new NodeId("n" + i);
       SimRng own = rng.fork("node" + i);
       SimRng ofDisks = own.fork("disks");
-      int count = 1 + ofDisks.nextInt(options.disks());
+      int count = Math.max(balances() ? 2 : 1, 1 + ofDisks.nextInt(options.disks()));
       nodes.put(id, new SimNode(this, id, own, new SimDisks(this, ofDisks, count)));
     }
     this.records = new SimRecordStore(events, rng.fork("store"), firstView(), this::changed);
@@ -117,6 +121,7 @@ public final class SimCluster {
     this.snapshots = new SimSnapshots(this, rng.fork("snapshots"));
     this.clone = new SimClone(this, rng.fork("clone"));
     this.moves = new SimMoves(this, rng.fork("moves"));
+    this.balance = new SimBalance(this, rng.fork("balance"), nemesis);
   }
 
   private VolumeView firstView() {
@@ -221,11 +226,13 @@ public final class SimCluster {
     if (options.moves()) {
       moves.start();
     }
+    balance.start();
     SimRng power = rng.fork("power");
     events.after(power.between(0, options.faultyNanos()), () -> blackout(power));
     events.runUntil(events.now() + options.faultyNanos());
     nemesis.stop();
     moves.stop();
+    balance.stop();
   }
 
   private void blackout(SimRng power) {
@@ -257,6 +264,7 @@ public final class SimCluster {
     if (options.cloned()) {
       await("taken over from its source", () -> !clone.isNeeded());
     }
+    balance.awaitRest();
     if (options.damage()) {
       ending.rotUnread(rng.fork("rot unread"));
     }
@@ -525,6 +533,14 @@ public final class SimCluster {
     return options.cloned()
         ? timing.withClonePause(rng.fork("pause").between(0, 2 * SECOND))
         : timing;
+  }
+
+  boolean balances() {
+    return seed >= FIRST_BALANCING_SEED && seed < FIRST_CONTENDED_SEED;
+  }
+
+  SimBalance balance() {
+    return balance;
   }
 
   boolean contended() {

@@ -7,6 +7,8 @@ import io.ashlar.protocol.CompetingResync;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.runtime.VolumeCoordinator;
+import io.ashlar.store.LogStore;
+import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.StoreEngine;
 import io.ashlar.store.StoreProbe;
 import io.ashlar.store.pool.DiskPool;
@@ -95,6 +97,14 @@ public final class SimNode {
     return engine;
   }
 
+  List<LogStore> stores() {
+    return engine.stores();
+  }
+
+  boolean isBalancing() {
+    return stores().stream().anyMatch(it -> engine.balancingTo(it.identity().diskId()).isPresent());
+  }
+
   Optional<VolumeCoordinator> coordinator() {
     return coordinator;
   }
@@ -169,6 +179,7 @@ public final class SimNode {
             handles.stream().map(disk -> disks.memoryOf(disk.medium())).toList(),
             ports.timers(),
             roster.of(this, thisLife, cluster.events(), rng.fork("roster" + thisLife)));
+    cluster.balance().processStarted(this, engine);
     replicas = new ReplicaHost(ports, engine);
     replicas.start();
     if (cluster.contended()) {

@@ -56,7 +56,7 @@ public record SimOptions(
     int largeEntries,
     boolean writeBack) {
 
-  static SimOptions of(SimRng rng) {
+  static SimOptions of(SimRng rng, boolean severalDisks) {
     SimRng clones = rng.fork("clones");
     SimRng copiesMove = rng.fork("moves");
     SimRng batches = rng.fork("batches");
@@ -73,7 +73,7 @@ public record SimOptions(
     int blocks = rng.oneIn(3) ? EXTENT_BLOCKS * (8 + rng.nextInt(40)) : 24 + rng.nextInt(3) * 60;
     // A disk with room for about 600 blocks of data, for a volume that may be larger. A copy that
     // was away needs room to come back, so other copies have to go on and make some, by trims.
-    boolean tight = rng.oneIn(5);
+    boolean tight = rng.oneIn(5) && !severalDisks;
     blocks = tight ? EXTENT_BLOCKS * (8 + rng.nextInt(5)) : blocks;
     mode = tight ? FailureMode.ALWAYSON : mode;
     boolean cloned = !tight && clones.oneIn(6);
@@ -96,7 +96,7 @@ public record SimOptions(
         tight,
         blocks < 200 && rng.oneIn(3) ? 512 : 4096,
         rng.oneIn(3),
-        tight ? 1 : 1 + rng.nextInt(3),
+        tight ? 1 : Math.max(severalDisks ? 2 : 1, 1 + rng.nextInt(3)),
         EXTENT_SHIFT + rng.nextInt(3),
         compression(rng, tight),
         !tight && rng.oneIn(2),

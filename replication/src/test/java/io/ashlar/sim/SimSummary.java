@@ -18,6 +18,9 @@ public final class SimSummary {
   long snapshots;
   long clones;
   long moves;
+  long shardMoves;
+  long abortedShardMoves;
+  long killedShardMoves;
   long promotions;
   long rollbacks;
   long removals;
@@ -84,6 +87,9 @@ public final class SimSummary {
     snapshots += other.snapshots;
     clones += other.clones;
     moves += other.moves;
+    shardMoves += other.shardMoves;
+    abortedShardMoves += other.abortedShardMoves;
+    killedShardMoves += other.killedShardMoves;
     promotions += other.promotions;
     rollbacks += other.rollbacks;
     removals += other.removals;
@@ -136,6 +142,7 @@ public final class SimSummary {
             + " waits_stopped=%d failed_in_use=%d"
             + " switched_off=%d restored_stores=%d rotten_ends=%d vouched_ends=%d rotten_across=%d"
             + " rotten_snapshots=%d lost_blocks=%d saved_blocks=%d lost_at_joins=%d"
+            + " shard_moves=%d aborted_shard_moves=%d killed_shard_moves=%d"
             + " virtual_hours=%.2f",
         seeds,
         reads,
@@ -187,6 +194,9 @@ public final class SimSummary {
         lostBlocks,
         savedBlocks,
         lostAtJoins,
+        shardMoves,
+        abortedShardMoves,
+        killedShardMoves,
         virtualNanos / 3.6e12);
   }
 }

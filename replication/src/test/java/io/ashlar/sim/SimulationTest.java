@@ -83,6 +83,18 @@ final class SimulationTest {
   }
 
   @Test
+  void acknowledgedWritesSurviveFaultsWhileDisksAreBalanced() {
+    SimSummary all = new SimSummary();
+    LongStream.range(0, Long.getLong("sim.seeds", 60) / 4)
+        .parallel()
+        .mapToObj(i -> new SimCluster(SimCluster.FIRST_BALANCING_SEED + i, false).run())
+        .forEachOrdered(all::add);
+
+    assertThat(List.of(all.shardMoves, all.abortedShardMoves, all.killedShardMoves))
+        .allMatch(happened -> happened > 0);
+  }
+
+  @Test
   void aSeedRunTwiceHasOneTrace() {
     SimCluster first = new SimCluster(7, true);
     first.run();

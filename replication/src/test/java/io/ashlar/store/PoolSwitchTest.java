@@ -85,7 +85,9 @@ class PoolSwitchTest {
       its.disks.get(to).delaySyncs(20_000_000);
       its.pool.drain(its.pool.stores().get(from).identity().diskId(), result -> {});
       its.on.pass(10_000_000);
-      assertThat(replica.mappedBlocks()).as("copied, and waiting for the sync").isEqualTo(2);
+      assertThat(its.pool.stores().get(to).space().liveBytes())
+          .as("copied, and waiting for the sync")
+          .isEqualTo(4096);
       its.disks.get(to).failWrites(0, its.mediums.get(to).sizeBytes());
       for (int i = 0; i < steps; i++) {
         its.on.step();

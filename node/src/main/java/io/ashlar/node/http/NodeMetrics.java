@@ -230,6 +230,7 @@ public final class NodeMetrics {
     disk.checkpoints.set(counters.checkpoints());
     disk.collectedBlocks.set(counters.collectedBlocks());
     disk.defragmentedBlocks.set(counters.defragmentedBlocks());
+    disk.balancedBytes.set(counters.balancedBytes());
   }
 
   /** Called on the loop. */
@@ -265,6 +266,7 @@ public final class NodeMetrics {
     private final AtomicLong checkpoints;
     private final AtomicLong collectedBlocks;
     private final AtomicLong defragmentedBlocks;
+    private final AtomicLong balancedBytes;
     private final AtomicLong threadTransfers;
     private final AtomicLong mapLookups;
     private final AtomicLong mapMisses;
@@ -288,6 +290,7 @@ public final class NodeMetrics {
       collectedBlocks = counted("collected_blocks", "Blocks moved by garbage collection.");
       defragmentedBlocks =
           counted("defragmented_blocks", "Scanned blocks rewritten in address order.");
+      balancedBytes = counted("balanced_bytes", "Bytes copied to other disks for balance.");
       threadTransfers = counted("thread_transfers", "Disk operations that needed a thread.");
       mapLookups = counted("map_lookups", "Blocks looked up in the block maps.");
       mapMisses = counted("map_misses", "Index pages read from the disk.");

@@ -53,7 +53,8 @@ public final class DiskChanges {
    * @param id 16 hex digits; empty if it is left out and not one of the node's disks
    * @param totalBytes usable capacity; 0 if left out
    * @param shards the number of shards on it
-   * @param detail why it is left out, has failed or cannot drain; may be empty
+   * @param detail why it is left out, has failed or cannot drain, or where a shard is moving; may
+   *     be empty
    */
   public record View(
       String id,
@@ -116,7 +117,18 @@ public final class DiskChanges {
         space.totalBytes(),
         space.freeBytes(),
         shards,
-        disk.store().failed() ? disk.store().failure() : drains.stallReason(disk.id()));
+        detail(disk));
+  }
+
+  private String detail(NodeDisk disk) {
+    if (disk.store().failed()) {
+      return disk.store().failure();
+    }
+    return disks
+        .pool()
+        .balancingTo(disk.id())
+        .map(to -> "balancing: a shard is moving to " + NodeDisk.name(to))
+        .orElse(drains.stallReason(disk.id()));
   }
 
   private State state(NodeDisk disk) {

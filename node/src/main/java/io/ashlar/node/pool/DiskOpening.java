@@ -19,6 +19,7 @@ import io.ashlar.node.pool.DiskOpener.Ready;
 import io.ashlar.store.DiskIdentity;
 import io.ashlar.store.LogStore;
 import io.ashlar.store.StoreFormat;
+import io.ashlar.store.internal.BalancePlan;
 import io.ashlar.store.pool.DiskPool;
 import io.ashlar.store.pool.PoolOptions;
 import java.io.IOException;
@@ -150,6 +151,7 @@ public final class DiskOpening {
       List<NodeDisk> disks = opened.stream().map(Ready::disk).toList();
       List<LogStore> stores = disks.stream().map(NodeDisk::store).toList();
       DiskPool pool = DiskPool.open(stores, payloads, timers, roster, PoolOptions.DEFAULT);
+      pool.balance(BalancePlan.atMost(settings.balanceRate()), System::nanoTime, LOG::info);
       orders.change(_ -> report.orders(disks));
       history.change(_ -> report.history(disks, history).withFilter(settings.filter()));
       roster.resetStaleConsent();

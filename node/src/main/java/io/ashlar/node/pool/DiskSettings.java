@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
  * @param store how the engines of all data disks together are to behave
  * @param growFiles whether smaller files among {@code paths} are extended to {@code fileBytes}
  * @param adoptNewDevices whether the filter takes blank devices at every start
+ * @param balanceRate bytes per second for moves that balance the disks; 0 turns them off
  */
 public record DiskSettings(
     List<Path> paths,
@@ -25,7 +26,8 @@ public record DiskSettings(
     long fileBytes,
     StoreOptions store,
     boolean growFiles,
-    boolean adoptNewDevices) {
+    boolean adoptNewDevices,
+    long balanceRate) {
   /** Twelve segments and the superblock area. */
   static final long FILE_BYTES_MIN = StoreFormat.diskBytesMin(StoreFormat.SEGMENT_BYTES_DEFAULT);
 
@@ -35,6 +37,21 @@ public record DiskSettings(
   public DiskSettings {
     paths = List.copyOf(paths);
     requireSize("--disk-size", fileBytes);
+    require(
+        balanceRate == 0 || balanceRate >= 1 << 20,
+        "--balance-rate %s: want 1M or more, or 0 for no balancing",
+        balanceRate);
+  }
+
+  /** Settings that leave shards where they were placed. */
+  public DiskSettings(
+      List<Path> paths,
+      Optional<Pattern> filter,
+      long fileBytes,
+      StoreOptions store,
+      boolean growFiles,
+      boolean adoptNewDevices) {
+    this(paths, filter, fileBytes, store, growFiles, adoptNewDevices, 0);
   }
 
   /** Settings that leave blank devices alone after the first start with the filter. */

@@ -2,8 +2,8 @@ package io.ashlar.store.map;
 
 /**
  * An interior index page, covering 64 MiB: a version and a leaf reference for each of 256 extents.
- * Invariant: an extent's version is at least that of every block ever applied in it. Loop thread
- * only.
+ * Invariant: an extent's version is at least that of every block applied in it since it was last
+ * dropped. Loop thread only.
  */
 final class InteriorPage extends Node {
   static final int LEAVES_SHIFT = 8;
@@ -71,6 +71,25 @@ final class InteriorPage extends Node {
       count += NodeWord.mappedBlocks(word(i));
     }
     return count;
+  }
+
+  /** Data blocks in these extents, including those of leaves that are not yet written. */
+  int currentMappedBlocks(int first, int end) {
+    int count = 0;
+    for (int i = first; i < end; i++) {
+      Leaf leaf = leaves[i];
+      boolean ahead = leaf != null && (leaf.dirty || leaf.inCheckpoint || leaf.writing);
+      count += ahead ? leaf.mappedBlocks() : NodeWord.mappedBlocks(word(i));
+    }
+    return count;
+  }
+
+  long highestVersion() {
+    long highest = 0;
+    for (int i = 0; i < LEAVES; i++) {
+      highest = Math.max(highest, version(i));
+    }
+    return highest;
   }
 
   @Override

@@ -79,6 +79,33 @@ public final class VolumeMap {
     return storedUnits;
   }
 
+  /** The average disk usage of a block. */
+  public long bytesPerBlock() {
+    long units = storedUnits / Math.max(1, mappedBlocks);
+    return Math.min(units, Leaf.unitsOf(0)) * NodeWord.UNIT_BYTES;
+  }
+
+  /**
+   * Blocks that hold data in whole extents, counted without I/O. An uncached interior page that the
+   * range covers in part is taken to be evenly filled.
+   */
+  public long mappedBlocksIn(long firstBlock, long endBlock) {
+    long count = 0;
+    long end = endBlock >>> EXTENT_SHIFT;
+    long extent = nextExtentAbove(0, firstBlock >>> EXTENT_SHIFT);
+    while (extent >= 0 && extent < end) {
+      long until = Math.min(end, firstExtentOf(midOf(extent) + 1));
+      InteriorPage mid = mid(extent);
+      count +=
+          mid == null
+              ? Math.ceilDiv(
+                  NodeWord.mappedBlocks(midWord(extent)) * (until - extent), EXTENTS_IN_NODE)
+              : mid.currentMappedBlocks(indexInMid(extent), indexInMid(until - 1) + 1);
+      extent = nextExtentAbove(0, until);
+    }
+    return count;
+  }
+
   /** Whether any block was ever compressed or encrypted. */
   boolean sealed() {
     return sealed;
@@ -487,7 +514,9 @@ public final class VolumeMap {
 
   /** Marks all leaves of an interior page as lost; only the version in the root survives. */
   void markLost(InteriorPage mid, long word) {
-    mid.fill(mid.shard.version(mid.index), NodeWord.LOST);
+    long version = mid.shard.version(mid.index);
+    mid.fill(
+        version, version == 0 ? NodeWord.NONE : NodeWord.LOST); // without a version it was empty
     restartCount();
     mappedBlocks -= NodeWord.mappedBlocks(word);
     cache.markDirty(mid);
@@ -533,9 +562,25 @@ public final class VolumeMap {
     assign(keeper, first, end, version);
   }
 
-  /** Unmaps a range without passing its blocks to snapshots. */
+  /**
+   * Unmaps a range without passing its blocks to snapshots. Its whole extents lose their versions,
+   * or every start would take a shard that has moved away for a leftover, and drop it again.
+   */
   public void forget(long first, long end) {
     assign(Keeper.NONE, first, end, 0);
+    long extent = Math.ceilDiv(first, EXTENT_BLOCKS);
+    while (extent < end >>> EXTENT_SHIFT) {
+      long until = Math.min(end >>> EXTENT_SHIFT, firstExtentOf(midOf(extent) + 1));
+      InteriorPage mid = mid(extent);
+      if (mid != null) { // otherwise it was never written
+        cache.markDirty(mid);
+        for (int i = indexInMid(extent); i <= indexInMid(until - 1); i++) {
+          mid.setVersion(i, 0);
+        }
+        mid.shard.setVersion(mid.index, mid.highestVersion());
+      }
+      extent = until;
+    }
   }
 
   private void assign(Keeper to, long first, long end, long version) {

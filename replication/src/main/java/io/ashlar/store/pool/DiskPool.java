@@ -1,6 +1,7 @@
 package io.ashlar.store.pool;
 
 import io.ashlar.block.PayloadPool;
+import io.ashlar.env.Clock;
 import io.ashlar.env.Roster;
 import io.ashlar.env.Roster.Known;
 import io.ashlar.env.Timers;
@@ -12,7 +13,9 @@ import io.ashlar.store.LogStore;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.StoreEngine;
+import io.ashlar.store.StoreEngine.Space;
 import io.ashlar.store.StoreOpenException;
+import io.ashlar.store.internal.BalancePlan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * A node's disks as one engine. Each replica's metadata is mirrored on every disk, and each of its
@@ -40,6 +44,7 @@ public final class DiskPool implements StoreEngine {
   private final ReplicaCatalog catalog;
   private final DiskLifecycle lifecycle;
   private Listener listener = volume -> {};
+  private Optional<DiskBalancer> balancer = Optional.empty();
   private boolean closed;
 
   private DiskPool(PayloadPool payloads, Timers timers, Roster roster, PoolOptions options) {
@@ -208,6 +213,23 @@ public final class DiskPool implements StoreEngine {
     lifecycle.remove(id, done);
   }
 
+  /**
+   * Keeps the disks about equally full from now on. Call once.
+   *
+   * @param events receives a line for the log when a move starts or ends
+   */
+  public void balance(BalancePlan plan, Clock clock, Consumer<String> events) {
+    if (plan.bytesPerSecond() > 0) {
+      balancer = Optional.of(new DiskBalancer(this, plan, clock, events));
+      balancer.get().start();
+    }
+  }
+
+  /** The disk to which balancing is moving a shard of this one. */
+  public Optional<Long> balancingTo(long id) {
+    return disk(id).flatMap(from -> balancer.flatMap(it -> it.targetOf(from))).map(PoolDisk::id);
+  }
+
   /** Marks the disk as draining, which also resumes a cancelled drain that has not yet ended. */
   public void drains(long id) {
     disk(id).ifPresent(disk -> disk.setDraining(true));
@@ -260,6 +282,7 @@ public final class DiskPool implements StoreEngine {
     catalog.delete(volume, done);
   }
 
+  /** The second copy of a moving shard counts as free, or the move could look like a full pool. */
   @Override
   public Space space() {
     long total = 0;
@@ -273,7 +296,10 @@ public final class DiskPool implements StoreEngine {
       reserved += one.reservedBytes();
       live += one.liveBytes();
     }
-    return new Space(total, free, reserved, live);
+    for (PoolReplica replica : catalog.all()) {
+      free += replica.duplicate().allBytes();
+    }
+    return new Space(total, Math.min(total, free), reserved, live);
   }
 
   @Override

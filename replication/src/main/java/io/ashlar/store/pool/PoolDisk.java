@@ -95,6 +95,16 @@ final class PoolDisk {
     return Math.max(1, store.space().totalBytes());
   }
 
+  /** The share of the capacity that new writes can use. */
+  double freeShare() {
+    return freeShareAfter(0);
+  }
+
+  double freeShareAfter(long writtenBytes) {
+    Space now = space();
+    return (double) (now.freeBytes() - writtenBytes) / Math.max(1, now.totalBytes());
+  }
+
   Space space() {
     return store.space();
   }

@@ -17,6 +17,7 @@ import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.ReplicaStore.TailCallback;
 import io.ashlar.store.UnderWay;
+import io.ashlar.store.internal.RangeUsage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -233,7 +234,7 @@ public final class PoolReplica implements ReplicaStore {
       pool.later(() -> done.done(result));
       return;
     }
-    boolean mayMove = router.move().isEmpty() && settled && meta().incomplete().isEmpty();
+    boolean mayMove = mayMove();
     List<PoolDisk> others =
         eligibleDisks().stream().filter(disk -> disk != from && candidates.contains(disk)).toList();
     Optional<PoolDisk> to = mayMove ? pool.catalog().allocator(others).next() : Optional.empty();
@@ -250,9 +251,48 @@ public final class PoolReplica implements ReplicaStore {
             done.done(result);
           }
         };
-    ShardMove move = new ShardMove(pool, this, shard.getAsInt(), from, to.get(), moved);
-    router.move(Optional.of(move));
-    move.start();
+    move(shard.getAsInt(), from, to.get(), MovePolicy.EVACUATION, moved);
+  }
+
+  /** Whether no other move, recovery or resync is in progress. */
+  boolean mayMove() {
+    return router.move().isEmpty() && settled && meta().incomplete().isEmpty();
+  }
+
+  /**
+   * Moves a shard, online.
+   *
+   * @param done OK if it moved, NO_SPACE if the target is full, GONE to retry later
+   */
+  void move(int shard, PoolDisk from, PoolDisk to, MovePolicy policy, Callback done) {
+    if (!mayMove()
+        || !pool.catalog().contains(this)
+        || !parts.has(from)
+        || !spread().isOn(shard, from.id())) {
+      pool.later(() -> done.done(Result.GONE));
+    } else if (!eligibleDisks().contains(to)) {
+      pool.later(() -> done.done(Result.NO_SPACE));
+    } else {
+      ShardMove move = new ShardMove(pool, this, shard, from, to, policy, done);
+      router.move(Optional.of(move));
+      move.start();
+    }
+  }
+
+  /** An estimate of the space that a shard takes on a disk, with its snapshots. */
+  long bytesOf(int shard, PoolDisk disk) {
+    return usage(parts.on(disk), shard).allBytes();
+  }
+
+  /** The second copy of a moving shard. */
+  RangeUsage duplicate() {
+    return router.move().map(move -> usage(move.duplicate(), move.shard())).orElse(RangeUsage.NONE);
+  }
+
+  private RangeUsage usage(LogReplica part, int shard) {
+    return parts.all().contains(part)
+        ? part.usage(spread().firstBlock(shard), spread().endBlock(shard))
+        : RangeUsage.NONE;
   }
 
   /**
@@ -555,17 +595,20 @@ public final class PoolReplica implements ReplicaStore {
 
   @Override
   public long mappedBlocks() {
-    return reads.mappedBlocks();
+    long all = reads.mappedBlocks();
+    // The duplicate is an estimate, and a replica with no blocks counts as never written.
+    return Math.max(Math.min(1, all), all - duplicate().mappedBlocks());
   }
 
   @Override
   public long snapshotBlocks() {
-    return parts.all().stream().mapToLong(LogReplica::snapshotBlocks).sum();
+    long all = parts.all().stream().mapToLong(LogReplica::snapshotBlocks).sum();
+    return Math.max(0, all - duplicate().snapshotBlocks());
   }
 
   @Override
   public long storedBytes() {
-    return reads.storedBytes();
+    return Math.max(0, reads.storedBytes() - duplicate().storedBytes());
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.ExtentVersions;
 import io.ashlar.store.ReplicaStore.Result;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Online migration of one shard to another disk by mirroring. Loop thread only.
@@ -48,12 +49,16 @@ final class ShardMove {
   private final LogReplica target;
   private final long firstBlock;
   private final long endBlock;
+  private final MovePolicy policy;
   private final Callback done;
   private State state = State.MIRRORING;
   private Result outcome = Result.OK;
 
   /** A copy write to the target is in flight. */
   private boolean applying;
+
+  /** The size of the current extent. */
+  private int extentBytes;
 
   /** Attempts to read the current extent, if it has corrupt blocks. */
   private int reads;
@@ -68,7 +73,13 @@ final class ShardMove {
    * @param done OK if moved, NO_SPACE if the target is full, GONE if aborted and worth retrying
    */
   ShardMove(
-      DiskPool pool, PoolReplica replica, int shard, PoolDisk from, PoolDisk to, Callback done) {
+      DiskPool pool,
+      PoolReplica replica,
+      int shard,
+      PoolDisk from,
+      PoolDisk to,
+      MovePolicy policy,
+      Callback done) {
     this.pool = pool;
     this.replica = replica;
     this.shard = shard;
@@ -78,6 +89,7 @@ final class ShardMove {
     this.target = replica.partOn(to);
     this.firstBlock = replica.spread().firstBlock(shard);
     this.endBlock = replica.spread().endBlock(shard);
+    this.policy = policy;
     this.done = done;
   }
 
@@ -98,6 +110,11 @@ final class ShardMove {
 
   int shard() {
     return shard;
+  }
+
+  /** The part whose copy of the shard does not count, because the table names the other. */
+  LogReplica duplicate() {
+    return replica.spread().isOn(shard, to.id()) ? source : target;
   }
 
   boolean involves(PoolDisk disk) {
@@ -206,6 +223,10 @@ final class ShardMove {
   private void copy(long extent, long version, Result result, BlockRun run) {
     boolean good = pool.observe(from, result) == Result.OK;
     boolean damaged = good && run.has(BlockKind.CORRUPT);
+    if (damaged && !policy.movesCorruptBlocks()) {
+      queueRepair(run.firstBlock());
+      abort(Result.GONE);
+    }
     boolean again = damaged && ++reads < ReadAgain.READS_MAX;
     if (!isCopyCurrent() || !good || again) {
       if (run != null) {
@@ -222,8 +243,15 @@ final class ShardMove {
       return;
     }
     reads = 0;
+    extentBytes = run.payload() == null ? 0 : run.payload().lengthBytes();
     applying = true;
     target.applyIfNewer(run, false, to.track(applied -> applied(extent, version, applied)));
+  }
+
+  /** Only an ordinary read reports the corrupt blocks that it finds. */
+  private void queueRepair(long address) {
+    source.read(
+        address, EXTENT_BLOCKS, (_, run) -> Optional.ofNullable(run).ifPresent(BlockRun::release));
   }
 
   private void applied(long extent, long version, Result result) {
@@ -265,9 +293,17 @@ final class ShardMove {
       return;
     }
     if (pool.observe(to, result) == Result.OK) {
-      copyFrom(extent + 1);
+      policy.extentCopied(extentBytes, verdict -> resume(extent + 1, verdict));
     } else {
       abort(Result.GONE);
+    }
+  }
+
+  private void resume(long extent, Result verdict) {
+    if (verdict == Result.OK) {
+      copyFrom(extent);
+    } else {
+      abort(verdict);
     }
   }
 
