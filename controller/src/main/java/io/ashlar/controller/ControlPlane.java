@@ -164,7 +164,8 @@ final class ControlPlane {
             stats,
             () -> new VolumeLookup(cluster, services.records(), claims),
             Optional.of(backups),
-            tasks.unguarded()::overdue);
+            tasks.unguarded()::overdue,
+            tasks.fileSystems()::overdue);
   }
 
   /** Call once nodes can connect: a leader that cannot hear them would take them for lost. */

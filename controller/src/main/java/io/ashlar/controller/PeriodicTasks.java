@@ -7,6 +7,8 @@ import io.ashlar.controller.health.HealthMonitor;
 import io.ashlar.controller.health.PoolWarnings;
 import io.ashlar.controller.health.RolloutGate;
 import io.ashlar.controller.internal.drain.Drains;
+import io.ashlar.controller.internal.expand.AutoExpander;
+import io.ashlar.controller.internal.expand.FileSystemSurvey;
 import io.ashlar.controller.internal.observe.LossRecorder;
 import io.ashlar.controller.internal.observe.ReplicaSurvey;
 import io.ashlar.controller.internal.observe.UnguardedNodes;
@@ -49,6 +51,7 @@ final class PeriodicTasks {
   private final Runnable usage;
   private final RolloutGate rollouts;
   private final UnguardedNodes unguarded;
+  private final FileSystemSurvey fileSystems;
   private final boolean rebalance;
 
   /** Empty if pods are never deleted. */
@@ -66,6 +69,7 @@ final class PeriodicTasks {
     usage = () -> backend.showUsage(() -> stats.usageOf(cluster.volumes().cached().all()));
     rollouts = new RolloutGate(cluster, clock);
     unguarded = new UnguardedNodes(cluster, orchestrator.flatMap(Orchestrator::guards), clock);
+    fileSystems = new FileSystemSurvey(cluster, stats);
     rebalance = automation.rebalance();
     detector =
         orchestrator
@@ -85,6 +89,10 @@ final class PeriodicTasks {
     return unguarded;
   }
 
+  FileSystemSurvey fileSystems() {
+    return fileSystems;
+  }
+
   /** The work of every controller. */
   void observe(Periodic periodic) {
     periodic.every(TICK, "node-records", cluster.nodes()::readScheduling);
@@ -95,6 +103,8 @@ final class PeriodicTasks {
     periodic.onClose(surveys::close);
     periodic.every(TICK, "rollout-gate", rollouts::step);
     periodic.every(TICK.multipliedBy(5), "unguarded-nodes", unguarded::step);
+    orchestrator.ifPresent(
+        _ -> periodic.every(TICK.multipliedBy(10), "file-systems", fileSystems::step));
     detector.ifPresent(it -> periodic.every(TICK, "node-loss", it::step));
   }
 
@@ -145,6 +155,10 @@ final class PeriodicTasks {
         TICK.multipliedBy(2),
         "label-sync",
         new ClaimLabelSync(cluster, ports.claims(), events, clock)::step);
+    term.every(
+        TICK.multipliedBy(5),
+        "auto-expand",
+        new AutoExpander(cluster, fileSystems, ports.claims(), events)::step);
     // Also when it is turned off, to lift the quarantines from before.
     PodFailover failover =
         new PodFailover(cluster, ports.machines(), ports.workloads(), events, clock);

@@ -81,6 +81,7 @@ final class AgentServer implements AutoCloseable {
             .addService(powerLoss)
             .intercept(new CallInterceptor(new StatusMapper(), CallObserver.NONE))
             .addService(mounts.local.pageCacheService())
+            .addService(mounts.local.fileSystemStatsService())
             .addService(new ShareAgentService(mounts.shares))
             .addService(backups)
             .addService(service)

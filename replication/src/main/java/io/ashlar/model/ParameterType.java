@@ -1,5 +1,6 @@
 package io.ashlar.model;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -19,7 +20,12 @@ public enum ParameterType {
   SQUASH("none, root, rootuid or all"),
   TEXT("any text"),
   TARGET("the name of a backup target, or none"),
-  DURATION("a time such as 90m, 24h or 7d, or 0");
+  DURATION("a time such as 90m, 24h or 7d, or 0"),
+  THRESHOLD("a percentage from 10 to 99, true or false"),
+  STEP("a size from 1Mi, or a percentage such as 25% (25pct in a label)"),
+  SIZE("a size from 1Mi, or 0 for no limit");
+
+  private static final String PERCENT = " ?(%|pct|percent)";
 
   private final String expected;
 
@@ -56,6 +62,14 @@ public enum ParameterType {
       case SQUASH -> matching(lower, "none|root|rootuid|all");
       case TEXT -> Optional.of(text);
       case DURATION -> duration(lower);
+      case THRESHOLD ->
+          flag(text)
+              .map(on -> on ? "80" : "false")
+              .or(() -> matching(lower.replaceFirst(PERCENT + "$", ""), "[1-9][0-9]"));
+      case STEP ->
+          matching(lower.replaceFirst(PERCENT + "$", "%"), "[1-9][0-9]{0,2}%")
+              .or(() -> size(lower));
+      case SIZE -> lower.matches("0|none|off|unlimited") ? Optional.of("0") : size(lower);
       case TARGET ->
           matching(
               lower.replaceFirst("^(false|off|no|)$", "none"),
@@ -79,6 +93,19 @@ public enum ParameterType {
       return value == 0 || (value >= min && value <= 1L << 40)
           ? Optional.of(Long.toString(value))
           : Optional.empty();
+    } catch (IllegalArgumentException invalid) {
+      return Optional.empty();
+    }
+  }
+
+  /** In the largest unit that is exact. The minimum catches a forgotten unit. */
+  private static Optional<String> size(String text) {
+    try {
+      long bytes = ByteSizes.parse(text);
+      int power = Math.min(4, Long.numberOfTrailingZeros(bytes) / 10);
+      return bytes < 1 << 20 || bytes > Blocks.VOLUME_BYTES_MAX
+          ? Optional.empty()
+          : Optional.of((bytes >> (10 * power)) + List.of("", "Ki", "Mi", "Gi", "Ti").get(power));
     } catch (IllegalArgumentException invalid) {
       return Optional.empty();
     }

@@ -95,6 +95,15 @@ public enum VolumeParameter {
       "",
       "Keeps the volume in the trash for this long after its deletion. Overrides the cluster's"
           + " setting."),
+  AUTO_EXPAND(
+      Support.MUTABLE,
+      ParameterType.THRESHOLD,
+      "false",
+      "Raises the claim's request when its file system is this full; true means 80."),
+  AUTO_EXPAND_STEP(
+      Support.MUTABLE, ParameterType.STEP, "25%", "By how much auto-expand raises the request."),
+  AUTO_EXPAND_MAX(
+      Support.MUTABLE, ParameterType.SIZE, "0", "The largest request that auto-expand makes."),
   NOCACHE(Support.IGNORED, ParameterType.TEXT, "", "There is no per-volume read cache."),
   SPOT_INSTANCES(
       Support.IGNORED, ParameterType.TEXT, "", "Use node-selector to avoid spot instances."),

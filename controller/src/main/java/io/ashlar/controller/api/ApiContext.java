@@ -62,6 +62,7 @@ public record ApiContext(
             stats,
             () -> new VolumeLookup(work.cluster(), services.records(), claims),
             served,
+            List::of,
             List::of);
     return new ApiServices(
         services, statusService, status, trust, channels, stats, reports, claims, pods, served);

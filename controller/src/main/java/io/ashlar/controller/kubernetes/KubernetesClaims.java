@@ -3,13 +3,16 @@ package io.ashlar.controller.kubernetes;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
+import io.ashlar.controller.internal.ports.ClaimSize;
 import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.state.ClaimState;
+import io.ashlar.controller.state.RefusedException;
 import io.ashlar.model.VolumeId;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -82,15 +85,36 @@ final class KubernetesClaims implements Claims, AutoCloseable {
 
   @Override
   public Optional<ClaimState> reread(VolumeId volume, ClaimState claim) {
+    return read(volume, claim).flatMap(KubernetesClaims::entry).map(Entry::state);
+  }
+
+  private Optional<PersistentVolumeClaim> read(VolumeId volume, ClaimState claim) {
+    return read(claim.namespace(), claim.name())
+        .filter(it -> entry(it).flatMap(this::volume).equals(Optional.of(volume)));
+  }
+
+  private Optional<PersistentVolumeClaim> read(String namespace, String name) {
     return Optional.ofNullable(
-            client
-                .persistentVolumeClaims()
-                .inNamespace(claim.namespace())
-                .withName(claim.name())
-                .get())
-        .flatMap(KubernetesClaims::entry)
-        .filter(it -> volume(it).equals(Optional.of(volume)))
-        .map(Entry::state);
+        client.persistentVolumeClaims().inNamespace(namespace).withName(name).get());
+  }
+
+  @Override
+  public Optional<ClaimSize> sizeOf(VolumeId volume, ClaimState claim) {
+    return read(volume, claim).filter(it -> !it.isMarkedForDeletion()).map(ClaimRequests::sizeOf);
+  }
+
+  @Override
+  public void request(ClaimSize claim, long bytes) {
+    try {
+      PersistentVolumeClaim current =
+          read(claim.namespace(), claim.name())
+              .filter(it -> it.getMetadata().getResourceVersion().equals(claim.version()))
+              .orElseThrow(
+                  () -> new RefusedException(RefusedException.Kind.STALE, "the claim has changed"));
+      client.resource(ClaimRequests.requesting(current, bytes)).update();
+    } catch (KubernetesClientException failed) {
+      throw ClaimRequests.refusal(failed);
+    }
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.ashlar.controller.orchestrator;
 
+import io.ashlar.controller.internal.ports.ClaimSize;
 import io.ashlar.controller.state.ClaimState;
+import io.ashlar.controller.state.RefusedException;
 import io.ashlar.model.VolumeId;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +14,21 @@ public interface Claims {
 
   /** A consistent read. Empty if the claim is no longer bound to the volume. */
   Optional<ClaimState> reread(VolumeId volume, ClaimState claim);
+
+  /** A consistent read. Empty if the claim is being deleted, or no longer bound to the volume. */
+  default Optional<ClaimSize> sizeOf(VolumeId volume, ClaimState claim) {
+    return Optional.empty();
+  }
+
+  /**
+   * Changes the claim's request. Blocks.
+   *
+   * @throws RefusedException STALE if the claim has changed, SIZE if a quota or limit allows only
+   *     less, WRONG_STATE if it cannot be expanded, or UNREACHABLE
+   */
+  default void request(ClaimSize claim, long bytes) {
+    throw new RefusedException(RefusedException.Kind.WRONG_STATE, "claims cannot be expanded");
+  }
 
   /** The contents of the volume's node-stage Secret; empty if there is no readable one. Blocks. */
   default Map<String, String> stageSecrets(VolumeId volume) {

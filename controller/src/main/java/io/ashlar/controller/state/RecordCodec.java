@@ -103,6 +103,9 @@ public final class RecordCodec<T> {
           if (field.since() > level[0] && !isEmpty(value)) {
             level[0] = field.since();
           }
+          if (value instanceof VolumeSpec spec) {
+            level[0] = Math.max(level[0], spec.settingsLevel());
+          }
         });
     return level[0];
   }

@@ -3,6 +3,7 @@ package io.ashlar.controller.state;
 import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.VolumeParameter;
 import java.util.ArrayList;
@@ -46,6 +47,8 @@ public record VolumeSpec(
     @StoredAs(value = "restore", since = 2) Optional<Restore> restore) {
   /** The feature level that settings, allowed topologies and the claim need. */
   public static final int SETTINGS_LEVEL = 2;
+
+  private static final int AUTO_EXPAND_LEVEL = 3;
 
   public VolumeSpec {
     compression = Objects.requireNonNullElse(compression, Compression.NONE);
@@ -231,6 +234,13 @@ public record VolumeSpec(
         restore);
   }
 
+  /** The feature level that the keys of its settings need. */
+  int settingsLevel() {
+    boolean expands =
+        settings.keySet().stream().anyMatch(it -> it.startsWith(VolumeParameter.AUTO_EXPAND.key()));
+    return expands ? AUTO_EXPAND_LEVEL : FeatureLevel.FIRST;
+  }
+
   /** One message for each setting that has no effect. */
   public List<String> warnings() {
     if (settings.isEmpty()) {
@@ -253,6 +263,12 @@ public record VolumeSpec(
       warnings.add(
           "Parameter fixed-topology has no effect. No allowedTopologies were recorded when the"
               + " volume was created; use node-selector.");
+    }
+    if (settings.containsKey(VolumeParameter.AUTO_EXPAND.key())
+        && (claim.isEmpty() || uses.stream().allMatch(VolumeUse::block))) {
+      warnings.add(
+          "Parameter auto-expand has no effect. It applies only to Kubernetes claims with a file"
+              + " system.");
     }
     return warnings;
   }

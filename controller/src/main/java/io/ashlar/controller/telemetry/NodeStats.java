@@ -4,13 +4,19 @@ import io.ashlar.control.v1.NodeStatsGrpc;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.control.v1.NodeStatsRequest;
 import io.ashlar.control.v1.ReplicaUsage;
+import io.ashlar.control.v1.internal.FileSystemFigures;
+import io.ashlar.control.v1.internal.FileSystemStatsGrpc;
+import io.ashlar.control.v1.internal.MeasureRequest;
+import io.ashlar.controller.internal.ports.FileSystemUse;
 import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeUsage;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +28,8 @@ import org.slf4j.LoggerFactory;
 /** The nodes' disks, space usage, I/O counters and resyncs. Thread-safe. */
 public final class NodeStats {
   private static final Logger log = LoggerFactory.getLogger(NodeStats.class);
+
+  private static final Duration MEASURE_TIMEOUT = Duration.ofSeconds(5);
 
   private final NodeChannels channels;
   private final OnDemand<NodeId, NodeStatsReply> samples = new OnDemand<>(this::query);
@@ -61,6 +69,42 @@ public final class NodeStats {
               it -> all.put(volume.key(), new VolumeUsage(it.getUsedBytes(), it.getStoredBytes())));
     }
     return all;
+  }
+
+  /** Measured now, unlike the other figures. Omits the volumes that the node cannot measure. */
+  public Map<VolumeId, FileSystemUse> fileSystems(NodeId node, List<VolumeId> volumes) {
+    MeasureRequest request =
+        MeasureRequest.newBuilder()
+            .addAllVolumeIds(volumes.stream().map(VolumeId::value).toList())
+            .build();
+    Map<VolumeId, FileSystemUse> found = new HashMap<>();
+    try {
+      Map<String, FileSystemFigures> reply =
+          channels
+              .to(node)
+              .map(
+                  channel ->
+                      FileSystemStatsGrpc.newBlockingStub(channel)
+                          .withDeadlineAfter(MEASURE_TIMEOUT)
+                          .measure(request)
+                          .getFileSystemsMap())
+              .orElse(Map.of());
+      for (VolumeId volume : volumes) {
+        FileSystemFigures it = reply.get(volume.value());
+        if (it != null) {
+          found.put(
+              volume,
+              new FileSystemUse(
+                  it.getUsedBytes(),
+                  it.getAvailableBytes(),
+                  it.getUsedInodes(),
+                  it.getFreeInodes()));
+        }
+      }
+    } catch (StatusRuntimeException failed) {
+      log.debug("no file system figures node={} error={}", node, failed.getMessage());
+    }
+    return found;
   }
 
   public void invalidate(NodeId node) {

@@ -68,6 +68,10 @@ public final class SimClient {
     services.volumes().update(volume.value(), update, ANY_REVISION, services.deadline());
   }
 
+  void set(VolumeId volume, Map<String, String> parameters) {
+    services.volumes().modify(volume.value(), parameters, services.deadline());
+  }
+
   /** Returns the attachment's generation. */
   long publish(VolumeId volume, NodeId node) {
     return services

@@ -87,9 +87,14 @@ final class NodeMounts {
 
   /** A read-write mount of the file system on the present device. */
   Optional<MountEntry> writableFileSystem(VolumeId volume) throws IOException {
-    return alive(volume).stream()
-        .filter(it -> !isNode(volume, it) && !it.isReadOnly() && !it.isFileSystemReadOnly())
-        .findFirst();
+    return all(volume).stream().filter(it -> isWritableFileSystem(volume, it)).findFirst();
+  }
+
+  boolean isWritableFileSystem(VolumeId volume, MountEntry entry) {
+    return isAlive(volume, entry)
+        && !isNode(volume, entry)
+        && !entry.isReadOnly()
+        && !entry.isFileSystemReadOnly();
   }
 
   /** The mounts of every volume, alive or stale, in the order of the table. */

@@ -68,6 +68,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   private final Thread sweeper;
   private final Thread trimmer;
   private final PageCacheService pageCache;
+  private final FileSystemStatsService fileSystemStats;
   private final ServerMounts serverMounts;
   private final FileSystemCheck fileSystemCheck;
 
@@ -98,6 +99,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
             .start(new PeriodicTrim(attacher, mounts, tasks));
     this.fileSystemCheck = new FileSystemCheck(attacher, mounts, mounter);
     this.pageCache = new PageCacheService(attacher, mounts, tasks);
+    this.fileSystemStats = new FileSystemStatsService(attacher, mounts);
     this.serverMounts = new ExportStaging(attacher, staging, measuring, monitor, tasks);
     monitor.start();
   }
@@ -116,6 +118,11 @@ public final class NodeService extends NodeGrpc.NodeImplBase implements AutoClos
   /** For the server that the controller calls. */
   public BindableService pageCacheService() {
     return pageCache;
+  }
+
+  /** For the same server. */
+  public BindableService fileSystemStatsService() {
+    return fileSystemStats;
   }
 
   /**

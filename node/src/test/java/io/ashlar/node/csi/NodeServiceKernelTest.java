@@ -9,6 +9,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.withSettings;
 
 import io.ashlar.control.v1.FormatState;
+import io.ashlar.control.v1.internal.FileSystemFigures;
 import io.ashlar.csi.server.CallInterceptor;
 import io.ashlar.csi.server.CallObserver;
 import io.ashlar.csi.server.CsiEndpoint;
@@ -51,6 +52,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -118,6 +120,22 @@ final class NodeServiceKernelTest {
       mounter.unmountDead(Path.of(entry.mountPoint()));
     }
     attacher.detachAll();
+  }
+
+  @Test
+  void onlyMountedFileSystemsAreMeasured() throws IOException {
+    FileSystemStatsService stats =
+        new FileSystemStatsService(attacher, new NodeMounts(attacher.deviceDir()));
+    assertThat(stats.measure(Set.of(ID)).getFileSystemsMap()).isEmpty();
+    node.nodeStageVolume(stage(mount("ext4", Mode.SINGLE_NODE_WRITER)));
+    FileSystemFigures empty = stats.measure(Set.of(ID, "vol-2")).getFileSystemsOrThrow(ID);
+    Files.write(staging().resolve("file"), new byte[20 << 20]);
+
+    FileSystemFigures written = stats.measure(Set.of(ID)).getFileSystemsOrThrow(ID);
+    assertThat(written.getUsedBytes() - empty.getUsedBytes()).isBetween(20 * MIB, 21 * MIB);
+    assertThat(written.getUsedBytes() + written.getAvailableBytes()).isBetween(45 * MIB, 64 * MIB);
+    assertThat(written.getUsedInodes()).isEqualTo(empty.getUsedInodes() + 1);
+    assertThat(stats.measure(Set.of("vol-2")).getFileSystemsMap()).isEmpty();
   }
 
   private Path staging() {

@@ -35,10 +35,12 @@ public final class StatusService {
   private final Supplier<VolumeLookup> lookups;
   private final Optional<BackupContext> backups;
   private final Supplier<List<NodeId>> unguarded;
+  private final Supplier<List<VolumeRecord>> filling;
 
   /**
    * @param lookups gives a new lookup for each report
    * @param unguarded the nodes whose drain guard should run and does not
+   * @param filling the volumes whose file system fills up in spite of auto-expand
    */
   public StatusService(
       Cluster cluster,
@@ -46,13 +48,15 @@ public final class StatusService {
       NodeStats stats,
       Supplier<VolumeLookup> lookups,
       Optional<BackupContext> backups,
-      Supplier<List<NodeId>> unguarded) {
+      Supplier<List<NodeId>> unguarded,
+      Supplier<List<VolumeRecord>> filling) {
     this.cluster = cluster;
     this.metadata = metadata;
     this.stats = stats;
     this.lookups = lookups;
     this.backups = backups;
     this.unguarded = unguarded;
+    this.filling = filling;
   }
 
   public Status report() {
@@ -114,10 +118,12 @@ public final class StatusService {
     samples.forEach(
         (node, sample) -> {
           sample.getDisksList().forEach(disk -> Findings.ofDisk(node, disk).ifPresent(all::add));
+          all.addAll(FillingFindings.ofDisks(node, sample.getDisksList()));
           Findings.ofFrontEnd(node, sample.getFrontEndWarning()).ifPresent(all::add);
           Findings.ofMapCache(node, sample.getMapCacheAdvice()).ifPresent(all::add);
         });
     all.addAll(VolumeFindings.of(volumes));
+    FillingFindings.ofFileSystems(filling.get(), name).ifPresent(all::add);
     all.addAll(
         TrashFindings.of(
             records.stream().filter(VolumeRecord::trashed).toList(), cluster.health()::of));

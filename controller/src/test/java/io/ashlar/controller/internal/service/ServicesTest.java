@@ -388,6 +388,7 @@ final class ServicesTest {
             new NodeStats(_ -> Optional.empty()),
             () -> new VolumeLookup(services.cluster(), services.records(), Optional.empty()),
             Optional.empty(),
+            List::of,
             List::of);
 
     services.nodes().schedule(NODE, Scheduling.CORDONED);

@@ -1,0 +1,67 @@
+package io.ashlar.controller.internal.expand;
+
+import io.ashlar.controller.placement.Candidate;
+import io.ashlar.controller.placement.SpacePolicy;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.PoolState;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * By how much volumes may grow in their pools. A volume is thin, but growth that its pool cannot
+ * hold would only turn a full file system into a full pool, which stops other volumes too.
+ */
+final class GrowthRoom {
+  /** The tightest of a volume's pools. */
+  record Room(long bytes, NodeId node) {}
+
+  private final SpacePolicy policy;
+  private final List<Candidate> nodes;
+  private final Map<NodeId, Long> promisedBytes = new HashMap<>();
+
+  GrowthRoom(Cluster cluster) {
+    this.policy = cluster.placement().space();
+    this.nodes = cluster.space().view().leftForMoves();
+  }
+
+  /** Counts growth that was requested and is not in the volume's record yet. */
+  void promise(VolumeRecord volume, long bytes) {
+    holders(volume).forEach(node -> promisedBytes.merge(node, Math.max(0, bytes), Long::sum));
+  }
+
+  /**
+   * Empty if none of its pools is known.
+   *
+   * @param unusedBytes what the file system may still write without growing
+   */
+  Optional<Room> of(VolumeRecord volume, long unusedBytes) {
+    List<NodeId> holders = holders(volume);
+    return nodes.stream()
+        .filter(node -> holders.contains(node.id()))
+        .flatMap(
+            node ->
+                node
+                    .pool()
+                    .filter(pool -> pool.totalBytes() > 0)
+                    .map(pool -> room(node, pool, unusedBytes))
+                    .stream())
+        .min(Comparator.comparingLong(Room::bytes));
+  }
+
+  private Room room(Candidate node, PoolState pool, long unusedBytes) {
+    long free = pool.freeBytes() - policy.floorBytes(pool) - unusedBytes;
+    long bytes =
+        Math.min(free, policy.headroomBytes(node)) - promisedBytes.getOrDefault(node.id(), 0L);
+    return new Room(Math.max(0, bytes), node.id());
+  }
+
+  private static List<NodeId> holders(VolumeRecord volume) {
+    return volume.replicas().stream().map(Member::node).toList();
+  }
+}

@@ -1,0 +1,65 @@
+package io.ashlar.controller.internal.status;
+
+import io.ashlar.control.v1.Disk;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Disks and file systems that fill up although balancing or auto-expand should prevent it. Pure.
+ */
+final class FillingFindings {
+  private static final int DISK_FULL_PERCENT = 95;
+
+  private FillingFindings() {}
+
+  /** If all disks are filling, the pool has its own finding. */
+  static List<Finding> ofDisks(NodeId node, List<Disk> disks) {
+    List<Disk> inUse =
+        disks.stream()
+            .filter(it -> it.getState() == Disk.State.IN_USE && it.getTotalBytes() > 0)
+            .toList();
+    if (inUse.stream().allMatch(it -> percent(it) >= 80)) {
+      return List.of();
+    }
+    return inUse.stream()
+        .filter(it -> percent(it) >= DISK_FULL_PERCENT)
+        .map(
+            it ->
+                new Finding(
+                    Finding.Severity.WARNING,
+                    "DiskFull",
+                    "Disk %s of node %s is %d%% full. Volumes with a shard on it stop accepting writes when it is full."
+                        .formatted(it.getPath(), node, percent(it)),
+                    "Shards move to the pool's other disks if they fit there, unless --balance-rate"
+                        + " is 0. Otherwise grow this disk, or add a larger one.",
+                    "ashlar disk list --node " + node))
+        .toList();
+  }
+
+  private static long percent(Disk disk) {
+    return (disk.getTotalBytes() - disk.getFreeBytes()) * 100 / disk.getTotalBytes();
+  }
+
+  static Optional<Finding> ofFileSystems(
+      List<VolumeRecord> volumes, Function<VolumeRecord, String> name) {
+    if (volumes.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Finding(
+            Finding.Severity.WARNING,
+            "FileSystemFilling",
+            (volumes.size() == 1 ? "1 volume has" : volumes.size() + " volumes have")
+                + " a file system that is filling up in spite of auto-expand.",
+            "The event AutoExpandBlocked gives the reason. Without one, the application writes"
+                + " faster than the claim grows: lower the threshold or raise the step.",
+            "ashlar events",
+            volumes.stream()
+                .map(it -> new Finding.Subject(it.id().value(), name.apply(it)))
+                .toList(),
+            volumes.size()));
+  }
+}

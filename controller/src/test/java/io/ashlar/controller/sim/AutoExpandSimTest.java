@@ -1,0 +1,21 @@
+package io.ashlar.controller.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+final class AutoExpandSimTest {
+  @Test
+  void claimsGrowOnceForEachShortageAndWithinTheirLimits() {
+    Map<String, Long> totals = new TreeMap<>();
+    for (long seed = 1; seed <= Long.getLong("sim.seeds", 8); seed++) {
+      AutoExpandRun run = new AutoExpandRun(seed);
+      run.run();
+      run.world.counters.forEach((name, count) -> totals.merge(name, count, Long::sum));
+    }
+    assertThat(totals)
+        .containsKeys("AutoExpanded", "blocked_maximum", "blocked_quota", "blocked_pool");
+  }
+}
