@@ -1,4 +1,6 @@
 package io.ashlar.model;
+import java.util.TreeSet;
+import java.util.Set;
 
 import java.util.List;
 import java.util.Locale;
@@ -23,7 +25,8 @@ public enum ParameterType {
   DURATION("a time such as 90m, 24h or 7d, or 0"),
   THRESHOLD("a percentage from 10 to 99, true or false"),
   STEP("a size from 1Mi, or a percentage such as 25% (25pct in a label)"),
-  SIZE("a size from 1Mi, or 0 for no limit");
+  SIZE("a size from 1Mi, or 0 for no limit"),
+KEYS("parameter names such as encryption,replicas, or all, or none");
 
   private static final String PERCENT = " ?(%|pct|percent)";
 
@@ -62,6 +65,7 @@ public enum ParameterType {
       case SQUASH -> matching(lower, "none|root|rootuid|all");
       case TEXT -> Optional.of(text);
       case DURATION -> duration(lower);
+case KEYS -> lower.matches("none|") ? Optional.of("none") : matching(lower, "all").or(() -> keys(lower));
       case THRESHOLD ->
           flag(text)
               .map(on -> on ? "80" : "false")
@@ -111,7 +115,23 @@ public enum ParameterType {
     }
   }
 
-  private static Optional<String> matching(String text, String pattern) {
+  /** Sorted, without prefix. A key that only sets another stands for that one. */
+private static Optional<String> keys(String text) {
+  Set<String> names = new TreeSet<>();
+  for (String name : text.split("[,\\s]+", -1)) {
+    Optional<VolumeParameter> found = VolumeParameter.find(VolumeParameter.hasPrefix(name) ? name : VolumeParameter.PREFIX + name)
+        .filter(VolumeParameter.with(VolumeParameter.Support.MUTABLE, VolumeParameter.Support.IMMUTABLE)::contains);
+    if (found.isEmpty()) { return Optional.empty(); }
+    names.add(switch (found.get()) {
+      case NOCOMPRESS -> VolumeParameter.COMPRESSION.text();
+      case FAILURE_TOLERANCE -> VolumeParameter.FAILURE_MODE.text();
+      default -> found.get().text();
+    });
+  }
+  return Optional.of(String.join(",", names));
+}
+
+private static Optional<String> matching(String text, String pattern) {
     return Optional.of(text).filter(it -> it.matches(pattern));
   }
 

@@ -48,7 +48,8 @@ public record VolumeSpec(
   /** The feature level that settings, allowed topologies and the claim need. */
   public static final int SETTINGS_LEVEL = 2;
 
-  private static final int AUTO_EXPAND_LEVEL = 3;
+  /** Older controllers would neither expand by rule nor enforce locks. */
+private static final int RULES_LEVEL = 3;
 
   public VolumeSpec {
     compression = Objects.requireNonNullElse(compression, Compression.NONE);
@@ -238,7 +239,7 @@ public record VolumeSpec(
   int settingsLevel() {
     boolean expands =
         settings.keySet().stream().anyMatch(it -> it.startsWith(VolumeParameter.AUTO_EXPAND.key()));
-    return expands ? AUTO_EXPAND_LEVEL : FeatureLevel.FIRST;
+    return expands || settings.containsKey(VolumeParameter.LOCKED.key()) ? RULES_LEVEL : FeatureLevel.FIRST;
   }
 
   /** One message for each setting that has no effect. */

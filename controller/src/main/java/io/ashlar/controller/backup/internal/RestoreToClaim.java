@@ -1,4 +1,5 @@
 package io.ashlar.controller.backup.internal;
+import io.ashlar.controller.internal.volume.ParameterLocks;
 
 import static io.ashlar.model.Invariants.require;
 
@@ -57,7 +58,7 @@ public record RestoreToClaim(Restores restores) {
   /**
    * Idempotent. Creates no volume if the claim exists already, or would not be admitted.
    *
-   * @param request its parameters override those of the class
+   * @param request its parameters override those of the class, unless they are locked
    */
   public VolumeRecord restore(
       VolumeRequest request,
@@ -81,7 +82,8 @@ public record RestoreToClaim(Restores restores) {
                     request.name(),
                     request.uses().getFirst(),
                     keySecret));
-    ClaimObjects objects = objects().orElseThrow();
+    ParameterLocks.requireKeptInClass(chosen.parameters(), request.parameters());
+ClaimObjects objects = objects().orElseThrow();
     objects.requireBindable(chosen.template(), request.name(), request.size().requiredBytes());
     Map<String, String> parameters = new TreeMap<>(chosen.parameters());
     parameters.putAll(request.parameters());

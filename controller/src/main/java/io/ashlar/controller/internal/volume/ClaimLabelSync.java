@@ -88,7 +88,8 @@ public final class ClaimLabelSync {
   private void apply(Versioned<VolumeRecord> volume, ClaimState before, ClaimState claim) {
     VolumeRecord record = volume.value();
     Map<String, String> changes = LabelEdits.changes(record, before.labels(), claim.labels());
-    VolumeSpec next = Parameters.changes(changes).applied(record.spec()).withClaim(claim, changes);
+    ParameterLocks.requireKept(Parameters.ofVolume(record), changes);
+VolumeSpec next = Parameters.changes(changes).applied(record.spec()).withClaim(claim, changes);
     Capacity.requireWritable(cluster, record, next);
     if (write(volume, next) && !changes.isEmpty()) {
       events.volume(record.id(), Events.normal("LabelsApplied", "Applied %s", changes));

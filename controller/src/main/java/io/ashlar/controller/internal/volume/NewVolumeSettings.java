@@ -47,7 +47,8 @@ final class NewVolumeSettings {
             ? Optional.empty()
             : Optional.of(new ClaimState(namespace, name, claims.of(namespace, name)));
     labels = Parameters.ofClaim(claim.map(ClaimState::labels).orElse(Map.of()));
-    effective =
+    ParameterLocks.requireKept(parameters, labels);
+effective =
         Parameters.of(
             template
                 .map(it -> Parameters.inherited(it, parameters))

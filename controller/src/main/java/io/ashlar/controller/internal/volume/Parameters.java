@@ -69,7 +69,7 @@ record Parameters(
     return values;
   }
 
-  /** The values of a clone's source, except where the clone has its own. */
+  /** The values of a clone's source, except where the clone has its own or locks the default. */
   static SortedMap<String, String> inherited(VolumeRecord source, Map<String, String> own) {
     return inherited(ofVolume(source), own);
   }
@@ -77,6 +77,7 @@ record Parameters(
   static SortedMap<String, String> inherited(Map<String, String> source, Map<String, String> own) {
     SortedMap<String, String> values = new TreeMap<>(source);
     values.remove(HINT_PRIMARY.key());
+ParameterLocks.lockedIn(own).forEach(it -> values.remove(it.key()));
     values.putAll(own);
     if (!own.containsKey(FAILURE_MODE.key())
         && failureMode(FAILURE_MODE.in(source)).tolerance()

@@ -106,7 +106,9 @@ final class VolumeCreator {
     }
     Checks.requireSmall("secrets", request.secrets());
     SortedMap<String, String> parameters = Parameters.ofClass(request.parameters());
-    parameters.putAll(Parameters.mutable(request.mutableParameters()));
+    Map<String, String> attributes = Parameters.mutable(request.mutableParameters());
+ParameterLocks.requireKept(parameters, attributes);
+parameters.putAll(attributes);
     return parameters;
   }
 

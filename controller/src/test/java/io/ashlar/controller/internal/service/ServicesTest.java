@@ -15,9 +15,12 @@ import io.ashlar.controller.internal.status.MetadataStatus;
 import io.ashlar.controller.internal.status.Status;
 import io.ashlar.controller.internal.status.StatusService;
 import io.ashlar.controller.internal.volume.ClaimSource;
+import io.ashlar.controller.internal.volume.ParameterUpdate;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.internal.volume.VolumeService;
+import io.ashlar.controller.internal.volume.VolumeUpdate;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.placement.SpacePolicy;
@@ -63,6 +66,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -319,6 +323,45 @@ final class ServicesTest {
     assertThatThrownBy(call)
         .isInstanceOfSatisfying(
             RefusedException.class, refused -> assertThat(refused.kind()).isEqualTo(kind));
+  }
+
+  @Test
+  void aLockHoldsAgainstAttributeClassesButNotAgainstAnAdministrator() {
+    Services services = new Instance(PATIENT, WAIT).services;
+    VolumeService service = services.volumes();
+    Map<String, String> locking =
+        Map.of(
+            "ashlar.io/replicas",
+            "0",
+            "ashlar.io/topology-aware",
+            "false",
+            "ashlar.io/locked",
+            "topology-aware");
+    Map<String, String> override = Map.of("ashlar.io/topology-aware", "true");
+    VolumeRequest overriding =
+        new VolumeRequest(
+            "v",
+            SizeRange.ANY,
+            List.of(USE),
+            locking,
+            override,
+            Map.of(),
+            new VolumeRequest.Empty(),
+            VolumeRequest.Topology.ANY);
+    assertThatThrownBy(() -> service.create(overriding, services.deadline()))
+        .hasMessageContaining("locked at 'false'");
+
+    String id =
+        service
+            .create(VolumeRequest.of("v", SizeRange.ANY, USE, locking), services.deadline())
+            .id()
+            .value();
+    assertRefused(Kind.INVALID, () -> service.modify(id, override, services.deadline()));
+    service.modify(id, Map.of("ashlar.io/keep-deleted", "1h"), services.deadline());
+    VolumeUpdate update = new VolumeUpdate(Optional.empty(), ParameterUpdate.parse(override));
+    assertThat(
+            service.update(id, update, OptionalLong.empty(), services.deadline()).spec().settings())
+        .containsOnlyKeys("ashlar.io/locked", "ashlar.io/keep-deleted");
   }
 
   @Test
