@@ -1,10 +1,10 @@
 package io.ashlar.model;
-import java.util.TreeSet;
-import java.util.Set;
 
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
 /** The values that a {@link VolumeParameter} takes, and their spellings. */
@@ -26,7 +26,7 @@ public enum ParameterType {
   THRESHOLD("a percentage from 10 to 99, true or false"),
   STEP("a size from 1Mi, or a percentage such as 25% (25pct in a label)"),
   SIZE("a size from 1Mi, or 0 for no limit"),
-KEYS("parameter names such as encryption,replicas, or all, or none");
+  KEYS("parameter names such as encryption,replicas, or all, or none");
 
   private static final String PERCENT = " ?(%|pct|percent)";
 
@@ -65,7 +65,10 @@ KEYS("parameter names such as encryption,replicas, or all, or none");
       case SQUASH -> matching(lower, "none|root|rootuid|all");
       case TEXT -> Optional.of(text);
       case DURATION -> duration(lower);
-case KEYS -> lower.matches("none|") ? Optional.of("none") : matching(lower, "all").or(() -> keys(lower));
+      case KEYS ->
+          lower.matches("none|")
+              ? Optional.of("none")
+              : matching(lower, "all").or(() -> keys(lower));
       case THRESHOLD ->
           flag(text)
               .map(on -> on ? "80" : "false")
@@ -116,22 +119,30 @@ case KEYS -> lower.matches("none|") ? Optional.of("none") : matching(lower, "all
   }
 
   /** Sorted, without prefix. A key that only sets another stands for that one. */
-private static Optional<String> keys(String text) {
-  Set<String> names = new TreeSet<>();
-  for (String name : text.split("[,\\s]+", -1)) {
-    Optional<VolumeParameter> found = VolumeParameter.find(VolumeParameter.hasPrefix(name) ? name : VolumeParameter.PREFIX + name)
-        .filter(VolumeParameter.with(VolumeParameter.Support.MUTABLE, VolumeParameter.Support.IMMUTABLE)::contains);
-    if (found.isEmpty()) { return Optional.empty(); }
-    names.add(switch (found.get()) {
-      case NOCOMPRESS -> VolumeParameter.COMPRESSION.text();
-      case FAILURE_TOLERANCE -> VolumeParameter.FAILURE_MODE.text();
-      default -> found.get().text();
-    });
+  private static Optional<String> keys(String text) {
+    Set<String> names = new TreeSet<>();
+    for (String name : text.split("[,\\s]+", -1)) {
+      Optional<VolumeParameter> found =
+          VolumeParameter.find(
+                  VolumeParameter.hasPrefix(name) ? name : VolumeParameter.PREFIX + name)
+              .filter(
+                  VolumeParameter.with(
+                          VolumeParameter.Support.MUTABLE, VolumeParameter.Support.IMMUTABLE)
+                      ::contains);
+      if (found.isEmpty()) {
+        return Optional.empty();
+      }
+      names.add(
+          switch (found.get()) {
+            case NOCOMPRESS -> VolumeParameter.COMPRESSION.text();
+            case FAILURE_TOLERANCE -> VolumeParameter.FAILURE_MODE.text();
+            default -> found.get().text();
+          });
+    }
+    return Optional.of(String.join(",", names));
   }
-  return Optional.of(String.join(",", names));
-}
 
-private static Optional<String> matching(String text, String pattern) {
+  private static Optional<String> matching(String text, String pattern) {
     return Optional.of(text).filter(it -> it.matches(pattern));
   }
 

@@ -104,8 +104,13 @@ public enum VolumeParameter {
       Support.MUTABLE, ParameterType.STEP, "25%", "By how much auto-expand raises the request."),
   AUTO_EXPAND_MAX(
       Support.MUTABLE, ParameterType.SIZE, "0", "The largest request that auto-expand makes."),
-  LOCKED(Support.MUTABLE, ParameterType.KEYS, "none", "Parameters that labels and VolumeAttributesClasses cannot change. Set only by a StorageClass or an administrator."),
-NOCACHE(Support.IGNORED, ParameterType.TEXT, "", "There is no per-volume read cache."),
+  LOCKED(
+      Support.MUTABLE,
+      ParameterType.KEYS,
+      "none",
+      "Parameters that labels and VolumeAttributesClasses cannot change. Set only by a StorageClass"
+          + " or an administrator."),
+  NOCACHE(Support.IGNORED, ParameterType.TEXT, "", "There is no per-volume read cache."),
   SPOT_INSTANCES(
       Support.IGNORED, ParameterType.TEXT, "", "Use node-selector to avoid spot instances."),
   FENCED(Support.IGNORED, ParameterType.TEXT, "", "This label belongs on the pod."),

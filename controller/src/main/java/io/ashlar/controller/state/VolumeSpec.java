@@ -49,7 +49,7 @@ public record VolumeSpec(
   public static final int SETTINGS_LEVEL = 2;
 
   /** Older controllers would neither expand by rule nor enforce locks. */
-private static final int RULES_LEVEL = 3;
+  private static final int RULES_LEVEL = 3;
 
   public VolumeSpec {
     compression = Objects.requireNonNullElse(compression, Compression.NONE);
@@ -239,7 +239,9 @@ private static final int RULES_LEVEL = 3;
   int settingsLevel() {
     boolean expands =
         settings.keySet().stream().anyMatch(it -> it.startsWith(VolumeParameter.AUTO_EXPAND.key()));
-    return expands || settings.containsKey(VolumeParameter.LOCKED.key()) ? RULES_LEVEL : FeatureLevel.FIRST;
+    return expands || settings.containsKey(VolumeParameter.LOCKED.key())
+        ? RULES_LEVEL
+        : FeatureLevel.FIRST;
   }
 
   /** One message for each setting that has no effect. */

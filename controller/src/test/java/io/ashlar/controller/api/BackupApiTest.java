@@ -4,6 +4,8 @@ import static io.ashlar.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.JobSpec;
@@ -11,8 +13,10 @@ import io.ashlar.control.v1.JobStatus.State;
 import io.ashlar.controller.FakeMover;
 import io.ashlar.controller.FakeNode;
 import io.ashlar.controller.TestCluster;
+import io.ashlar.controller.api.internal.http.AuditLog;
 import io.ashlar.controller.csi.CsiRequests;
 import io.ashlar.model.FeatureLevel;
+import io.ashlar.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -27,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /**
  * The controller's side of backups, with a fake data mover. Every response is checked against the
@@ -275,7 +280,46 @@ final class BackupApiTest {
     ok("PUT", "/backup-targets/nfs", "{'url':'file:///backup','allowCrossNamespaceRestore':true}");
     awaitField("/backup-targets/nfs", "state", "available");
     assertThat(api.get("/events").body().findValuesAsText("message"))
-        .contains("Saved backup target nfs, allowing restores across namespaces.");
+        .contains(
+            "Saved backup target nfs at file:///backup, allowing restores across namespaces.");
+  }
+
+  @Test
+  void theAuditLogSaysWhereATargetPointsAndWhichSecretItNames() throws Exception {
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    ch.qos.logback.classic.Logger log =
+        (ch.qos.logback.classic.Logger) LoggerFactory.getLogger(AuditLog.class);
+    ch.qos.logback.classic.Level level = log.getLevel();
+    log.setLevel(ch.qos.logback.classic.Level.INFO);
+    lines.start();
+    log.addAppender(lines);
+    try {
+      ok(
+          "PUT",
+          "/backup-targets/s3",
+          "{'url':'s3://bucket/a','endpoint':'https://s3.invalid:9000','secret':'keys','ca':'PEM'}");
+      Eventually.await(
+          () ->
+              api.get("/events")
+                  .body()
+                  .findValuesAsText("message")
+                  .contains(
+                      "Saved backup target s3 at s3://bucket/a on https://s3.invalid:9000, with"
+                          + " Secret keys."));
+    } finally {
+      log.detachAppender(lines);
+      log.setLevel(level);
+    }
+    assertThat(lines.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .anySatisfy(
+            line ->
+                assertThat(line)
+                    .contains(
+                        "\"url\":\"s3://bucket/a\"",
+                        "\"endpoint\":\"https://s3.invalid:9000\"",
+                        "\"secret\":\"keys\"")
+                    .doesNotContain("PEM"));
   }
 
   @ParameterizedTest

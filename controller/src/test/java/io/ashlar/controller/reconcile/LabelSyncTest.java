@@ -94,27 +94,30 @@ final class LabelSyncTest {
   }
 
   @Test
-void aLabelCannotChangeALockedParameter() {
-  bench.featureLevel = 3;
-  label(Map.of());
-  bench.change(it -> it.withSpec(it.spec().withSettings(Map.of("ashlar.io/locked", "replicas"))));
+  void aLabelCannotChangeALockedParameter() {
+    bench.featureLevel = 3;
+    label(Map.of());
+    bench.change(it -> it.withSpec(it.spec().withSettings(Map.of("ashlar.io/locked", "replicas"))));
 
-  assertThat(label(Map.of(REPLICAS, "0")).replicas()).isEqualTo(1);
-  assertThat(label(Map.of("ashlar.io/locked", "none")).settings()).containsEntry("ashlar.io/locked", "replicas");
-  assertThat(label(Map.of(REPLICAS, "1", "ashlar.io/compression", "zstd")).compression()).isEqualTo(Compression.ZSTD);
-  assertThat(bench.kube.reasons()).containsExactly("InvalidLabels", "InvalidLabels", "LabelsApplied");
-}
+    assertThat(label(Map.of(REPLICAS, "0")).replicas()).isEqualTo(1);
+    assertThat(label(Map.of("ashlar.io/locked", "none")).settings())
+        .containsEntry("ashlar.io/locked", "replicas");
+    assertThat(label(Map.of(REPLICAS, "1", "ashlar.io/compression", "zstd")).compression())
+        .isEqualTo(Compression.ZSTD);
+    assertThat(bench.kube.reasons())
+        .containsExactly("InvalidLabels", "InvalidLabels", "LabelsApplied");
+  }
 
-@ParameterizedTest
-@CsvSource({"auto-expand,80", "auto-expand-max,1Ti"})
-void aRuleWaitsForItsFeatureLevel(String key, String value) {
-  bench.featureLevel = 2;
-  label(Map.of());
-  assertThat(label(Map.of("ashlar.io/" + key, value)).settings()).isEmpty();
-  assertThat(bench.kube.notices.getFirst().message()).contains("feature level 3");
-}
+  @ParameterizedTest
+  @CsvSource({"auto-expand,80", "auto-expand-max,1Ti"})
+  void aRuleWaitsForItsFeatureLevel(String key, String value) {
+    bench.featureLevel = 2;
+    label(Map.of());
+    assertThat(label(Map.of("ashlar.io/" + key, value)).settings()).isEmpty();
+    assertThat(bench.kube.notices.getFirst().message()).contains("feature level 3");
+  }
 
-@Test
+  @Test
   void aStaleCacheIsNoEdit() {
     label(Map.of(REPLICAS, "1"));
     cached = new ClaimState("default", "data", Map.of(REPLICAS, "0"));

@@ -1,10 +1,10 @@
 package io.ashlar.controller.backup.internal;
-import io.ashlar.controller.internal.volume.ParameterLocks;
 
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.internal.volume.ParameterLocks;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
@@ -83,7 +83,7 @@ public record RestoreToClaim(Restores restores) {
                     request.uses().getFirst(),
                     keySecret));
     ParameterLocks.requireKeptInClass(chosen.parameters(), request.parameters());
-ClaimObjects objects = objects().orElseThrow();
+    ClaimObjects objects = objects().orElseThrow();
     objects.requireBindable(chosen.template(), request.name(), request.size().requiredBytes());
     Map<String, String> parameters = new TreeMap<>(chosen.parameters());
     parameters.putAll(request.parameters());

@@ -89,7 +89,7 @@ public final class ClaimLabelSync {
     VolumeRecord record = volume.value();
     Map<String, String> changes = LabelEdits.changes(record, before.labels(), claim.labels());
     ParameterLocks.requireKept(Parameters.ofVolume(record), changes);
-VolumeSpec next = Parameters.changes(changes).applied(record.spec()).withClaim(claim, changes);
+    VolumeSpec next = Parameters.changes(changes).applied(record.spec()).withClaim(claim, changes);
     Capacity.requireWritable(cluster, record, next);
     if (write(volume, next) && !changes.isEmpty()) {
       events.volume(record.id(), Events.normal("LabelsApplied", "Applied %s", changes));

@@ -48,7 +48,7 @@ final class NewVolumeSettings {
             : Optional.of(new ClaimState(namespace, name, claims.of(namespace, name)));
     labels = Parameters.ofClaim(claim.map(ClaimState::labels).orElse(Map.of()));
     ParameterLocks.requireKept(parameters, labels);
-effective =
+    effective =
         Parameters.of(
             template
                 .map(it -> Parameters.inherited(it, parameters))

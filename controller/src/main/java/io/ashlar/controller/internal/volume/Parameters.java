@@ -77,7 +77,7 @@ record Parameters(
   static SortedMap<String, String> inherited(Map<String, String> source, Map<String, String> own) {
     SortedMap<String, String> values = new TreeMap<>(source);
     values.remove(HINT_PRIMARY.key());
-ParameterLocks.lockedIn(own).forEach(it -> values.remove(it.key()));
+    ParameterLocks.lockedIn(own).forEach(it -> values.remove(it.key()));
     values.putAll(own);
     if (!own.containsKey(FAILURE_MODE.key())
         && failureMode(FAILURE_MODE.in(source)).tolerance()

@@ -107,8 +107,8 @@ final class VolumeCreator {
     Checks.requireSmall("secrets", request.secrets());
     SortedMap<String, String> parameters = Parameters.ofClass(request.parameters());
     Map<String, String> attributes = Parameters.mutable(request.mutableParameters());
-ParameterLocks.requireKept(parameters, attributes);
-parameters.putAll(attributes);
+    ParameterLocks.requireKept(parameters, attributes);
+    parameters.putAll(attributes);
     return parameters;
   }
 

@@ -86,14 +86,15 @@ public final class VolumeService {
   }
 
   /**
-   * Like {@link #update}, for the owner of a claim: it refuses locked parameters, and those under which writes would stall for lack of nodes.
+   * Like {@link #update}, for the owner of a claim: it refuses locked parameters, and those under
+   * which writes would stall for lack of nodes.
    */
   public void modify(String volumeId, Map<String, String> parameters, Deadline deadline) {
     Checks.requireVolumeId(volumeId);
     VolumeUpdate update = new VolumeUpdate(Optional.empty(), ParameterUpdate.parse(parameters));
     VolumeRecord record = records.require(volumeId).value();
     ParameterLocks.requireKept(Parameters.ofVolume(record), Parameters.mutable(parameters));
-Capacity.requireWritable(cluster, record, update.applied(record.spec()));
+    Capacity.requireWritable(cluster, record, update.applied(record.spec()));
     var _ = update(volumeId, update, OptionalLong.empty(), deadline);
   }
 

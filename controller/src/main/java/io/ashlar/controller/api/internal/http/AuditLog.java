@@ -61,10 +61,18 @@ public record AuditLog(EventLog events) {
           "namespace",
           "selector",
           "allowCrossNamespaceRestore",
+          "url",
+          "endpoint",
+          "region",
+          "workloadIdentity",
+          "secret",
+          "keySecret",
+          "claim",
+          "storageClass",
           "lostNodes");
 
   static void noteBody(Context exchange, ObjectNode body) {
-    exchange.attribute(BODY, " " + body.retain(FIELDS));
+    exchange.attribute(BODY, " " + Credentials.removedFrom(body.retain(FIELDS)));
     body.propertyStream()
         .filter(it -> !it.getValue().isNull())
         .forEach(it -> noteName(exchange, it.getKey(), ChangeSentences.text(it.getValue())));

@@ -56,11 +56,16 @@ final class ChangeSentences {
           entry("POST /backups/{backup}/verify", "Started to verify backup {backup}"),
           entry(
               "POST /restores",
-              "Started a restore[ of backup {backup}][ into volume {name}][ for claim {claim}]"),
-          entry("POST /demotions", "Started to demote {volumes}"),
+              "Started a restore[ of backup {backup}][ into volume {name}][ for claim {claim}][,"
+                  + " with key Secret {keySecret}]"),
+          entry(
+              "POST /demotions",
+              "Started to demote {volumes}[ to target {target}][, with key Secret {keySecret}]"),
           entry(
               "PUT /backup-targets/{name}",
-              "Saved backup target {name}[, read-only{?readOnly}][, allowing restores across"
+              "Saved backup target {name}[ at {url}][ on {endpoint}][ in region {region}][, with"
+                  + " Secret {secret}][, with workload identity{?workloadIdentity}][,"
+                  + " read-only{?readOnly}][, allowing restores across"
                   + " namespaces{?allowCrossNamespaceRestore}]"),
           entry("DELETE /backup-targets/{name}", "Removed backup target {name}"),
           entry(
