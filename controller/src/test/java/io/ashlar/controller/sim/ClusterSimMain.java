@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code FIRST_SEED COUNT [drills] [trace] [threads=N]}; run by {@code deploy/dev/cluster-sim}. */
+/**
+ * {@code FIRST_SEED COUNT [drills|clones] [trace] [threads=N]}; run by {@code
+ * deploy/dev/cluster-sim}.
+ */
 public final class ClusterSimMain {
   private static final ThreadLocal<World> RUNNING = new ThreadLocal<>();
 
@@ -42,7 +45,9 @@ public final class ClusterSimMain {
         () -> {
           for (long seed = next.getAndIncrement(); seed < end; seed = next.getAndIncrement()) {
             try {
-              (words.contains("drills") ? runDrills(seed) : run(seed))
+              (words.contains("drills")
+                      ? runDrills(seed)
+                      : words.contains("clones") ? runClones(seed) : run(seed))
                   .counters.forEach((name, count) -> totals.merge(name, count, Long::sum));
               if (passed.incrementAndGet() % 100 == 0) {
                 System.out.println("... " + passed.get() + " seeds have passed");
@@ -80,6 +85,11 @@ public final class ClusterSimMain {
 
   static World runDrills(long seed) {
     DrillRun run = new DrillRun(seed);
+    return run(run.world, run::run);
+  }
+
+  static World runClones(long seed) {
+    CloneRun run = new CloneRun(seed);
     return run(run.world, run::run);
   }
 

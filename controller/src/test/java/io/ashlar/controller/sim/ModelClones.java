@@ -1,0 +1,147 @@
+package io.ashlar.controller.sim;
+
+import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.nodes.NodeAgents.Replica;
+import io.ashlar.model.CloneSource;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.View;
+import io.ashlar.model.VolumeId;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Node agents that also model clones. An unhydrated replica reads from the source's replica on its
+ * node, and is lost with that replica or its snapshot.
+ */
+final class ModelClones extends ModelAgents {
+  static final Duration DEFERRAL = Duration.ofHours(1);
+
+  /** Hydration writes this share of its pool in a round. */
+  private static final double HYDRATION_SHARE = 0.02;
+
+  private final World world;
+  private final Map<ModelReplica, Hydration> unhydrated = new LinkedHashMap<>();
+
+  private static final class Hydration {
+    final ModelReplica base;
+    final CloneSource source;
+    final String bootId;
+    final long createdNanos;
+    long bytesLeft;
+    boolean started;
+
+    Hydration(ModelReplica base, CloneSource source, long createdNanos) {
+      this.base = base;
+      this.source = source;
+      this.bootId = base.node.bootId;
+      this.createdNanos = createdNanos;
+      this.bytesLeft = base.storedBytes;
+    }
+  }
+
+  ModelClones(World world) {
+    super(world);
+    this.world = world;
+  }
+
+  @Override
+  public void createReplica(
+      Member member, VolumeId volume, long sizeBytes, View view, Optional<CloneSource> source)
+      throws AgentException {
+    ModelNode node = world.nodes.get(member.node());
+    if (source.isEmpty() || node == null || !node.up || node.replicas.containsKey(volume)) {
+      super.createReplica(member, volume, sizeBytes, view, source);
+      return;
+    }
+    ModelReplica base = node.replicas.get(source.get().volume());
+    if (base == null || !base.snapshots.containsKey(source.get().snapshot())) {
+      throw new AgentException(
+          AgentException.Kind.REFUSED, node.id, "the call", "the source is not here", null);
+    }
+    super.createReplica(member, volume, sizeBytes, view, source);
+    ModelReplica replica = node.replicas.get(volume);
+    replica.volume.writes = 1; // unlike an empty volume, it can be lost
+    replica.writes = 1;
+    unhydrated.put(replica, new Hydration(base, source.get(), world.loop.now()));
+  }
+
+  @Override
+  public List<Replica> listReplicas(NodeId node) throws AgentException {
+    return super.listReplicas(node).stream()
+        .map(
+            it ->
+                new Replica(
+                    it.volume(),
+                    it.replica(),
+                    it.incarnation(),
+                    it.promisedEpoch(),
+                    it.lineage(),
+                    unhydrated.containsKey(world.nodes.get(node).replicas.get(it.volume())),
+                    it.whole()))
+        .toList();
+  }
+
+  @Override
+  public boolean hydrate(NodeId id, VolumeId volume, boolean start) throws AgentException {
+    var _ = super.listReplicas(id); // fails if the node is down
+    Hydration hydration = unhydrated.get(world.nodes.get(id).replicas.get(volume));
+    if (hydration != null && start && !hydration.started) {
+      hydration.started = true;
+      world.count("hydrations_requested");
+    }
+    return hydration != null && !hydration.started;
+  }
+
+  /** Those on running nodes that have not begun to copy their source. */
+  List<ModelReplica> deferring() {
+    return unhydrated.keySet().stream()
+        .filter(it -> it.node.up && !unhydrated.get(it).started)
+        .toList();
+  }
+
+  boolean allHydrated() {
+    return unhydrated.isEmpty();
+  }
+
+  void step() {
+    unhydrated.entrySet().removeIf(it -> hasEnded(it.getKey(), it.getValue()));
+  }
+
+  private boolean hasEnded(ModelReplica replica, Hydration hydration) {
+    ModelNode node = replica.node;
+    // A resync replaces the whole content.
+    if (node.replicas.get(replica.volume.id) != replica || !replica.isWhole()) {
+      return true;
+    }
+    ModelReplica base = hydration.base;
+    if (node.replicas.get(base.volume.id) != base
+        || base.shardMissing
+        || (!base.resyncing && !base.snapshots.containsKey(hydration.source.snapshot()))) {
+      replica.shardMissing = true;
+      replica.writes = -1;
+      node.changed(replica);
+      world.count("clones_lost_source");
+      return true;
+    }
+    if (!node.up) {
+      return false;
+    }
+    hydration.started |=
+        !base.isWhole()
+            || !node.bootId.equals(hydration.bootId)
+            || world.loop.since(hydration.createdNanos).compareTo(DEFERRAL) >= 0;
+    if (hydration.started && base.isWhole()) {
+      long bytes = Math.min(hydration.bytesLeft, (long) (HYDRATION_SHARE * node.capacityBytes));
+      hydration.bytesLeft -= bytes;
+      replica.storedBytes = Math.min(replica.sizeBytes, replica.storedBytes + bytes);
+      node.changed(replica);
+      world.activity++;
+      return hydration.bytesLeft == 0;
+    }
+    return false;
+  }
+}
