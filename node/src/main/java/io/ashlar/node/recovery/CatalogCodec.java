@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
@@ -26,11 +27,16 @@ final class CatalogCodec {
   static byte[] encode(Collection<CatalogEntry> entries) throws IOException {
     List<CatalogEntry> sorted = new ArrayList<>(entries);
     sorted.sort(Comparator.comparingInt(entry -> -entry.getRecordWithSnapshots().length()));
+    // Every change rewrites the catalog, so the slow level is only for one that needs it.
+    byte[] quick = compress(sorted, Deflater.BEST_SPEED);
+    if (quick.length <= CatalogArea.BODY_BYTES_MAX) {
+      return quick;
+    }
     for (int shortened = 0; ; shortened = Math.min(2 * shortened + 1, sorted.size())) {
       sorted
           .subList(0, shortened)
           .replaceAll(entry -> entry.toBuilder().clearRecordWithSnapshots().build());
-      byte[] body = compress(sorted);
+      byte[] body = compress(sorted, Deflater.DEFAULT_COMPRESSION);
       if (body.length <= CatalogArea.BODY_BYTES_MAX) {
         return body;
       }
@@ -42,9 +48,10 @@ final class CatalogCodec {
     }
   }
 
-  private static byte[] compress(List<CatalogEntry> entries) throws IOException {
+  private static byte[] compress(List<CatalogEntry> entries, int level) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (OutputStream out = new DeflaterOutputStream(bytes)) {
+    try (Deflater deflater = new Deflater(level);
+        OutputStream out = new DeflaterOutputStream(bytes, deflater)) {
       CatalogEntries.newBuilder().addAllEntries(entries).build().writeTo(out);
     }
     return bytes.toByteArray();
