@@ -13,7 +13,9 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
@@ -271,14 +273,17 @@ public final class PodBenchMain implements Callable<Integer> {
         entries.stream()
             .filter(it -> it.cell.isSerialCommit() && replicatedSubjects().contains(it.subject))
             .toList();
+    SortedMap<Integer, Results> byDelay = new TreeMap<>();
     for (int delay : delaysMillis) {
       if (delay > 0 && !commits.isEmpty()) {
         progress(line("delay of %d ms", delay));
         testbed.delay(delay);
-        append(SpeedTables.roundTrips(measure(commits, (_, _, _) -> {}), delay));
+        byDelay.put(delay, measure(commits, (_, _, _) -> {}));
+        append(SpeedTables.delayed(byDelay.get(delay), delay));
         testbed.delay(0);
       }
     }
+    append(SpeedTables.roundTrips(byDelay));
   }
 
   /** Reorders each cell's subjects, so that none always follows the same subject's disk load. */

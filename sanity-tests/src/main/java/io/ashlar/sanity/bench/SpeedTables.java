@@ -4,6 +4,7 @@ import static io.ashlar.sanity.cluster.Report.line;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,28 +40,36 @@ final class SpeedTables {
   }
 
   /** The commit rate under a delay, and a commit's time in round trips, local work included. */
-  static String roundTrips(Results results, int delayMillis) {
-    if (delayMillis == 0) {
+  static String delayed(Results results, int delayMillis) {
+    return table(
+        line("Per second, %d ms each way", delayMillis),
+        "%,.0f",
+        results,
+        figures(results, Sample::operations));
+  }
+
+  /**
+   * The latency that a commit gains from the shortest delay to the longest, in round trips. The
+   * difference leaves out the time of the CPU and the disk. Empty without two delays.
+   */
+  static String roundTrips(SortedMap<Integer, Results> byDelayMillis) {
+    if (byDelayMillis.size() < 2) {
       return "";
     }
+    Results near = byDelayMillis.firstEntry().getValue();
+    Results far = byDelayMillis.lastEntry().getValue();
+    int roundTripMillis = 2 * (byDelayMillis.lastKey() - byDelayMillis.firstKey());
     List<Column> columns =
-        results.subjects().stream()
-            .filter(subject -> subject.replicas > 1)
+        far.subjects().stream()
             .map(
                 subject ->
                     new Column(
                         subject.title(),
                         cell ->
-                            cell.isSerialCommit()
-                                ? 1000 / results.speed(cell, subject) / (2 * delayMillis)
-                                : Double.NaN))
+                            (1000 / far.speed(cell, subject) - 1000 / near.speed(cell, subject))
+                                / roundTripMillis))
             .toList();
-    return table(
-            line("Per second, %d ms each way", delayMillis),
-            "%,.0f",
-            results,
-            figures(results, Sample::operations))
-        + table(line("Round trips of %d ms", 2 * delayMillis), "%.2f", results, columns);
+    return table("Network round trips", "%.2f", far, columns);
   }
 
   private static List<Column> figures(Results results, ToDoubleFunction<Sample> figure) {

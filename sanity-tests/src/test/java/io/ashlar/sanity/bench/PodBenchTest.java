@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.StringReader;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -32,12 +35,16 @@ final class PodBenchTest {
   }
 
   @Test
-  void roundTripsAreGivenForCommitsUnderADelay() {
-    Results results = results();
-    results.add(Cell.SYNC_1, Subject.ASHLAR_3, new Sample(100, 1, 1, 2, 3));
-    assertThat(SpeedTables.roundTrips(results, 2))
-        .endsWith("--:|\n| 4 KiB write + fdatasync | 2.50 |\n\n");
-    assertThat(SpeedTables.roundTrips(results, 0)).isEmpty();
+  void roundTripsLeaveOutTheTimeThatNoDelayChanges() {
+    SortedMap<Integer, Results> byDelay = new TreeMap<>();
+    for (int delay : List.of(1, 3)) {
+      assertThat(SpeedTables.roundTrips(byDelay)).isEmpty();
+      double millis = 0.7 + 3 * 2 * delay;
+      byDelay.put(delay, new Results());
+      byDelay.get(delay).add(Cell.SYNC_1, Subject.ASHLAR_3, new Sample(1000 / millis, 1, 1, 2, 3));
+    }
+    assertThat(SpeedTables.roundTrips(byDelay))
+        .endsWith("--:|\n| 4 KiB write + fdatasync | 3.00 |\n\n");
   }
 
   @Test
