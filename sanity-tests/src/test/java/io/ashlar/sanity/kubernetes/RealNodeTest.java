@@ -118,7 +118,8 @@ final class RealNodeTest extends RealNodeScenario {
   void nodePodIsReplacedDuringALongUnmount() throws Exception {
     startPods();
     createClass("slow", "ashlar.io/replicas: '1'");
-    Writer leaving = writer("leaving", false).start("slow", "256Mi");
+    // ext4 starts writeback once the dirty data is half of the free space.
+    Writer leaving = writer("leaving", false).start("slow", "512Mi");
     String id = volumes.id(leaving.volume());
     kube.kubectl("label", "pvc/leaving", "ashlar.io/bandwidth-write-limit=1Mi");
     awaitEvent("leaving", "LabelsApplied");
@@ -131,6 +132,9 @@ final class RealNodeTest extends RealNodeScenario {
     guest.run("pkill -STOP -f '^/bin/writer.*/acks/leaving'"); // its syncs would write the data too
     String written =
         guest.run("head -c 110M /dev/urandom | tee %s/bulk | cksum".formatted(staging));
+    assertThat(Long.parseLong(guest.run("awk '/^Dirty:/ { print $2 }' /proc/meminfo")))
+        .as("KiB that the unmount has to write")
+        .isGreaterThan(80 << 10);
     kube.kubectl("scale", "deployment/leaving", "--replicas=0");
     guest.run("until pgrep -f '^(umount|sync) .*globalmoun[t]'; do sleep 1; done");
 
