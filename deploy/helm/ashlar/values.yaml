@@ -146,6 +146,11 @@ pool:
   # /dev/disk/by-id/nvme-Amazon_EC2_NVMe_Instance_Storage_.*, so that it cannot match another driver's blank volume. Blank
   # matches are formatted at a node's first start with the filter. A node without any is compute-only.
   deviceFilter: ""
+  # Rules that give blank disks a class; the first match wins, and other disks are in the class "default". They select no
+  # disk: deviceFilter or "ashlar disk add" does. A disk keeps its class. A rule has a name and at least one condition:
+  # - {name: fast, path: /dev/nvme.*}
+  # - {name: bulk, rotational: true, minSize: 2T, maxSize: 16T}
+  classes: []
   # Volumes are thinly provisioned: their sizes may add up to this multiple of a pool, from 1 to 1000.
   overProvisioning: 10
 

@@ -6,7 +6,7 @@ import { Notice } from "../components/Notice";
 import { plural } from "../model/format";
 import { acceptsReplicas } from "../model/nodes";
 import { href } from "../model/route";
-import { displayName, type Named, suggestName } from "../model/volumes";
+import { diskClassOf, displayName, type Named, suggestName } from "../model/volumes";
 import { ActionDialog } from "./ActionDialog";
 import { NameField } from "./NameField";
 
@@ -76,6 +76,42 @@ export function ChangeReplicas({ volume }: { volume: Volume }) {
       {removed < 0 && eligible && eligible.length <= replicas && (
         <Notice tone="warning" title={`Only ${plural(eligible.length, "node")} can hold a copy`}>
           <p>The volume stays degraded or blocked until you add nodes.</p>
+        </Notice>
+      )}
+    </ActionDialog>
+  );
+}
+
+export function ChangeDiskClass({ volume }: { volume: Volume }) {
+  const current = diskClassOf(volume);
+  const [diskClass, setDiskClass] = useState(current);
+  const offered = (useNodes().data ?? []).flatMap((node) => node.pools.map((pool) => pool.name));
+  const nodes = offered.filter((name) => name === diskClass).length;
+  const run = async () => {
+    await change("PATCH", path`/volumes/${volume.id}`, {
+      parameters: { "ashlar.io/disk-class": diskClass },
+    } satisfies Schemas["VolumeChange"]);
+    return `Moving ${displayName(volume)} to disk class ${diskClass}`;
+  };
+  return (
+    <ActionDialog
+      title={`Change disk class of ${displayName(volume)}`}
+      verb="Move"
+      disabled={diskClass === current}
+      run={run}
+    >
+      <label class="field">
+        Disk class
+        <select value={diskClass} onChange={(event) => setDiskClass(event.currentTarget.value)}>
+          {[...new Set([current, ...offered])].sort().map((name) => (
+            <option key={name}>{name}</option>
+          ))}
+        </select>
+      </label>
+      <p>The replicas move one at a time while the volume stays in use. Each leaves once its successor is in sync.</p>
+      {diskClass !== current && nodes <= volume.replicas && (
+        <Notice tone="warning" title={`Only ${plural(nodes, "node")} with this class`}>
+          <p>The other replicas stay where they are until you add disks.</p>
         </Notice>
       )}
     </ActionDialog>

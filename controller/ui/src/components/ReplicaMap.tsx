@@ -4,7 +4,7 @@ import type { Volume } from "../api/types";
 import { plural } from "../model/format";
 import { sortBy } from "../model/listing";
 import { href } from "../model/route";
-import { copiesWanted, isAvailable, replicaCondition } from "../model/volumes";
+import { copiesWanted, DEFAULT_CLASS, diskClassOf, nodesInSync, replicaCondition, replicaKey } from "../model/volumes";
 import { Badge } from "./Badge";
 import { ResyncProgress } from "./Bars";
 import { Card } from "./Page";
@@ -14,7 +14,10 @@ import { ZoneName } from "./Zone";
 export function ReplicaMap({ volume }: { volume: Volume }) {
   const zones = new Map(useNodes().data?.map((node) => [node.name, node.zone]));
   const missing = copiesWanted(volume) - volume.copies.length;
-  const summary = `${volume.copies.filter(isAvailable).length} of ${copiesWanted(volume)} in sync`;
+  const showClasses = [diskClassOf(volume), ...volume.copies.map((copy) => copy.diskClass ?? DEFAULT_CLASS)].some(
+    (name) => name !== DEFAULT_CLASS,
+  );
+  const summary = `${nodesInSync(volume.copies)} of ${copiesWanted(volume)} in sync`;
   return (
     <Card
       title="Replicas"
@@ -38,7 +41,7 @@ export function ReplicaMap({ volume }: { volume: Volume }) {
             const condition = replicaCondition(replica);
             const zone = zones.get(replica.node);
             return (
-              <li key={replica.node} class={condition.tone}>
+              <li key={replicaKey(replica)} class={condition.tone}>
                 <div class="tile">
                   <div class="spread">
                     <a class="name" href={href("nodes", "", { q: replica.node })}>
@@ -48,6 +51,7 @@ export function ReplicaMap({ volume }: { volume: Volume }) {
                   </div>
                   <div class="spread muted">
                     {zone && <ZoneName zone={zone} />}
+                    {showClasses && <span>Class {replica.diskClass}</span>}
                     {volume.node && (replica.node === volume.node ? "Local" : "Remote")}
                   </div>
                   <ResyncProgress replica={replica} />

@@ -2,7 +2,7 @@ import type { Volume } from "../api/types";
 import { percent } from "../model/format";
 import { sortBy } from "../model/listing";
 import { href } from "../model/route";
-import { copiesWanted, type Named, replicaCondition } from "../model/volumes";
+import { copiesWanted, type Named, replicaCondition, replicaKey } from "../model/volumes";
 import { ToneIcon } from "./Badge";
 
 export function VolumeLink({ id, name, claim }: Named & { id: string }) {
@@ -23,7 +23,7 @@ export function ReplicaChips({ volume, failed }: { volume: Volume; failed?: Read
         const { label, tone } = replicaCondition(failed?.has(copy.node) ? { ...copy, reachable: false } : copy);
         const { node, resync } = copy;
         return (
-          <span key={node} class={`chip ${tone}`} title={`${node}: ${label}`}>
+          <span key={replicaKey(copy)} class={`chip ${tone}`} title={`${node}: ${label}`}>
             <ToneIcon tone={tone} />
             <span class="ellipsis">{node}</span>
             <span class="visually-hidden"> {label} </span>

@@ -31,6 +31,12 @@ export const byUrgency = (volumes: Volume[]) =>
   sortBy(sortBy(volumes, displayName), (volume) => stateRank(volume.state));
 export const isAvailable = (replica: Replica) => replica.state === "in-sync" && replica.reachable !== false;
 
+/** A node has two replicas while one changes its disk class, which is no redundancy. */
+export const nodesInSync = (replicas: Replica[]) => new Set(replicas.filter(isAvailable).map((copy) => copy.node)).size;
+export const replicaKey = (replica: Replica) => `${replica.node}/${replica.diskClass}`;
+export const DEFAULT_CLASS = "default";
+export const diskClassOf = (volume: Volume) => volume.settings?.["ashlar.io/disk-class"] ?? DEFAULT_CLASS;
+
 /** The parameter `replicas` counts copies besides the first. */
 export const copiesWanted = (volume: Volume) => volume.replicas + 1;
 export const nodesOf = (volume: Volume) => [volume.node ?? [], volume.copies.map((copy) => copy.node)].flat();

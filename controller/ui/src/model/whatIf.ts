@@ -1,6 +1,6 @@
 import type { Volume } from "../api/types";
 import { sortBy } from "./listing";
-import { copiesWanted, isAvailable, nodesOf } from "./volumes";
+import { copiesWanted, nodesInSync, nodesOf } from "./volumes";
 
 /** Worst first. `intact` volumes lose only their attachment or a surplus replica. */
 export const OUTCOMES = ["offline", "blocked", "degraded", "intact"] as const;
@@ -20,7 +20,7 @@ export function impactOf(volumes: Volume[], failed: ReadonlySet<string>): Impact
     .filter((volume) => volume.state !== "Creating" && volume.state !== "Deleting")
     .filter((volume) => nodesOf(volume).some((node) => failed.has(node)))
     .map((volume) => {
-      const survivors = volume.copies.filter((copy) => isAvailable(copy) && !failed.has(copy.node)).length;
+      const survivors = nodesInSync(volume.copies.filter((copy) => !failed.has(copy.node)));
       return {
         volume,
         survivors,

@@ -13,6 +13,7 @@ import { search } from "../model/listing";
 import { byZone, nodeCondition, spaceOf } from "../model/nodes";
 import { href } from "../model/route";
 import type { Tone } from "../model/tone";
+import { DEFAULT_CLASS } from "../model/volumes";
 import { useParam } from "../state/location";
 
 const DISK_TONES: Partial<Record<Disk["state"], Tone>> = {
@@ -28,6 +29,7 @@ function DiskRow({ disk }: { disk: Disk }) {
       <div>
         <div class="spread">
           <code title={`Disk ${disk.id}`}>{disk.path}</code>
+          {disk.diskClass && disk.diskClass !== DEFAULT_CLASS && <Badge label={disk.diskClass} tone="neutral" />}
           {disk.state !== "in-use" && (
             <Badge label={capitalize(disk.state.replace("-", " "))} tone={DISK_TONES[disk.state] ?? "neutral"} />
           )}
@@ -86,7 +88,7 @@ function Zones({ nodes }: { nodes: Node[] }) {
       node.name,
       node.zone,
       nodeCondition(node).label,
-      ...(node.disks ?? []).flatMap((disk) => [disk.id, disk.path]),
+      ...(node.disks ?? []).flatMap((disk) => [disk.id, disk.path, disk.diskClass]),
     ]),
   );
   return (

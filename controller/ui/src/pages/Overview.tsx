@@ -21,6 +21,7 @@ function Totals({ status: { volumes, nodes, capacity } }: { status: Status }) {
     .filter(([, value]) => value > 0)
     .map(([state, value]) => ({ state, value, ...volumeCondition(state) }));
   const used = capacity.totalBytes - capacity.freeBytes;
+  const classes = capacity.classes ?? [];
   const down = nodes.total - nodes.reachable;
   return (
     <div class="stats">
@@ -48,6 +49,7 @@ function Totals({ status: { volumes, nodes, capacity } }: { status: Status }) {
       <Stat title="Used" value={bytes(used)} unit={`of ${bytes(capacity.totalBytes)}`}>
         <Bar total={capacity.totalBytes} parts={[{ value: used, tone: spaceTone(capacity) }]} />
         {bytes(capacity.freeBytes)} free
+        {classes.length > 1 && ` (${classes.map((each) => `${each.name}: ${bytes(each.freeBytes)}`).join(", ")})`}
       </Stat>
       <Stat title="Provisioned" value={bytes(capacity.provisionedBytes)}>
         <Bar total={capacity.totalBytes} parts={[{ value: capacity.provisionedBytes, tone: "neutral" }]} />

@@ -1,9 +1,9 @@
 import { ActionButton } from "../actions/ActionDialog";
 import { BackUp } from "../actions/backups";
 import { TakeSnapshot } from "../actions/snapshots";
-import { ChangeReplicas, Clone, DeleteVolume } from "../actions/volumes";
+import { ChangeDiskClass, ChangeReplicas, Clone, DeleteVolume } from "../actions/volumes";
 import { hasStatus } from "../api/client";
-import { useVolume } from "../api/queries";
+import { useNodes, useVolume } from "../api/queries";
 import type { Volume } from "../api/types";
 import { Badge } from "../components/Badge";
 import { IoCharts } from "../components/IoCharts";
@@ -15,7 +15,7 @@ import { ReplicaMap } from "../components/ReplicaMap";
 import { Timeline } from "../components/Timeline";
 import { bytes, capitalize, sentence } from "../model/format";
 import { href } from "../model/route";
-import { displayName, volumeCondition } from "../model/volumes";
+import { diskClassOf, displayName, volumeCondition } from "../model/volumes";
 
 function Details({ volume }: { volume: Volume }) {
   const size = (value?: number) => (value === undefined ? "Unknown" : bytes(value));
@@ -51,6 +51,7 @@ function Details({ volume }: { volume: Volume }) {
 }
 
 function Actions({ volume }: { volume: Volume }) {
+  const otherClass = useNodes().data?.some((node) => node.pools.some((pool) => pool.name !== diskClassOf(volume)));
   return (
     <>
       <ActionButton kind="primary" opens={<TakeSnapshot volume={volume} />}>
@@ -59,6 +60,7 @@ function Actions({ volume }: { volume: Volume }) {
       <ActionButton opens={<BackUp volume={volume} />}>Back up</ActionButton>
       <ActionButton opens={<Clone source={volume} from={{ fromVolume: volume.id }} />}>Clone volume</ActionButton>
       <ActionButton opens={<ChangeReplicas volume={volume} />}>Change replicas</ActionButton>
+      {otherClass && <ActionButton opens={<ChangeDiskClass volume={volume} />}>Change disk class</ActionButton>}
       {/* Kubernetes owns the lifecycle of a volume that has a claim. */}
       {!volume.claim && (
         <ActionButton kind="danger" opens={<DeleteVolume volume={volume} />}>

@@ -49,6 +49,15 @@ spec:
             - --disk={{ .Values.node.dataDir }}/disk
             - --disk-size={{ .Values.pool.fileSize }}
             {{- end }}
+            {{- range $rule := .Values.pool.classes }}
+            {{- $conditions := list }}
+            {{- range $key := list "rotational" "minSize" "maxSize" "path" }}
+            {{- if hasKey $rule $key }}
+            {{- $conditions = append $conditions (printf "%s=%v" $key (get $rule $key)) }}
+            {{- end }}
+            {{- end }}
+            - {{ printf "--disk-class=%s:%s" $rule.name (join "," $conditions) | quote }}
+            {{- end }}
             - --controller=$(ASHLAR_CONTROLLER_SERVICE_HOST):{{ .Values.controller.port }}
             - --tls-ca=/var/run/secrets/ashlar.io/ca.crt
             - --tls-token=/var/run/secrets/ashlar.io/token

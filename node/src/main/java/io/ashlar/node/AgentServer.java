@@ -2,7 +2,6 @@ package io.ashlar.node;
 
 import io.ashlar.csi.server.CallInterceptor;
 import io.ashlar.csi.server.CallObserver;
-import io.ashlar.net.DataLoop;
 import io.ashlar.node.admin.DisksService;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.attach.internal.PowerLossService;
@@ -12,9 +11,9 @@ import io.ashlar.node.csi.StatusMapper;
 import io.ashlar.node.internal.rpc.AgentService;
 import io.ashlar.node.internal.rpc.StatsService;
 import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.loop.internal.LocalReplicas;
 import io.ashlar.node.recovery.CatalogService;
 import io.ashlar.node.share.ShareAgentService;
-import io.ashlar.runtime.ReplicaHost;
 import io.grpc.Server;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -22,6 +21,7 @@ import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** The gRPC server for the controllers' requests. */
 final class AgentServer implements AutoCloseable {
@@ -41,35 +41,36 @@ final class AgentServer implements AutoCloseable {
       DisksService disks,
       Telemetry telemetry)
       throws IOException {
-    DataLoop loop = node.storeLoop;
-    ReplicaHost replicas = engine.replicas;
+    LocalReplicas replicas = engine.pools.replicas;
     PerLoop<Coordinators> coordinators = engine.coordinators;
-    this.catalog = new CatalogService(engine.disks, loop);
+    this.catalog =
+        new CatalogService(
+            () ->
+                engine.pools.all().stream()
+                    .collect(Collectors.toMap(RunningPool::disks, RunningPool::loop)),
+            node.storeLoop);
     this.backups =
         new BackupAgentService(
             new DataMover(
-                loop,
                 replicas,
                 coordinators,
                 cluster.controller,
                 devices.keySources,
                 mounts.local::checkFileSystem));
     this.service =
-        new AgentService(
-            loop, replicas, coordinators, devices.attachments::resized, node.clock::nanos);
+        new AgentService(replicas, coordinators, devices.attachments::resized, node.clock::nanos);
     PowerLossService powerLoss =
-        new PowerLossService(loop, replicas, coordinators, devices.attachments::has);
+        new PowerLossService(replicas, coordinators, devices.attachments::has);
     StatsService stats =
         new StatsService(
-            loop,
-            engine.disks.pool(),
+            usage -> replicas.visitAll(pool -> pool.replicas().engine().replicas().forEach(usage)),
             disks,
             coordinators,
             telemetry.metrics,
             node.clock::nanos,
             devices.frontEnds::choice,
             reply ->
-                powerLoss.addReport(reply.setMapCacheAdvice(telemetry.sampler.mapCache.advice())));
+                powerLoss.addReport(reply.setMapCacheAdvice(telemetry.sampler.mapCacheAdvice())));
     this.server =
         cluster
             .setup

@@ -10,27 +10,14 @@ import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.attach.VolumeLoop;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.loop.PooledLoop;
-import io.ashlar.node.pool.NodeDisks;
 import io.ashlar.runtime.NodePorts;
-import io.ashlar.runtime.ReplicaHost;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Runs the replicas on the store loop and the coordinators on the volume loops. Owns the disks. */
+/**
+ * Runs the replicas on the store loops and the coordinators on the volume loops. Owns the disks.
+ */
 final class Engine implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
-
-  /** How long shutdown waits for the disks; Kubernetes kills the process after 30 s. */
-  private static final Duration PARK_TIMEOUT = Duration.ofSeconds(15);
-
-  final NodeDisks disks;
-  final ReplicaHost replicas;
+  final Pools pools;
   final PerLoop<VolumeLoop> volumeLoops;
   final PerLoop<Coordinators> coordinators;
   private final NodeResources node;
@@ -46,14 +33,15 @@ final class Engine implements AutoCloseable {
     this.node = node;
     this.transport = cluster.transport;
     this.controller = cluster.controller;
-    this.disks = opened.disks();
+
     node.loops.confinePools();
-    NodePorts ports = ports(Long.parseUnsignedLong(opened.clusterId(), 16), problems);
-    this.replicas = new ReplicaHost(ports, disks.pool());
+    long clusterId = Long.parseUnsignedLong(opened.clusterId(), 16);
+    String bootId = Host.bootId();
+    EngineEvents events = new EngineEvents(problems);
+    this.pools = new Pools(node, opened, store -> ports(clusterId, bootId, events, store));
+    NodePorts ports = pools.first().replicas().ports();
     this.volumeLoops = node.loops.volumes().map(it -> volumeLoop(it, ports));
     this.coordinators = volumeLoops.map(VolumeLoop::coordinators);
-    node.onStoreLoop(replicas::start);
-    node.onStoreLoop(disks::start);
   }
 
   /** Accepts replication connections. */
@@ -62,24 +50,26 @@ final class Engine implements AutoCloseable {
         transport.listen(
             node.config.replicationListen().address(),
             node.loops.volumes().map(it -> transport.on(it.loop(), it.pool())).all(),
-            replicas::incoming);
+            pools.first().replicas()::incoming);
   }
 
-  private NodePorts ports(long cluster, VolumeProblems problems) throws IOException {
+  private NodePorts ports(
+      long cluster, String bootId, EngineEvents events, NodeResources.Store store) {
+    DataLoop loop = store.home().loop();
     return new NodePorts(
         cluster,
         node.config.node(),
-        Host.bootId() + node.memory.map(kept -> "-%016x".formatted(kept.id())).orElse(""),
+        bootId + store.memory().map(kept -> "-%016x".formatted(kept.id())).orElse(""),
         node.stateDir.id(),
         node.clock,
-        node.storeLoop,
-        node.storeLoop,
+        loop,
+        loop,
         node.rng,
-        transport,
-        new ControllerRecords(controller, transport, node.storeLoop),
-        node.payloads,
+        transport.on(loop, store.home().pool()),
+        new ControllerRecords(controller, transport, loop),
+        store.home().pool(),
         node.config.timing(),
-        new EngineEvents(problems));
+        events);
   }
 
   private VolumeLoop volumeLoop(PooledLoop home, NodePorts storePorts) {
@@ -91,32 +81,11 @@ final class Engine implements AutoCloseable {
             transport.on(own, home.pool()),
             new ControllerRecords(controller, transport, own),
             home.pool());
-    return new VolumeLoop(own, new Coordinators(ports, replicas));
+    return new VolumeLoop(own, new Coordinators(ports, pools.first().replicas()));
   }
 
   @Override
   public void close() {
-    try {
-      node.onStoreLoop(replicas::stop);
-      parkReplicas();
-      node.onStoreLoop(disks::stop);
-      disks.close();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  /** Syncs the replicas and marks them clean, so that a power-off now loses nothing. */
-  private void parkReplicas() throws InterruptedException {
-    CompletableFuture<Void> parked = new CompletableFuture<>();
-    node.storeLoop.execute(() -> replicas.park(() -> parked.complete(null)));
-    try {
-      parked.get(PARK_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-      LOG.info("event=replicas_synced");
-    } catch (TimeoutException slow) {
-      LOG.warn("event=replicas_not_synced reason=\"a disk takes longer than {}\"", PARK_TIMEOUT);
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(e.getCause());
-    }
+    pools.close();
   }
 }

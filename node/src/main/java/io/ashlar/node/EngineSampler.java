@@ -1,82 +1,108 @@
 package io.ashlar.node;
 
 import io.ashlar.control.v1.Pool;
+import io.ashlar.model.internal.DiskClass;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.node.loop.PerLoop;
-import io.ashlar.node.pool.NodeDisks;
-import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.store.StoreEngine.Space;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** Copies data-loop state every second, for metrics and heartbeats to read on other threads. */
+/**
+ * Copies data-loop state every second, for metrics and heartbeats to read on other threads. Each
+ * pool is sampled on its own loop, and none waits for another.
+ */
 final class EngineSampler {
-  static final String POOL = "default";
-
   private final DataLoop loop;
   private final NodeMetrics metrics;
-  final MapCacheAdvisor mapCache = new MapCacheAdvisor();
-  private volatile Space space = new Space(0, 0, 0, 0);
-  private volatile boolean diskFailed;
-  private volatile boolean computeOnly;
 
-  EngineSampler(DataLoop loop, NodeMetrics metrics) {
+  /** By class; empty for a pool without disks. */
+  private final Map<String, Optional<Pool>> reports = new ConcurrentSkipListMap<>();
+
+  private final Map<String, MapCacheAdvisor> advisors = new ConcurrentSkipListMap<>();
+
+  /**
+   * @param classes besides the default. Until they are sampled they have a size of zero, which
+   *     tells the controllers that the daemon is starting.
+   */
+  EngineSampler(DataLoop loop, NodeMetrics metrics, List<String> classes) {
     this.loop = loop;
     this.metrics = metrics;
+    Stream.concat(Stream.of(DiskClass.DEFAULT), classes.stream())
+        .forEach(name -> reports.put(name, Optional.of(Pool.newBuilder().setName(name).build())));
   }
 
-  void start(
-      NodeDisks disks,
-      ReplicaHost replicas,
-      PerLoop<Coordinators> coordinators,
-      Runnable inventory) {
-    schedule(disks, replicas, coordinators, inventory);
-    metrics.pool(POOL, () -> space.totalBytes(), () -> space.freeBytes());
-  }
-
-  List<Pool> pools() {
-    if (computeOnly) {
-      return List.of();
-    }
-    Space now = space;
-    return List.of(
-        Pool.newBuilder()
-            .setName(POOL)
-            .setTotalBytes(now.totalBytes())
-            .setFreeBytes(now.freeBytes())
-            .setFailed(diskFailed)
-            .build());
-  }
-
-  /** Call on the data loop. */
-  void samplePool(NodeDisks disks) {
-    space = disks.pool().space();
-    computeOnly = disks.isComputeOnly();
-    diskFailed = disks.pool().failed() && !computeOnly;
-  }
-
-  private void schedule(
-      NodeDisks disks,
-      ReplicaHost replicas,
-      PerLoop<Coordinators> coordinators,
-      Runnable inventory) {
+  /**
+   * @param inventory samples one class, on its loop
+   */
+  void start(Pools pools, PerLoop<Coordinators> coordinators, Consumer<String> inventory) {
     loop.after(
         TimeUnit.SECONDS.toNanos(1),
         () -> {
-          samplePool(disks);
-          inventory.run();
-          disks.observe(metrics);
-          mapCache.sample(disks.activity());
-          metrics.observe(disks.pool().replicas());
-          metrics.observeResyncs(replicas.resyncBudget());
+          for (RunningPool pool : pools.all()) {
+            pool.loop().after(0, () -> sample(pool, inventory));
+          }
           for (Coordinators each : coordinators.all()) {
             each.loop().execute(() -> each.all().forEach(this::sample));
           }
-          schedule(disks, replicas, coordinators, inventory);
+          start(pools, coordinators, inventory);
         });
+  }
+
+  /** The default class comes first. */
+  List<Pool> pools() {
+    return reports.values().stream()
+        .flatMap(Optional::stream)
+        .sorted(Comparator.comparing(it -> !it.getName().equals(DiskClass.DEFAULT)))
+        .toList();
+  }
+
+  /** Why a map cache is too small, or empty. */
+  String mapCacheAdvice() {
+    return advisors.values().stream()
+        .map(MapCacheAdvisor::advice)
+        .filter(it -> !it.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+
+  /** Call on the pool's loop. */
+  void samplePool(RunningPool pool) {
+    String name = pool.diskClass();
+    Space space = pool.disks().pool().space();
+    Pool report =
+        Pool.newBuilder()
+            .setName(name)
+            .setTotalBytes(space.totalBytes())
+            .setFreeBytes(space.freeBytes())
+            .setFailed(pool.disks().pool().failed())
+            .build();
+    reports.put(name, Optional.of(report).filter(_ -> !pool.disks().isComputeOnly()));
+    if (!advisors.containsKey(name)) {
+      advisors.put(name, new MapCacheAdvisor());
+      metrics.pool(
+          name,
+          () -> reports.get(name).map(Pool::getTotalBytes).orElse(0L),
+          () -> reports.get(name).map(Pool::getFreeBytes).orElse(0L));
+    }
+  }
+
+  private void sample(RunningPool pool, Consumer<String> inventory) {
+    samplePool(pool);
+    inventory.accept(pool.diskClass());
+    pool.disks().observe(metrics);
+    advisors.get(pool.diskClass()).sample(pool.disks().activity());
+    metrics.observe(pool.diskClass(), pool.disks().pool().replicas());
+    metrics.observeResyncs(pool.diskClass(), pool.replicas().resyncBudget());
   }
 
   private void sample(VolumeCoordinator coordinator) {

@@ -51,7 +51,7 @@ final class NodeDaemon implements AutoCloseable {
     devices.attachments.resume(RESUME_TIMEOUT);
 
     // I/O does not wait for anything below.
-    DisksService disks = new DisksService(engine.disks.changes());
+    DisksService disks = new DisksService(engine.pools);
     this.mounts = new MountServices(node, cluster.controller, engine, devices.attachments);
     this.agent = new AgentServer(node, cluster, engine, devices, mounts, disks, telemetry);
     devices.serveNbd();

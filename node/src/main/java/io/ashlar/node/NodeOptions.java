@@ -7,6 +7,7 @@ import io.ashlar.csi.server.CsiEndpoint;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.ByteSizes;
 import io.ashlar.model.NodeId;
+import io.ashlar.node.disk.internal.DiskClassRule;
 import io.ashlar.node.frontend.FrontEndKind;
 import io.ashlar.node.kubelet.RegistrationOptions;
 import io.ashlar.node.loop.Scheduling;
@@ -65,6 +66,15 @@ final class NodeOptions {
           "Format the blank devices that --device-filter matches at every start. Unsafe if it can"
               + " match another system's disks.")
   private boolean adoptNewDevices;
+
+  @Option(
+      names = "--disk-class",
+      paramLabel = "RULE",
+      description =
+          "CLASS:KEY=VALUE,... puts the blank disks that meet all conditions into this class. The"
+              + " keys are path (a regular expression), rotational, min-size and max-size. May be"
+              + " repeated; the first match wins, and other disks are in the class default.")
+  private List<String> diskClasses = new ArrayList<>();
 
   @Option(
       names = "--disk-size",
@@ -205,7 +215,7 @@ final class NodeOptions {
       names = "--resync-rate",
       defaultValue = "0",
       description =
-          "Bytes a second at most, such as 50M, that all resyncs into this node move together; 0:"
+          "Bytes a second at most, such as 50M, that all resyncs into one pool move together; 0:"
               + " no limit. It slows down by itself where it would hold up the volume's users.")
   private String resyncRate;
 
@@ -213,7 +223,7 @@ final class NodeOptions {
       names = "--resync-concurrency",
       defaultValue = "" + Timing.DEFAULT_RESYNC_CONCURRENCY,
       description =
-          "Resyncs into this node that transfer data at once; 0: no limit. The others wait, most"
+          "Resyncs into one pool that transfer data at once; 0: no limit. The others wait, most"
               + " urgent first. Default: ${DEFAULT-VALUE}.")
   private int resyncConcurrency;
 
@@ -345,7 +355,8 @@ final class NodeOptions {
         store(),
         diskSize != null,
         adoptNewDevices,
-        ByteSizes.parse(balanceRate));
+        ByteSizes.parse(balanceRate),
+        diskClasses.stream().map(DiskClassRule::parse).toList());
   }
 
   private StoreOptions store() {

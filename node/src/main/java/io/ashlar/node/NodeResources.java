@@ -4,13 +4,18 @@ import io.ashlar.block.AlignedPool;
 import io.ashlar.disk.KeptMemory;
 import io.ashlar.env.Clock;
 import io.ashlar.env.Rng;
+import io.ashlar.model.internal.DiskClass;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.agent.ClusterFeatureLevel;
+import io.ashlar.node.disk.internal.ClassDirectories;
 import io.ashlar.node.loop.DataLoops;
+import io.ashlar.node.loop.PooledLoop;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,47 +35,64 @@ final class NodeResources implements AutoCloseable {
 
   final ClusterFeatureLevel level;
 
-  /** The write-back buffer's memory. Without it writes are slower, but as safe. */
-  final Optional<KeptMemory> memory;
+  final ClassDirectories directories;
+
+  /** The classes besides the default that had disks at the last start. */
+  final List<String> classesInUse;
+
+  /** Guarded by this. */
+  private final Map<String, Store> stores = new HashMap<>();
+
+  /**
+   * What one pool has to itself.
+   *
+   * @param memory for the write-back buffers. Without it writes are slower, but as safe.
+   */
+  record Store(PooledLoop home, Optional<KeptMemory> memory) {}
 
   NodeResources(NodeConfig config) throws IOException {
     this.config = config;
     this.stateDir = StateDir.open(config.stateDir(), rng);
-    this.loops = new DataLoops(config.scheduling());
+    this.directories = new ClassDirectories(config.stateDir());
+    this.classesInUse = directories.inUse();
+    boolean onePool = classesInUse.isEmpty() && config.disks().classRules().isEmpty();
+    this.loops =
+        new DataLoops(onePool ? config.scheduling() : config.scheduling().forSeveralPools());
     this.storeLoop = loops.store().loop();
     this.payloads = loops.store().pool();
     this.level = new ClusterFeatureLevel(stateDir.path().resolve("feature-level"));
-    this.memory = openMemory();
+    stores.put(DiskClass.DEFAULT, new Store(loops.store(), openMemory(config.writeBackMemory())));
   }
 
-  private Optional<KeptMemory> openMemory() {
+  /** Starts the class's loop at the first call. */
+  synchronized Store store(String diskClass) {
+    return stores.computeIfAbsent(
+        diskClass,
+        name ->
+            new Store(
+                loops.addStore(name), openMemory(Path.of(config.writeBackMemory() + "." + name))));
+  }
+
+  private Optional<KeptMemory> openMemory(Path file) {
     try {
-      return Optional.of(KeptMemory.open(config.writeBackMemory(), rng::nextLong));
+      return Optional.of(KeptMemory.open(file, rng::nextLong));
     } catch (IOException e) {
       LOG.warn(
           "event=no_write_back file={} reason=\"{}\": writes wait for the disks",
-          config.writeBackMemory(),
+          file,
           e.getMessage());
       return Optional.empty();
     }
   }
 
-  /** Blocks until the task has run. */
-  void onStoreLoop(Runnable task) throws InterruptedException {
-    CompletableFuture<Void> done = CompletableFuture.runAsync(task, storeLoop);
-    try {
-      done.get();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(e.getCause());
-    }
-  }
-
   @Override
-  public void close() {
+  public synchronized void close() {
     loops.close();
     try {
-      if (memory.isPresent()) {
-        memory.get().close();
+      for (Store store : stores.values()) {
+        if (store.memory().isPresent()) {
+          store.memory().get().close();
+        }
       }
       stateDir.close();
     } catch (IOException e) {

@@ -18,7 +18,7 @@ final class Telemetry {
 
   Telemetry(NodeResources node) {
     this.node = node;
-    this.sampler = new EngineSampler(node.storeLoop, metrics);
+    this.sampler = new EngineSampler(node.storeLoop, metrics, node.classesInUse);
     this.problems = new VolumeProblems(node.clock);
     this.status = new NodeStatus(node.level, problems);
     this.claims = new VolumeClaims(metrics::volumeIds, node.clock);
@@ -26,13 +26,15 @@ final class Telemetry {
 
   /** From here on, heartbeats carry the pool's space and the inventory version. Blocks. */
   void sampleOnce(Engine engine, AgentService agent) throws InterruptedException {
-    node.onStoreLoop(() -> sampler.samplePool(engine.disks));
-    node.onStoreLoop(agent::sampleInventory);
+    for (RunningPool pool : engine.pools.all()) {
+      pool.await(() -> sampler.samplePool(pool));
+      pool.await(() -> agent.sampleInventory(pool.diskClass()));
+    }
     status.announceInventory(agent::inventoryVersion);
   }
 
   void startSampling(Engine engine, AgentService agent) {
-    sampler.start(engine.disks, engine.replicas, engine.coordinators, agent::sampleInventory);
+    sampler.start(engine.pools, engine.coordinators, agent::sampleInventory);
     metrics.node(node.level::current);
   }
 

@@ -10,9 +10,9 @@ import io.ashlar.node.frontend.FrontEnd;
 import io.ashlar.node.frontend.fuse.holder.HolderClient;
 import io.ashlar.node.frontend.nbd.NbdServer;
 import io.ashlar.node.http.NodeMetrics;
+import io.ashlar.node.loop.internal.LocalReplicas;
 import io.ashlar.node.mount.ChildProcess;
 import io.ashlar.node.qos.FairScheduler;
-import io.ashlar.runtime.ReplicaHost;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +32,7 @@ final class VolumeDevices implements AutoCloseable {
   final FrontEndSetup frontEnds;
   final Attachments attachments;
   private final NodeResources node;
-  private final ReplicaHost replicas;
+  private final LocalReplicas replicas;
   private final HolderClient holder;
   private final FrontEnd frontEnd;
 
@@ -40,7 +40,7 @@ final class VolumeDevices implements AutoCloseable {
       throws IOException {
     NodeConfig config = node.config;
     this.node = node;
-    this.replicas = engine.replicas;
+    this.replicas = engine.pools.replicas;
     this.holder = new HolderClient(config.holderSocket(), HOLDER_TIMEOUT);
     this.keySources = new KeySources(config.keyFile(), config.vaultLoginDir());
     this.frontEnds = new FrontEndSetup(config, node.level::current);

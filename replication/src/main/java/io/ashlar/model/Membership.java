@@ -1,10 +1,12 @@
 package io.ashlar.model;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -88,11 +90,28 @@ public record Membership(
     return count;
   }
 
-  /** In-sync members that are not to leave. */
+  /**
+   * The nodes with an in-sync member. A replica that moves to another disk class of its node is
+   * there twice for a moment, which is no redundancy.
+   */
+  public int inSyncNodes() {
+    return nodesWith(Member::inSync);
+  }
+
+  /** The nodes with an in-sync member that is not to leave. */
   public int stayingCount() {
+    return nodesWith(member -> member.inSync() && !member.leaving());
+  }
+
+  private int nodesWith(Predicate<Member> which) {
     int count = 0;
-    for (Member member : members) {
-      count += member.inSync() && !member.leaving() ? 1 : 0;
+    for (int i = 0; i < members.size(); i++) {
+      boolean counts = which.test(members.get(i));
+      for (int j = 0; counts && j < i; j++) {
+        counts =
+            !(which.test(members.get(j)) && members.get(j).node().equals(members.get(i).node()));
+      }
+      count += counts ? 1 : 0;
     }
     return count;
   }
@@ -101,8 +120,15 @@ public record Membership(
     return members.stream().filter(member -> member.replica() == replica).findFirst();
   }
 
+  /** Of two during a change of disk class: the one that is, or last was, in sync. */
   public Optional<Member> memberOn(NodeId node) {
-    return members.stream().filter(member -> member.node().equals(node)).findFirst();
+    return members.stream()
+        .filter(member -> member.node().equals(node))
+        .max(
+            Comparator.comparing(Member::inSync)
+                .thenComparing(member -> member.state() == ReplicaState.OUTDATED)
+                .thenComparingLong(member -> member.inSync() ? 0 : member.lastInSync())
+                .thenComparing(member -> !member.leaving()));
   }
 
   /** Whether this coordinator instance is the recorded one. */

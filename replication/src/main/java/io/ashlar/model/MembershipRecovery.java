@@ -37,7 +37,32 @@ public final class MembershipRecovery {
       long mappedBytes,
       boolean whole,
       View view,
-      List<Snapshot> snapshots) {}
+      List<Snapshot> snapshots,
+      String pool) {
+    /** From a node that does not name the pool. */
+    public Copy(
+        NodeId node,
+        long replica,
+        long incarnation,
+        int promisedEpoch,
+        long sizeBytes,
+        long mappedBytes,
+        boolean whole,
+        View view,
+        List<Snapshot> snapshots) {
+      this(
+          node,
+          replica,
+          incarnation,
+          promisedEpoch,
+          sizeBytes,
+          mappedBytes,
+          whole,
+          view,
+          snapshots,
+          "");
+    }
+  }
 
   /**
    * @param copies of this volume, on all nodes that answered
@@ -169,16 +194,18 @@ public final class MembershipRecovery {
     List<Member> members = new ArrayList<>();
     Set<NodeId> taken = new HashSet<>();
     for (Copy copy : inSync) {
-      taken.add(copy.node());
+      // Of two on one node, which were changing their disk class, either is enough.
+      boolean leaving = !taken.add(copy.node());
       members.add(
           new Member(
               copy.replica(),
               copy.node(),
-              pool,
+              copy.pool().isEmpty() ? pool : copy.pool(),
               copy.incarnation(),
               ReplicaState.IN_SYNC,
               Version.NONE,
-              0));
+              0,
+              leaving));
     }
     for (Member old : recorded.members()) {
       if (taken.add(old.node())) {

@@ -235,12 +235,16 @@ public final class MembershipRules {
     return before.withEpoch(Math.max(before.epoch(), promised) + 1);
   }
 
-  /** One more, empty, member; the coordinator brings it in sync. */
+  /** One more, empty, member; the coordinator brings it in sync. A pool holds at most one. */
   public static Membership withAdded(Membership before, Member member) {
     Invariants.check(
         member.state() == ReplicaState.EMPTY, "member %s is added EMPTY", member.replica());
     Invariants.check(
-        before.memberOn(member.node()).isEmpty(), "%s holds a copy already", member.node());
+        before.members().stream()
+            .filter(other -> other.node().equals(member.node()))
+            .noneMatch(other -> other.pool().equals(member.pool())),
+        "%s holds a copy already",
+        member.node());
     List<Member> members = new ArrayList<>(before.members());
     members.add(member);
     return before.withMembers(members);

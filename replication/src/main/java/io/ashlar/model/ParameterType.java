@@ -1,5 +1,6 @@
 package io.ashlar.model;
 
+import io.ashlar.model.internal.DiskClass;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -23,6 +24,9 @@ public enum ParameterType {
   TEXT("any text"),
   TARGET("the name of a backup target, or none"),
   DURATION("a time such as 90m, 24h or 7d, or 0"),
+  DISK_CLASS(DiskClass.EXPECTED),
+  DISK_SELECTOR(
+      "the name of a disk class, or class=NAME; 'ashlar disk add --class' gives disks a class"),
   THRESHOLD("a percentage from 10 to 99, true or false"),
   STEP("a size from 1Mi, or a percentage such as 25% (25pct in a label)"),
   SIZE("a size from 1Mi, or 0 for no limit"),
@@ -77,6 +81,9 @@ public enum ParameterType {
           matching(lower.replaceFirst(PERCENT + "$", "%"), "[1-9][0-9]{0,2}%")
               .or(() -> size(lower));
       case SIZE -> lower.matches("0|none|off|unlimited") ? Optional.of("0") : size(lower);
+      case DISK_CLASS -> DiskClass.canonical(DiskClass.orDefault(text));
+      case DISK_SELECTOR ->
+          DISK_CLASS.canonical(lower.replaceFirst("^(disk-?)?class\\s*==?(?=.)", ""));
       case TARGET ->
           matching(
               lower.replaceFirst("^(false|off|no|)$", "none"),
@@ -135,6 +142,7 @@ public enum ParameterType {
       names.add(
           switch (found.get()) {
             case NOCOMPRESS -> VolumeParameter.COMPRESSION.text();
+            case DISK_SELECTOR -> VolumeParameter.DISK_CLASS.text();
             case FAILURE_TOLERANCE -> VolumeParameter.FAILURE_MODE.text();
             default -> found.get().text();
           });

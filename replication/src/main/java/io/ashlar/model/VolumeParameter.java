@@ -1,5 +1,6 @@
 package io.ashlar.model;
 
+import io.ashlar.model.internal.DiskClass;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -110,11 +111,16 @@ public enum VolumeParameter {
       "none",
       "Parameters that labels and VolumeAttributesClasses cannot change. Set only by a StorageClass"
           + " or an administrator."),
+  DISK_CLASS(
+      Support.MUTABLE,
+      ParameterType.DISK_CLASS,
+      DiskClass.DEFAULT,
+      "Keeps replicas on disks of this class. A change moves them online."),
   NOCACHE(Support.IGNORED, ParameterType.TEXT, "", "There is no per-volume read cache."),
   SPOT_INSTANCES(
       Support.IGNORED, ParameterType.TEXT, "", "Use node-selector to avoid spot instances."),
   FENCED(Support.IGNORED, ParameterType.TEXT, "", "This label belongs on the pod."),
-  POOL(Support.IGNORED, ParameterType.TEXT, "", "Each node has one pool; use node-selector."),
+  POOL(Support.IGNORED, ParameterType.TEXT, "", "Use disk-class or node-selector."),
   DESCRIPTION(Support.IGNORED, ParameterType.TEXT, "", "Only StorageOS 1 used it."),
   ADMIN_SECRET_NAME(Support.IGNORED, ParameterType.TEXT, "", "Only StorageOS 1 used it."),
   ADMIN_SECRET_NAMESPACE(Support.IGNORED, ParameterType.TEXT, "", "Only StorageOS 1 used it."),
@@ -122,10 +128,10 @@ public enum VolumeParameter {
   THROTTLE(Support.IGNORED, ParameterType.TEXT, "", "Use iops-limit or bandwidth-limit."),
 
   DISK_SELECTOR(
-      Support.REFUSED,
-      ParameterType.TEXT,
+      Support.MUTABLE,
+      ParameterType.DISK_SELECTOR,
       "",
-      "Replicas use all disks of a node; use node-selector."),
+      "Sets disk-class. A list of nodes or paths is refused."),
   DURABILITY(Support.REFUSED, ParameterType.TEXT, "", "Writes are durable once flushed.");
 
   public static final String PREFIX = "ashlar.io/";

@@ -511,7 +511,7 @@ public final class CoordinatorMachine {
   }
 
   private String writesBlockedReason() {
-    int inSync = record.membership().inSync().size();
+    int inSync = record.membership().inSyncNodes();
     int needed = record.current().copiesToWrite();
     return inSync >= needed
         ? ""

@@ -22,14 +22,19 @@ import io.ashlar.wire.Message.PullHello;
 import io.ashlar.wire.Message.Refused;
 import io.ashlar.wire.Message.Seal;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Hosts a node's replicas, one machine each, and routes incoming links to them. Store loop only,
- * unless a method says otherwise.
+ * Hosts the replicas of one pool, one machine each, and routes incoming links to them or to the
+ * node's other pools. The pool's store loop only, unless a method says otherwise.
  */
 public final class ReplicaHost {
   private final NodePorts ports;
@@ -41,9 +46,29 @@ public final class ReplicaHost {
   private final Map<VolumeId, CloneHydrator> fillings = new TreeMap<>();
   private final ClonedStore.Sources sources = new Sources();
   private final VolumeSequencer changes = new VolumeSequencer();
+
+  /** For other threads. Brought up to date at every tick. */
+  private final Map<VolumeId, ReplicaMeta> published = new ConcurrentHashMap<>();
+
+  /** The hosts of all pools of the node, this one included. */
+  private final List<ReplicaHost> hosts;
+
   private boolean stopped;
 
   public ReplicaHost(NodePorts ports, StoreEngine engine) {
+    this(ports, engine, new CopyOnWriteArrayList<>());
+    hosts.add(this);
+  }
+
+  /** A host for another pool of this node, on the loop of these ports. Any thread. */
+  public ReplicaHost sibling(NodePorts itsPorts, StoreEngine itsEngine) {
+    ReplicaHost sibling = new ReplicaHost(itsPorts, itsEngine, hosts);
+    hosts.add(sibling);
+    return sibling;
+  }
+
+  private ReplicaHost(NodePorts ports, StoreEngine engine, List<ReplicaHost> hosts) {
+    this.hosts = hosts;
     this.ports = ports;
     this.engine = engine;
     this.startId = ports.rng().nextLong() | 1;
@@ -82,14 +107,39 @@ public final class ReplicaHost {
             resyncBudget);
     stores.put(store.meta().volume(), store);
     machines.put(store.meta().volume(), machine);
+    publish(machine);
     machine.start(ports.clock().nanos());
     return machine;
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private void publish(ReplicaMachine machine) {
+    ReplicaMeta meta = machine.meta();
+    if (published.get(meta.volume()) != meta) {
+      published.put(meta.volume(), meta);
+    }
+  }
+
+  /** The metadata of the volume's replica here, as of the last tick. Any thread. */
+  public Optional<ReplicaMeta> published(VolumeId volume) {
+    return Optional.ofNullable(published.get(volume));
+  }
+
+  /** Any thread. */
+  public Set<VolumeId> volumes() {
+    return Collections.unmodifiableSet(published.keySet());
+  }
+
+  /** Any thread. */
+  public NodePorts ports() {
+    return ports;
   }
 
   private void tick() {
     if (!stopped) {
       long now = ports.clock().nanos();
       machines.values().forEach(machine -> machine.tick(now));
+      machines.values().forEach(this::publish);
       resyncBudget.tick();
       ports.timers().after(ports.timing().tick() * 4, this::tick);
     }
@@ -190,6 +240,7 @@ public final class ReplicaHost {
       return;
     }
     stores.remove(volume);
+    published.remove(volume);
     Optional.ofNullable(fillings.remove(volume)).ifPresent(CloneHydrator::stop);
     ReplicaMachine machine = machines.remove(volume);
     if (machine != null) {
@@ -239,11 +290,33 @@ public final class ReplicaHost {
     return new Incoming();
   }
 
-  /** The same for a link that lives on {@code loop}; called there. */
+  /** The same for a link that lives on {@code loop}, and for all pools; called there. */
   public Link.Handler<Message> incoming(Timers loop) {
+    return hosts.size() == 1
+        ? incomingHere(loop)
+        : new RoutedLink(first -> hostFor(first).incomingHere(loop));
+  }
+
+  private Link.Handler<Message> incomingHere(Timers loop) {
     return loop.equals(ports.timers())
         ? incoming()
         : new CrossLoopLink(loop, ports.timers(), incoming());
+  }
+
+  /** This host refuses a link that no pool has the replica for. Any thread. */
+  private ReplicaHost hostFor(Message first) {
+    return switch (first) {
+      case Hello hello -> hostOf(hello.volume(), hello.replica());
+      case PullHello hello -> hostOf(hello.volume(), hello.replica());
+      default -> this;
+    };
+  }
+
+  private ReplicaHost hostOf(VolumeId volume, long replica) {
+    return hosts.stream()
+        .filter(host -> host.published(volume).filter(it -> it.replica() == replica).isPresent())
+        .findFirst()
+        .orElse(this);
   }
 
   private void checkLoop() {

@@ -95,6 +95,37 @@ final class CoordinatorMachineTest {
     assertThat(cluster.recorded()).allMatch(each -> each.inSync().size() == 2);
   }
 
+  @Test
+  void aMemberThatIsAloneInItsDiskClassMayBeSlow() {
+    ScriptedCluster cluster =
+        new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.IN_SYNC);
+    cluster.place(3, 3, "bulk");
+    cluster.open();
+
+    writeWithALateMember(cluster);
+
+    assertThat(cluster.recorded()).allMatch(each -> each.inSync().size() == 3);
+  }
+
+  @Test
+  void twoMembersOnOneNodeAreOneCopyToTheFailureMode() {
+    ScriptedCluster cluster =
+        new ScriptedCluster(ReplicaState.IN_SYNC, ReplicaState.IN_SYNC, ReplicaState.IN_SYNC);
+    cluster.place(2, 1, "fast");
+    cluster.setMode(FailureMode.SOFT);
+    cluster.open();
+    CompletableFuture<Status> onTwoNodes = cluster.write(0);
+    cluster.pass(100);
+    assertThat(onTwoNodes).isCompletedWithValue(Status.OK);
+
+    cluster.member(3).keepBack(message -> true);
+    CompletableFuture<Status> onOneNode = cluster.write(1);
+    cluster.pass(5_000);
+
+    assertThat(cluster.membership().inSync()).containsExactly(1L, 2L);
+    assertThat(onOneNode).isNotDone();
+  }
+
   /** The last one answers after 150 ms, for as long as it takes to judge it. */
   private static void writeWithALateMember(ScriptedCluster cluster) {
     ScriptedMember late = cluster.member(cluster.membership().members().size());

@@ -181,6 +181,17 @@ final class ScriptedCluster implements CoordinatorEffects {
     adopt(change.apply(membership()));
   }
 
+  /** Before it opens: puts a member into this disk class of this node. */
+  void place(int replica, int node, String diskClass) {
+    adopt(
+        membership()
+            .withMember(
+                replica,
+                it ->
+                    new Member(
+                        replica, node(node), diskClass, it.incarnation(), it.state(), 0, 0)));
+  }
+
   /** Before it is opened: how many copies writes need. */
   void setMode(FailureMode next) {
     mode = next;

@@ -1,5 +1,6 @@
 package io.ashlar.controller.health;
 
+import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.orchestrator.Events;
@@ -19,7 +20,7 @@ public final class PoolWarnings {
   private final NodeDirectory nodes;
   private final Events events;
   private final Clock clock;
-  private final Map<NodeId, Warning> warned = new HashMap<>();
+  private final Map<PoolId, Warning> warned = new HashMap<>();
 
   private record Warning(boolean full, long atNanos) {}
 
@@ -30,24 +31,24 @@ public final class PoolWarnings {
   }
 
   public void step() {
-    warned.keySet().removeIf(node -> nodes.find(node).isEmpty());
+    warned.keySet().removeIf(id -> nodes.find(id.node()).isEmpty());
     for (NodeStatus node : nodes.all()) {
       node.record().pools().stream()
           .filter(pool -> node.reachable() && !pool.failed() && pool.totalBytes() > 0)
-          .findFirst()
-          .ifPresent(pool -> check(node.id(), pool));
+          .forEach(pool -> check(node.id(), pool));
     }
   }
 
   private void check(NodeId node, PoolState pool) {
     boolean full = PoolUsage.FULL.isReached(pool, 0);
-    Warning last = warned.get(node);
+    PoolId id = new PoolId(node, pool.name());
+    Warning last = warned.get(id);
     boolean due =
         last == null
             || (full && !last.full())
             || clock.nanos() - last.atNanos() > REMINDER_INTERVAL.toNanos();
     if (PoolUsage.FILLING.isReached(pool, 0) && due) {
-      warned.put(node, new Warning(full, clock.nanos()));
+      warned.put(id, new Warning(full, clock.nanos()));
       events.node(
           node,
           Events.warning(
@@ -55,13 +56,16 @@ public final class PoolWarnings {
               "%s Writes fail when it is full. Enlarge the pool, add a disk or a node, or delete"
                   + " volumes or snapshots.",
               describe(node, pool)));
-    } else if (!PoolUsage.HIGH.isReached(pool, 0) && warned.remove(node) != null) {
+    } else if (!PoolUsage.HIGH.isReached(pool, 0) && warned.remove(id) != null) {
       events.node(node, Events.normal("PoolHasSpace", "%s", describe(node, pool)));
     }
   }
 
   private static String describe(NodeId node, PoolState pool) {
     return "The pool of node %s is %d%% full, with %d MiB free."
-        .formatted(node, 100 - pool.freeBytes() * 100 / pool.totalBytes(), pool.freeBytes() >> 20);
+        .formatted(
+            new PoolId(node, pool.name()),
+            100 - pool.freeBytes() * 100 / pool.totalBytes(),
+            pool.freeBytes() >> 20);
   }
 }

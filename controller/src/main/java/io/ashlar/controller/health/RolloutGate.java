@@ -91,7 +91,11 @@ public final class RolloutGate {
       }
       HealthReport health = cluster.health().of(record);
       for (NodeId target : health.resyncing()) {
-        Member member = record.membership().memberOn(target).orElseThrow();
+        Member member =
+            record.membership().members().stream()
+                .filter(it -> it.node().equals(target) && !it.leaving())
+                .findFirst()
+                .orElseThrow();
         Wait wait = waits.getOrDefault(member.replica(), new Wait());
         pending.put(member.replica(), wait);
         if (isProgressing(record, member, wait)) {

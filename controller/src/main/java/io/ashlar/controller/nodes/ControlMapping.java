@@ -27,6 +27,7 @@ import io.ashlar.model.MembershipRecovery.Copy;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeParameter;
+import io.ashlar.model.internal.DiskClass;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -84,7 +85,8 @@ final class ControlMapping {
         new Corruption(info.getCorruptBlocks(), info.getCorruptAddressesList()),
         new SnapshotSpace(
             ImmutableIntArray.copyOf(info.getMeasuredSnapshotsList()),
-            ImmutableLongArray.copyOf(info.getReclaimableBytesList())));
+            ImmutableLongArray.copyOf(info.getReclaimableBytesList())),
+        DiskClass.orDefault(info.getPool()).intern());
   }
 
   static Copy copy(NodeId node, ReplicaInfo info) {
@@ -97,7 +99,8 @@ final class ControlMapping {
         info.getMappedBytes(),
         !info.getIncomplete(),
         MembershipMapping.view(info.getView()),
-        MembershipMapping.snapshots(info.getSnapshotsList()));
+        MembershipMapping.snapshots(info.getSnapshotsList()),
+        info.getPool());
   }
 
   /** The view of a record; {@code address} gives a node's replication address, "" if unknown. */

@@ -54,6 +54,7 @@ import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -174,8 +175,9 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
         .getReplicasList()
         .forEach(
             info ->
-                copies.put(
-                    new VolumeId(info.getVolumeId()), List.of(ControlMapping.copy(node, info))));
+                copies
+                    .computeIfAbsent(new VolumeId(info.getVolumeId()), _ -> new ArrayList<>())
+                    .add(ControlMapping.copy(node, info)));
     Map<VolumeId, Membership> coordinators = new HashMap<>();
     reply
         .getCoordinatorsList()

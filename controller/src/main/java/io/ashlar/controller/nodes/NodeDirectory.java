@@ -13,6 +13,7 @@ import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.UnreadableRecordException;
 import io.ashlar.env.Clock;
+import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -249,6 +250,20 @@ public final class NodeDirectory implements NodeLiveness {
     return known != null
         && !known.node().pools().isEmpty()
         && known.node().pools().stream().allMatch(PoolState::failed);
+  }
+
+  /** Whether the member's node says that no disk of the member's class works. */
+  public boolean hasFailedPool(Member member) {
+    return hasOnlyFailedPools(member.node())
+        || failedClasses(member.node()).contains(member.pool());
+  }
+
+  /** The disk classes of which the node says that no disk works. */
+  public List<String> failedClasses(NodeId id) {
+    Heard known = heard.get(id);
+    return known == null
+        ? List.of()
+        : known.node().pools().stream().filter(PoolState::failed).map(PoolState::name).toList();
   }
 
   /**

@@ -1,10 +1,12 @@
 package io.ashlar.controller.nodes;
 
 import io.ashlar.controller.state.NodeRecord;
+import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.internal.labels.NodeLabel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ParameterType;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -45,6 +47,21 @@ public record NodeStatus(NodeRecord record, boolean reachable, Map<String, Strin
             .or(() -> label("storageos.com/computeonly"))
             .flatMap(ParameterType::flag)
             .orElseGet(() -> label("storageos.com/deployment").equals(Optional.of("computeonly")));
+  }
+
+  /** Its pool of this disk class, working or not. */
+  public Optional<PoolState> pool(String diskClass) {
+    return record.pools().stream().filter(it -> it.name().equals(diskClass)).findFirst();
+  }
+
+  /** The node as placement in one disk class sees it. A class that it lacks counts as failed. */
+  public NodeStatus inClass(String diskClass) {
+    List<PoolState> pools = record.pools();
+    if (pools.isEmpty() || (pools.size() == 1 && pools.getFirst().name().equals(diskClass))) {
+      return this;
+    }
+    PoolState only = pool(diskClass).orElseGet(() -> new PoolState(diskClass, 0, 0, true));
+    return new NodeStatus(record.withPools(List.of(only)), reachable, labels);
   }
 
   /** Reachable, and neither cordoned nor draining. */

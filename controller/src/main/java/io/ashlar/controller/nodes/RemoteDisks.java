@@ -8,6 +8,7 @@ import io.ashlar.control.v1.ListDisksRequest;
 import io.ashlar.control.v1.RemoveDiskRequest;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.DiskClass;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -28,6 +29,10 @@ public record RemoteDisks(NodeChannels channels, NodeId node) {
                     disk ->
                         disk.getPath().equals(request.getPath())
                             && disk.getState() == Disk.State.IN_USE)
+                .filter(
+                    disk ->
+                        request.getPool().isEmpty()
+                            || request.getPool().equals(DiskClass.orDefault(disk.getPool())))
                 .findFirst()
                 .orElseGet(() -> stub.add(request)));
   }

@@ -20,11 +20,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds a move that improves the placement of a volume. Pure.
+ * Finds a move that improves the placement of a volume, into the disk class of the candidates.
+ * Pure.
  *
- * <p>Every move lowers one of (rule violations, data in nearly full pools, volumes without their
- * local replica, replica pairs that share a domain, sum of squared replica counts of the nodes) and
- * raises none before it, so moves converge.
+ * <p>Every move lowers one of (rule violations, replicas in another class, data in nearly full
+ * pools, volumes without their local replica, replica pairs that share a domain, sum of squared
+ * replica counts of the nodes) and raises none before it, so moves converge.
  */
 public final class MovePlanner {
   /** Nodes are balanced while their replica counts differ by less than either threshold. */
@@ -40,6 +41,10 @@ public final class MovePlanner {
    * @param crowding change in the number of replica pairs that share a failure domain
    */
   private record Option(Candidate from, Candidate to, long crowding) {
+    boolean changesNode() {
+      return !from.id().equals(to.id());
+    }
+
     int loadGap() {
       return from.copies() - to.copies();
     }
@@ -146,12 +151,13 @@ public final class MovePlanner {
         .filter(from -> mayLeave(volume, request.rules(), from, reason))
         .flatMap(from -> options(request, from))
         .filter(it -> improves(volume, it, reason) && isStable(it.to().id(), reason))
-        .filter(it -> placement.rejection(request, it.to()).isEmpty())
+        .filter(it -> placement.rejection(requestFor(request, it, reason), it.to()).isEmpty())
         .filter(
             it ->
                 bytesOn.apply(it.from()).filter(bytes -> fits(bytes, it.to(), reason)).isPresent())
         .min(
-            Comparator.comparingLong(Option::crowding)
+            Comparator.comparing(Option::changesNode)
+                .thenComparingLong(Option::crowding)
                 .thenComparingInt(it -> -it.loadGap())
                 .thenComparing(it -> it.from().id())
                 .thenComparing(it -> it.to().id()))
@@ -161,6 +167,15 @@ public final class MovePlanner {
                     reason,
                     it.from().id(),
                     new Placement.Chosen(it.to().id(), it.to().pool().orElseThrow().name())));
+  }
+
+  /** A change of class may stay on its node, which needs no spare one and keeps the data local. */
+  private static PlacementRequest requestFor(
+      PlacementRequest request, Option option, Reason reason) {
+    return reason == Reason.CLASS && !option.changesNode()
+        ? new PlacementRequest(
+            1, request.sizeBytes(), Set.of(), Set.of(), List.of(), request.rules())
+        : request;
   }
 
   private Stream<Option> options(PlacementRequest request, Candidate from) {
@@ -182,11 +197,18 @@ public final class MovePlanner {
       VolumeRecord volume, PlacementRules rules, Candidate from, Reason reason) {
     return switch (reason) {
       case RULES -> rules.violation(from.node()).isPresent();
+      case CLASS ->
+          volume
+              .membership()
+              .memberOn(from.id())
+              .filter(it -> !it.pool().equals(rules.diskClass()))
+              .isPresent();
       case SPACE -> PoolUsage.CRITICAL.isReached(from.node());
       case LOCALITY -> lacksLocalReplica(volume);
       case SPREAD -> !volume.attachedTo(from.id());
       case LOAD ->
           !volume.attachedTo(from.id())
+              && !volume.changesClass()
               && !followsPod(volume) // its pod may return, and pull the replica back
               && !VolumeParameter.HINT_PRIMARY
                   .in(volume.spec().settings())
@@ -196,7 +218,7 @@ public final class MovePlanner {
 
   private static boolean improves(VolumeRecord volume, Option option, Reason reason) {
     return switch (reason) {
-      case RULES -> true;
+      case RULES, CLASS -> true;
       case SPACE -> option.crowding() <= 0;
       case LOCALITY -> volume.attachedTo(option.to().id()) && option.crowding() <= 0;
       case SPREAD -> option.crowding() < 0;
@@ -216,6 +238,8 @@ public final class MovePlanner {
   private boolean fits(long bytes, Candidate to, Reason reason) {
     PoolState target = to.pool().orElseThrow();
     return placement.space().admitsCopy(target, bytes)
-        && (reason == Reason.RULES || !PoolUsage.HIGH.isReached(target, bytes));
+        && (reason == Reason.RULES
+            || reason == Reason.CLASS
+            || !PoolUsage.HIGH.isReached(target, bytes));
   }
 }

@@ -4,6 +4,7 @@ import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.DiskClass;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -114,7 +115,10 @@ public final class Placement {
   }
 
   private static Optional<String> noPool(PlacementRequest request, Candidate candidate) {
-    return reject(candidate.pool().isEmpty(), "has no working pool");
+    return reject(
+        candidate.pool().isEmpty(),
+        "has no working pool%s",
+        DiskClass.qualifier(request.rules().diskClass()));
   }
 
   private Optional<String> noSpaceForCopy(PoolState pool, long bytes) {

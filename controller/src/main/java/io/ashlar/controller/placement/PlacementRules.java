@@ -8,6 +8,8 @@ import static io.ashlar.model.VolumeParameter.TOPOLOGY_KEY;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.model.LabelSelector;
+import io.ashlar.model.VolumeParameter;
+import io.ashlar.model.internal.DiskClass;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,12 +19,26 @@ import java.util.Optional;
  *
  * @param topologyKey the node label that names failure domains; empty for no spreading
  * @param allowedTopologies empty for no restriction
+ * @param diskClass selects the pool of each node; candidates are made for one class
  */
 public record PlacementRules(
     Optional<String> topologyKey,
     LabelSelector selector,
-    List<Map<String, String>> allowedTopologies) {
+    List<Map<String, String>> allowedTopologies,
+    String diskClass) {
   public static final PlacementRules DEFAULT = of(Map.of(), List.of());
+
+  /** For the default disk class. */
+  public PlacementRules(
+      Optional<String> topologyKey,
+      LabelSelector selector,
+      List<Map<String, String>> allowedTopologies) {
+    this(topologyKey, selector, allowedTopologies, DiskClass.DEFAULT);
+  }
+
+  public PlacementRules inClass(String other) {
+    return new PlacementRules(topologyKey, selector, allowedTopologies, other);
+  }
 
   public static PlacementRules of(VolumeSpec spec) {
     return of(spec.settings(), spec.allowedTopologies());
@@ -36,7 +52,8 @@ public record PlacementRules(
             ? Optional.of(TOPOLOGY_KEY.in(settings))
             : Optional.empty(),
         LabelSelector.parse(NODE_SELECTOR.in(settings)).orElseThrow(),
-        FIXED_TOPOLOGY.isTrueIn(settings) ? allowedTopologies : List.of());
+        FIXED_TOPOLOGY.isTrueIn(settings) ? allowedTopologies : List.of(),
+        VolumeParameter.DISK_CLASS.in(settings));
   }
 
   /** Nodes without the label form one domain. */

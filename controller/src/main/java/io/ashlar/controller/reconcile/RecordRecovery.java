@@ -21,6 +21,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -161,7 +162,10 @@ public final class RecordRecovery {
     Copy chosen =
         copies.stream()
             .filter(copy -> copy.node().equals(node) && copy.whole())
-            .findFirst()
+            // Of two, in different disk classes, one is still empty or was left behind.
+            .max(
+                Comparator.comparing((Copy copy) -> copy.view().inSync().contains(copy.replica()))
+                    .thenComparingInt(Copy::promisedEpoch))
             .orElseThrow(
                 () ->
                     new RefusedException(

@@ -73,7 +73,7 @@ public final class ReplicaCollector {
             it ->
                 !cluster.isSure(it)
                     || it.holds(grave.replica(), grave.incarnation())
-                    || (it.exists() && !isSafeWithout(it, grave.node())))
+                    || (it.exists() && !isSafeWithout(it)))
         .isEmpty();
   }
 
@@ -87,7 +87,7 @@ public final class ReplicaCollector {
     List<Replica> orphans = new ArrayList<>();
     for (Replica replica : cluster.agents().listReplicas(node)) {
       if (!owned.contains(replica.incarnation())) {
-        ifOrphan(node, replica, () -> orphans.add(replica));
+        ifOrphan(replica, () -> orphans.add(replica));
       }
     }
     if (orphans.isEmpty()) {
@@ -96,16 +96,16 @@ public final class ReplicaCollector {
     BiPredicate<VolumeId, NodeId> isSource = cluster.cloneSources().possibleSources();
     for (Replica it : orphans) {
       if (!isSource.test(it.volume(), node)) {
-        ifOrphan(node, it, () -> delete(node, it.volume(), it.replica(), it.incarnation()));
+        ifOrphan(it, () -> delete(node, it.volume(), it.replica(), it.incarnation()));
       }
     }
   }
 
-  private void ifOrphan(NodeId node, Replica replica, Runnable action) {
+  private void ifOrphan(Replica replica, Runnable action) {
     skippingUnreadable(
         () ->
             record(replica.volume())
-                .filter(it -> isOrphan(it, node, replica))
+                .filter(it -> isOrphan(it, replica))
                 .ifPresent(_ -> action.run()));
   }
 
@@ -118,7 +118,7 @@ public final class ReplicaCollector {
     }
   }
 
-  private boolean isOrphan(VolumeRecord record, NodeId node, Replica replica) {
+  private boolean isOrphan(VolumeRecord record, Replica replica) {
     boolean reconciled =
         replica.lineage() == record.membership().lineage()
             && replica.promisedEpoch() <= record.membership().epoch();
@@ -127,12 +127,12 @@ public final class ReplicaCollector {
         && cluster.isSure(record)
         && record.exists()
         && reconciled
-        && isSafeWithout(record, node);
+        && isSafeWithout(record);
   }
 
   /** The replicas that replaced this one may have been lost while its node was away. */
-  private boolean isSafeWithout(VolumeRecord record, NodeId node) {
-    return GoodReplicas.anyConfirmed(cluster, record, member -> !member.node().equals(node));
+  private boolean isSafeWithout(VolumeRecord record) {
+    return GoodReplicas.anyConfirmed(cluster, record, _ -> true);
   }
 
   private Optional<VolumeRecord> record(VolumeId volume) {

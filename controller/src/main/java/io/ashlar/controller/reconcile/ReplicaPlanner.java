@@ -17,7 +17,9 @@ record ReplicaPlanner(
     Records<VolumeRecord> volumes, NodeDirectory nodes, Placement placement, Rng rng) {
   Placement.Plan plan(PlacementRequest request) {
     nodes.readScheduling();
-    return placement.plan(request, Candidates.of(nodes.all(), volumes.cached().values()));
+    return placement.plan(
+        request,
+        Candidates.of(nodes.all(), volumes.cached().values(), request.rules().diskClass()));
   }
 
   Member newMember(Placement.Chosen chosen) {

@@ -25,7 +25,7 @@ record ServerPlacement(Cluster cluster) {
   boolean isLeaving(VolumeRecord record, NodeId node) {
     return cluster.nodes().isCordoned(node)
         || cluster.nodes().isDraining(node)
-        || record.membership().memberOn(node).map(Member::leaving).orElse(true);
+        || record.replicas().stream().noneMatch(it -> it.node().equals(node) && !it.leaving());
   }
 
   boolean hasAlternative(VolumeRecord record, NodeId node) {

@@ -5,8 +5,10 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,15 +35,17 @@ public record HealthReport(
 
   public static HealthReport of(
       VolumeRecord record, Predicate<NodeId> reachable, List<VolumeFault> faults) {
-    int available = 0;
+    Set<NodeId> inSync = new HashSet<>();
     List<NodeId> unreachable = new ArrayList<>();
     List<NodeId> resyncing = new ArrayList<>();
     List<NodeId> receiving = new ArrayList<>();
     for (Member member : record.membership().members()) {
       if (!reachable.test(member.node())) {
-        unreachable.add(member.node());
+        if (!unreachable.contains(member.node())) {
+          unreachable.add(member.node());
+        }
       } else if (member.inSync()) {
-        available++;
+        inSync.add(member.node());
       } else if (member.state() != ReplicaState.FAILED && !member.leaving()) {
         resyncing.add(member.node());
         if (member.state() == ReplicaState.SYNCING) {
@@ -49,6 +53,7 @@ public record HealthReport(
         }
       }
     }
+    int available = inSync.size(); // two on one node, during a change of class, count once
     VolumeSummary recorded = VolumeSummary.of(record);
     Optional<NodeId> stranded = recorded.node().filter(reachable.negate());
     stranded.filter(node -> !unreachable.contains(node)).ifPresent(unreachable::add);

@@ -192,6 +192,22 @@ public record VolumeRecord(
     return spec.copies() - (int) staying - (operations.adding().isPresent() ? 1 : 0);
   }
 
+  /** Whether a replica is not in the volume's disk class, after a change or as a new clone. */
+  public boolean changesClass() {
+    return membership.members().stream().anyMatch(it -> !it.pool().equals(spec.diskClass()));
+  }
+
+  /**
+   * The replica that takes this one's place on its own node, in another disk class. At most one of
+   * the two may stay.
+   */
+  public Optional<Member> successorOnNode(Member member) {
+    return replicas().stream()
+        .filter(it -> it.node().equals(member.node()) && it.replica() != member.replica())
+        .filter(it -> !it.leaving())
+        .findFirst();
+  }
+
   /** Whether members that are to leave can do so now. */
   public boolean canSpareLeaving() {
     return membership.stayingCount() >= spec.copies();

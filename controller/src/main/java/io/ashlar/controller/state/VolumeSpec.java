@@ -120,6 +120,11 @@ public record VolumeSpec(
     return replicas + 1;
   }
 
+  /** The class of the disks that its replicas belong on. */
+  public String diskClass() {
+    return VolumeParameter.DISK_CLASS.in(settings);
+  }
+
   /** In-sync replicas below which writes stall. */
   public int copiesToWrite() {
     return failureMode.copiesToWrite(replicas);

@@ -48,7 +48,7 @@ public record VolumeSummary(State state, int inSync, int copies, Optional<NodeId
   public static VolumeSummary of(VolumeRecord record) {
     return new VolumeSummary(
         state(record),
-        record.membership().inSyncCount(),
+        record.membership().inSyncNodes(),
         record.spec().copies(),
         record.membership().attachment().map(Attachment::node));
   }
@@ -67,7 +67,7 @@ public record VolumeSummary(State state, int inSync, int copies, Optional<NodeId
     if (operations.fencing().isPresent()) {
       return State.FENCING;
     }
-    int inSync = record.membership().inSyncCount();
+    int inSync = record.membership().inSyncNodes();
     if (inSync < record.spec().copiesToWrite()) {
       return State.BLOCKED;
     }

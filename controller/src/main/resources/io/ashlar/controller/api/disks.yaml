@@ -62,6 +62,7 @@ components:
         path: {type: string, description: "Absolute, on the node."}
         sizeBytes: {type: integer, description: "Creates a file of this size."}
         erase: {type: boolean, description: "Destroys existing content."}
+        diskClass: {type: string, description: "Default: by the node's rules, or `default`."}
     DiskChange:
       type: object
       additionalProperties: false

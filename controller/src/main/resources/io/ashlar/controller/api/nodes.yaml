@@ -100,7 +100,7 @@ components:
       additionalProperties: false
       required: [name, totalBytes, freeBytes, failed]
       properties:
-        name: {type: string}
+        name: {type: string, description: "The disk class."}
         totalBytes: {type: integer}
         freeBytes: {type: integer}
         failed: {type: boolean}
@@ -117,3 +117,4 @@ components:
         freeBytes: {type: integer}
         shards: {type: integer}
         detail: {type: string, description: "Why it failed, is left out or does not drain."}
+        diskClass: {type: string, description: "Empty if the id is."}

@@ -44,6 +44,17 @@ components:
         totalBytes: {type: integer, description: "Of working pools on reachable nodes."}
         freeBytes: {type: integer}
         provisionedBytes: {type: integer, description: "Sum of the sizes of all replicas."}
+        classes: {type: array, items: {$ref: "#/components/schemas/ClassCapacity"}, description: "The same for each disk class."}
+    ClassCapacity:
+      type: object
+      additionalProperties: false
+      required: [name, nodes, totalBytes, freeBytes, provisionedBytes]
+      properties:
+        name: {type: string}
+        nodes: {type: integer, description: "Reachable nodes with a working pool of this class."}
+        totalBytes: {type: integer}
+        freeBytes: {type: integer}
+        provisionedBytes: {type: integer}
     Finding:
       type: object
       additionalProperties: false

@@ -197,6 +197,7 @@ components:
         problem: {type: string, description: "What its node reports, if the replica is missing or has corrupt blocks."}
         reachable: {type: boolean, description: "Whether its node responds. If not, the replica does not count as in sync."}
         leaving: {type: boolean, description: It goes as soon as the others are as many as wanted.}
+        diskClass: {type: string, description: "Where it is now. A node has two replicas while one changes its class."}
         resync:
           type: object
           description: How far it is, if it is being brought in sync.

@@ -49,14 +49,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * One volume with two copies on n1 and n2, and n3 beside them; the store is a real one, the clock
@@ -94,6 +97,10 @@ final class CopyBench implements AutoCloseable {
   long resyncedBytes;
   final Map<Integer, Integer> usedPercent = new HashMap<>();
   List<ReplicaInfo> details = List.of();
+
+  /** The nodes that also have an empty pool of class "fast". */
+  final Set<Integer> fast = new HashSet<>();
+
   volatile ReplicaSizes sizes = (_, _) -> Optional.empty();
 
   /** Addresses by node. */
@@ -160,12 +167,15 @@ final class CopyBench implements AutoCloseable {
                 zone.isEmpty()
                     ? Map.of(PlacementRequest.NODE, node(number).value())
                     : Map.of(PlacementRequest.ZONE, zone)),
-            List.of(
-                new PoolState(
-                    "default",
-                    POOL_BYTES,
-                    POOL_BYTES / 100 * (100 - usedPercent.getOrDefault(number, 0)),
-                    broken)),
+            Stream.of(
+                    new PoolState(
+                        "default",
+                        POOL_BYTES,
+                        POOL_BYTES / 100 * (100 - usedPercent.getOrDefault(number, 0)),
+                        broken),
+                    new PoolState("fast", POOL_BYTES, POOL_BYTES, broken))
+                .limit(fast.contains(number) ? 2 : 1)
+                .toList(),
             "a:1",
             "a:2",
             0,

@@ -118,6 +118,51 @@ final class RebalancerTest {
     assertThat(bench.kube.reasons()).containsExactly("ReplicaMoving", "ReplicaMoved");
   }
 
+  private List<String> places() {
+    return bench.volume().value().replicas().stream()
+        .map(it -> it.node() + ":" + it.pool())
+        .toList();
+  }
+
+  @Test
+  void aChangeOfClassStaysOnItsNodeIfItCan() {
+    bench.fast.addAll(List.of(1, 3));
+    set(VolumeParameter.DISK_CLASS, "fast");
+
+    pass(20);
+    assertThat(places()).containsExactly("n1:default", "n2:default", "n1:fast");
+    resync();
+    pass(1);
+    resync();
+
+    assertThat(places()).containsExactly("n1:fast", "n3:fast");
+  }
+
+  @Test
+  void aChangeOfClassThatIsTakenBackDropsItsNewReplica() {
+    bench.fast.addAll(List.of(1, 2));
+    set(VolumeParameter.DISK_CLASS, "fast");
+    pass(20);
+    assertThat(places()).hasSize(3);
+
+    set(VolumeParameter.DISK_CLASS, "default");
+    pass(1);
+
+    assertThat(places()).containsExactly("n1:default", "n2:default");
+    assertThat(bench.volume().value().replicas()).noneMatch(Member::leaving);
+  }
+
+  @Test
+  void aMissingReplicaIsBuiltInTheFormerClassIfTheNewOneHasNoNode() {
+    bench.fast.add(1);
+    set(VolumeParameter.DISK_CLASS, "fast");
+    bench.change(it -> it.withSpec(it.spec().withCopies(2, FailureMode.SOFT)));
+
+    bench.reconcile(CopyBench.KEY);
+
+    assertThat(places()).containsExactly("n1:default", "n2:default", "n3:default");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"off", "level", "unaware", "cordoned", "unreachable"})
   void nothingMoves(String obstacle) {

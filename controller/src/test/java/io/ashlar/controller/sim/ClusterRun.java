@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -39,7 +40,14 @@ final class ClusterRun {
   private final Operator operator;
   private final int keep;
 
+  /** Empty unless the nodes have several disk classes. */
+  private final Optional<ClassChanges> classes;
+
   ClusterRun(long seed) {
+    this(seed, false);
+  }
+
+  ClusterRun(long seed, boolean withClasses) {
     world = new World(seed, 2);
     world.interleaving = world.pick(List.of(0, 5, 20));
     keep = world.random.nextInt(1, 4);
@@ -50,10 +58,15 @@ final class ClusterRun {
     users = new Users(world, timeline, POOL_BYTES / world.pick(List.of(2, 3, 10)));
     faults = new Faults(world, timeline);
     operator = new Operator(world, timeline, retention);
+    classes =
+        withClasses ? Optional.of(new ClassChanges(world, timeline, POOL_BYTES)) : Optional.empty();
+    // The checks of the trash and of node pool upgrades know only the default class.
+    users.useTrash = !withClasses;
   }
 
   private void checkRound() {
     health.check();
+    classes.ifPresent(ClassChanges::check);
     retention.check();
     world.trash.checkRound();
   }
@@ -64,7 +77,7 @@ final class ClusterRun {
     for (int episode = 0; episode < EPISODES; episode++) {
       if (world.random.nextInt(12) == 0) {
         restore(backup);
-      } else if (world.random.nextInt(8) == 0) {
+      } else if (classes.isEmpty() && world.random.nextInt(8) == 0) {
         new PoolUpgrade(world, timeline, faults).run();
       } else {
         disturb();
@@ -82,7 +95,7 @@ final class ClusterRun {
 
   private void install() {
     int zones = world.random.nextInt(1, 4);
-    int nodes = world.random.nextInt(3, 7);
+    int nodes = world.random.nextInt(classes.isPresent() ? 2 : 3, 7);
     for (int index = 0; index < nodes; index++) {
       world.addNode("zone" + index % zones, POOL_BYTES);
     }
@@ -96,6 +109,7 @@ final class ClusterRun {
     }
     IntStream.range(0, world.random.nextInt(3, 9)).forEach(_ -> users.create());
     timeline.runUntilCalm();
+    classes.ifPresent(it -> world.claims.forEach(it::set));
     if (world.random.nextInt(3) == 0) {
       users.fill();
       timeline.runUntilCalm();
@@ -115,6 +129,10 @@ final class ClusterRun {
       users.deleteSeveral();
     }
     List<Runnable> endings = new ArrayList<>();
+    classes.ifPresent(it -> it.begin(focus));
+    if (classes.isPresent() && world.random.nextInt(6) == 0) {
+      endings.add(classes.get().unplug(focus));
+    }
     boolean cascade = world.random.nextInt(8) == 0;
     if (cascade) {
       endings.add(faults.cascade(focus, () -> users.expand(focus)));
@@ -199,7 +217,7 @@ final class ClusterRun {
         world.store.entries(Collection.NODES).size() == world.nodes.size(),
         "records of deleted nodes are left");
     for (ModelNode node : world.nodes.values()) {
-      Violation.require(node.replicas.isEmpty(), "replicas are left: %s", node.replicas);
+      Violation.require(node.all().isEmpty(), "replicas are left: %s", node.all());
     }
     for (SimController controller : world.controllers.running()) {
       controller.client().findingsByVolume(); // replaces what the last request has cached

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code FIRST_SEED COUNT [drills|clones] [trace] [threads=N]}; run by {@code
+ * {@code FIRST_SEED COUNT [drills|clones|classes] [trace] [threads=N]}; run by {@code
  * deploy/dev/cluster-sim}.
  */
 public final class ClusterSimMain {
@@ -47,7 +47,9 @@ public final class ClusterSimMain {
             try {
               (words.contains("drills")
                       ? runDrills(seed)
-                      : words.contains("clones") ? runClones(seed) : run(seed))
+                      : words.contains("clones")
+                          ? runClones(seed)
+                          : words.contains("classes") ? runClasses(seed) : run(seed))
                   .counters.forEach((name, count) -> totals.merge(name, count, Long::sum));
               if (passed.incrementAndGet() % 100 == 0) {
                 System.out.println("... " + passed.get() + " seeds have passed");
@@ -80,6 +82,11 @@ public final class ClusterSimMain {
 
   static World run(long seed) {
     ClusterRun run = new ClusterRun(seed);
+    return run(run.world, run::run);
+  }
+
+  static World runClasses(long seed) {
+    ClusterRun run = new ClusterRun(seed, /* withClasses= */ true);
     return run(run.world, run::run);
   }
 

@@ -1,8 +1,10 @@
 package io.ashlar.controller.sim;
 
+import com.google.common.collect.Sets;
 import io.ashlar.controller.SimController;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Member;
+import io.ashlar.model.internal.DiskClass;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +60,7 @@ final class ConvergenceChecks {
                         .anyMatch(
                             member -> member.inSync() && member.incarnation() == it.incarnation))
             .toList();
+    long nodes = good.stream().map(it -> it.node).distinct().count();
     Supplier<String> state =
         () ->
             "%s; findings %s; nodes %s; %s; %s"
@@ -73,14 +76,14 @@ final class ConvergenceChecks {
     if (good.isEmpty() || !verified) {
       require(
           !Collections.disjoint(findings, CANNOT_REPAIR), "no finding explains the loss", state);
-    } else if (good.size() < record.spec().copies()) {
+    } else if (nodes < record.spec().copies()) {
       require(
-          world.nodes.values().stream().noneMatch(node -> couldTake(node, good)),
+          world.nodes.values().stream()
+              .noneMatch(node -> couldTake(node, record.spec().diskClass(), good)),
           "a replica is not rebuilt",
           state);
       require(
-          !Collections.disjoint(
-              findings, good.size() == world.nodes.size() ? NO_NODE : CANNOT_PLACE),
+          !Collections.disjoint(findings, explanations(record, good)),
           "no finding explains the missing replica",
           state);
     } else {
@@ -97,14 +100,58 @@ final class ConvergenceChecks {
           claim.wantsPod == record.membership().coordinator().isPresent(),
           "the coordinator does not match the pod",
           state);
+      checkClass(record, good, findings, state);
+    }
+  }
+
+  private Set<String> explanations(VolumeRecord record, List<ModelReplica> good) {
+    List<ModelNode> spare =
+        world.nodes.values().stream()
+            .filter(node -> good.stream().noneMatch(it -> it.node == node))
+            .toList();
+    if (spare.isEmpty()) {
+      return NO_NODE;
+    }
+    return spare.stream().anyMatch(it -> it.pools.containsKey(record.spec().diskClass()))
+        ? CANNOT_PLACE
+        : Sets.union(NO_NODE, CANNOT_PLACE);
+  }
+
+  /** Each replica is in the volume's class, or fits no pool of it and a finding says so. */
+  private void checkClass(
+      VolumeRecord record, List<ModelReplica> good, Set<String> findings, Supplier<String> state) {
+    String diskClass = record.spec().diskClass();
+    for (ModelReplica replica : good) {
+      if (!replica.pool.diskClass.equals(diskClass) && !findings.contains("DataLost")) {
+        List<ModelReplica> others = good.stream().filter(it -> it != replica).toList();
+        require(
+            world.nodes.values().stream()
+                .noneMatch(
+                    node ->
+                        others.stream().noneMatch(it -> it.node == node)
+                            && fits(node, diskClass, replica.bytes())),
+            "a replica does not move to its class",
+            state);
+        require(findings.contains("DiskClassBlocked"), "no finding explains the class", state);
+        world.count("class_changes_blocked");
+      }
     }
   }
 
   boolean couldTake(ModelNode node, List<ModelReplica> good) {
+    return couldTake(node, DiskClass.DEFAULT, good);
+  }
+
+  private boolean couldTake(ModelNode node, String diskClass, List<ModelReplica> good) {
     long bytes = good.stream().mapToLong(ModelReplica::bytes).max().orElseThrow();
-    return good.stream().noneMatch(it -> it.node == node)
-        && world.kubernetes.isSchedulable(node)
-        && hasAmpleSpace(node, bytes);
+    return good.stream().noneMatch(it -> it.node == node) && fits(node, diskClass, bytes);
+  }
+
+  private boolean fits(ModelNode node, String diskClass, long bytes) {
+    ModelPool pool = node.pools.get(diskClass);
+    return world.kubernetes.isSchedulable(node)
+        && pool != null
+        && pool.usedBytes() + bytes < (1 - AMPLE_FREE_SHARE) * pool.capacityBytes;
   }
 
   static boolean hasAmpleSpace(ModelNode node, long bytes) {

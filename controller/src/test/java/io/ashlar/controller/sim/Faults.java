@@ -26,8 +26,7 @@ final class Faults {
     if (up.isEmpty()) {
       return NOTHING;
     }
-    List<ModelNode> holders =
-        up.stream().filter(it -> it.replicas.containsKey(focus.volume.id)).toList();
+    List<ModelNode> holders = up.stream().filter(it -> !it.of(focus.volume.id).isEmpty()).toList();
     ModelNode node = world.pick(holders.isEmpty() || world.random.nextBoolean() ? up : holders);
     return switch (world.random.nextInt(14)) {
       case 0, 1 -> stop("node_outages", List.of(node));
@@ -58,7 +57,7 @@ final class Faults {
   /** The volume's replicas fail one after the other, and the first one returns. */
   Runnable cascade(ModelClaim focus, Runnable meanwhile) {
     Supplier<List<ModelNode>> holders =
-        () -> focus.volume.good().map(it -> it.node).filter(it -> it.up).toList();
+        () -> focus.volume.good().map(it -> it.node).filter(it -> it.up).distinct().toList();
     if (holders.get().isEmpty()) {
       return NOTHING;
     }
@@ -154,7 +153,7 @@ final class Faults {
   /** A scrub finds a block of each replica corrupt. */
   private Runnable corrupt(ModelNode node) {
     timeline.note("corruption", node);
-    for (ModelReplica replica : node.replicas.values()) {
+    for (ModelReplica replica : node.all()) {
       if (replica.corrupt.size() < 8) {
         replica.corrupt.add(++corruptBlocks);
         node.changed(replica);
@@ -166,7 +165,7 @@ final class Faults {
   /** One of its disks fails for good. */
   private Runnable loseShards(ModelNode node) {
     timeline.note("failed_disks", node);
-    for (ModelReplica replica : node.replicas.values()) {
+    for (ModelReplica replica : node.all()) {
       if (world.random.nextBoolean()) {
         replica.shardMissing = true;
         replica.writes = -1;

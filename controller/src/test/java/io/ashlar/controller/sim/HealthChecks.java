@@ -121,7 +121,7 @@ final class HealthChecks {
         available.size() == inSync.size()
             && available.getFirst().corrupt.stream()
                 .anyMatch(block -> available.stream().allMatch(it -> it.corrupt.contains(block)));
-    if (health.available() > available.size()) {
+    if (health.available() > available.stream().map(it -> it.node).distinct().count()) {
       return Optional.of("health counts a replica that is not there");
     }
     if (!lost

@@ -20,6 +20,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +56,11 @@ class ModelAgents implements NodeAgents {
       Member member, VolumeId volume, long sizeBytes, View view, Optional<CloneSource> source)
       throws AgentException {
     ModelNode node = reach(member.node());
-    if (!node.replicas.containsKey(volume)) {
+    ModelPool pool = node.pools.get(member.pool());
+    if (pool == null || pool.unplugged) {
+      throw refused(node.id, "no disk of this class is here");
+    }
+    if (!pool.replicas.containsKey(volume)) {
       node.add(new ModelReplica(node, world.truth(volume), member, sizeBytes, view));
       world.replicaIds.add(member.replica());
       world.count("replicas_created");
@@ -68,17 +73,23 @@ class ModelAgents implements NodeAgents {
   public void deleteReplica(NodeId id, VolumeId volume, long replica, long incarnation)
       throws AgentException {
     ModelNode node = reach(id);
-    ModelReplica found = node.replicas.get(volume);
-    if (found != null && found.incarnation == incarnation) {
+    ModelReplica found =
+        node.of(volume).stream()
+            .filter(it -> it.incarnation == incarnation)
+            .findFirst()
+            .orElse(null);
+    if (found != null) {
       world.trash.checkPurges();
       SafetyChecks.beforeDeleting(found);
       node.remove(found);
+    } else if (node.pools.values().stream().anyMatch(pool -> pool.unplugged)) {
+      throw refused(id, "the disks of a class are missing");
     }
   }
 
   @Override
   public List<Replica> listReplicas(NodeId node) throws AgentException {
-    return reach(node).replicas.values().stream()
+    return reach(node).all().stream()
         .map(
             it ->
                 new Replica(
@@ -100,7 +111,7 @@ class ModelAgents implements NodeAgents {
   @Override
   public List<Long> verifyBlocks(NodeId node, VolumeId volume, List<Long> blocks)
       throws AgentException {
-    ModelReplica replica = reach(node).replicas.get(volume);
+    ModelReplica replica = reach(node).current(volume).orElse(null);
     if (replica == null || !replica.isWhole()) {
       throw refused(node, "no complete replica is here");
     }
@@ -110,7 +121,7 @@ class ModelAgents implements NodeAgents {
   @Override
   public boolean leaseExpired(Member member) throws AgentException {
     ModelReplica replica =
-        reach(member.node()).replicas.values().stream()
+        reach(member.node()).all().stream()
             .filter(it -> it.incarnation == member.incarnation())
             .findFirst()
             .orElse(null);
@@ -123,21 +134,22 @@ class ModelAgents implements NodeAgents {
   public Testimony testimony(NodeId id) throws AgentException {
     ModelNode node = reach(id);
     Map<VolumeId, List<Copy>> copies = new TreeMap<>();
-    node.replicas.forEach(
-        (volume, it) ->
-            copies.put(
-                volume,
-                List.of(
-                    new Copy(
-                        id,
-                        it.replica,
-                        it.incarnation,
-                        it.promise.epoch(),
-                        it.sizeBytes,
-                        it.storedBytes,
-                        it.isWhole(),
-                        it.promise,
-                        List.copyOf(it.snapshots.keySet())))));
+    for (ModelReplica it : node.all()) {
+      copies
+          .computeIfAbsent(it.volume.id, _ -> new ArrayList<>())
+          .add(
+              new Copy(
+                  id,
+                  it.replica,
+                  it.incarnation,
+                  it.promise.epoch(),
+                  it.sizeBytes,
+                  it.storedBytes,
+                  it.isWhole(),
+                  it.promise,
+                  List.copyOf(it.snapshots.keySet()),
+                  it.pool.diskClass));
+    }
     Map<VolumeId, Membership> coordinators = new TreeMap<>();
     node.coordinators.forEach(
         (volume, it) -> it.membership().ifPresent(held -> coordinators.put(volume, held)));
@@ -148,7 +160,7 @@ class ModelAgents implements NodeAgents {
   public void putCatalog(NodeId id, List<CatalogEntry> entries) throws AgentException {
     ModelNode node = reach(id);
     entries.stream()
-        .filter(it -> node.replicas.containsKey(new VolumeId(it.getVolumeId())))
+        .filter(it -> !node.of(new VolumeId(it.getVolumeId())).isEmpty())
         .forEach(it -> node.catalog.put(it.getVolumeId(), it));
   }
 
@@ -172,8 +184,7 @@ class ModelAgents implements NodeAgents {
   @Override
   public void resize(NodeId id, VolumeId volume, long sizeBytes) throws AgentException {
     ModelNode node = reach(id);
-    Optional.ofNullable(node.replicas.get(volume))
-        .ifPresent(it -> it.sizeBytes = Math.max(it.sizeBytes, sizeBytes));
+    node.of(volume).forEach(it -> it.sizeBytes = Math.max(it.sizeBytes, sizeBytes));
     Optional.ofNullable(node.coordinators.get(volume))
         .ifPresent(ModelCoordinator::recordMayHaveChanged);
   }

@@ -173,6 +173,7 @@ final class ModelCoordinator {
     seal();
     List<Member> leaving = inSync().stream().filter(Member::leaving).toList();
     if (!leaving.isEmpty() && canDropLeaving()) {
+      SafetyChecks.beforeDropping(volume, membership, view.getReplicas() + 1);
       if (!evict(leaving)) {
         return;
       }
@@ -180,7 +181,7 @@ final class ModelCoordinator {
     }
     repairCorruption();
     serving = true;
-    if (generation.isPresent() && inSync().size() >= copiesToWrite()) {
+    if (generation.isPresent() && membership.inSyncNodes() >= copiesToWrite()) {
       write();
     }
     resync();
@@ -239,7 +240,7 @@ final class ModelCoordinator {
     boolean fits =
         replicas.stream()
             .allMatch(
-                it -> it.node.usedBytes() + bytes <= APPLICATION_LIMIT * it.node.capacityBytes);
+                it -> it.pool.usedBytes() + bytes <= APPLICATION_LIMIT * it.pool.capacityBytes);
     volume.growthBytes = fits ? volume.growthBytes - bytes : 0;
     volume.writes++;
     settled++;
@@ -295,7 +296,7 @@ final class ModelCoordinator {
     target.node.changed(target);
     world.activity++;
     Violation.require(
-        bytes <= 0 || target.node.usedBytes() < 0.99 * target.node.capacityBytes,
+        bytes <= 0 || target.pool.usedBytes() < 0.99 * target.pool.capacityBytes,
         "a copy fills the pool of %s: %s",
         target.node,
         volume);

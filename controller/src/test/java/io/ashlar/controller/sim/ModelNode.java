@@ -14,7 +14,10 @@ import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.DiskClass;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,12 +28,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** A node daemon with one pool. It speaks the production control protocol to the controllers. */
+/** A node daemon with its pools. It speaks the production control protocol to the controllers. */
 final class ModelNode {
   final NodeId id;
   final String zone;
+  final SortedMap<String, ModelPool> pools = new TreeMap<>();
+
+  // Of the default class, which is the only one in most scenarios.
   final long capacityBytes;
-  final SortedMap<VolumeId, ModelReplica> replicas = new TreeMap<>();
+  final SortedMap<VolumeId, ModelReplica> replicas;
   final SortedMap<VolumeId, ModelCoordinator> coordinators = new TreeMap<>();
   final Map<String, CatalogEntry> catalog = new TreeMap<>();
   boolean up;
@@ -43,11 +49,14 @@ final class ModelNode {
   private final World world;
   private final Set<SimController> registeredWith = new HashSet<>();
   private final Map<SimController, Long> peersVersions = new HashMap<>();
-  private final Map<VolumeId, Long> changedAt = new TreeMap<>();
+  private final Map<ModelReplica, Long> changedAt =
+      new TreeMap<>(
+          Comparator.comparing((ModelReplica it) -> it.volume.id)
+              .thenComparing(it -> it.pool.diskClass));
   private long instance;
   private long version;
   private long oldestBase;
-  private long usedBytes = -1;
+
   private io.ashlar.control.v1.StoreAge storeAge =
       io.ashlar.control.v1.StoreAge.getDefaultInstance();
 
@@ -57,6 +66,40 @@ final class ModelNode {
     this.zone = zone;
     this.capacityBytes = capacityBytes;
     this.stateDirId = world.random.nextLong();
+    this.replicas = addPool(DiskClass.DEFAULT, capacityBytes).replicas;
+  }
+
+  ModelPool addPool(String diskClass, long bytes) {
+    return pools.computeIfAbsent(diskClass, _ -> new ModelPool(diskClass, bytes));
+  }
+
+  /** In all pools whose disks are there. */
+  List<ModelReplica> all() {
+    return pools.values().stream()
+        .filter(it -> !it.unplugged)
+        .flatMap(it -> it.replicas.values().stream())
+        .toList();
+  }
+
+  List<ModelReplica> of(VolumeId volume) {
+    return pools.values().stream()
+        .filter(it -> !it.unplugged)
+        .flatMap(it -> Stream.ofNullable(it.replicas.get(volume)))
+        .toList();
+  }
+
+  /** Of two, the one that the newest view has in sync, as the daemon chooses. */
+  Optional<ModelReplica> current(VolumeId volume) {
+    List<Long> inSync =
+        of(volume).stream()
+            .map(it -> it.promise)
+            .max(Comparator.comparingInt(View::epoch))
+            .map(View::inSync)
+            .orElse(List.of());
+    return of(volume).stream()
+        .max(
+            Comparator.comparing((ModelReplica it) -> inSync.contains(it.replica))
+                .thenComparing(ModelReplica::isWhole));
   }
 
   void start() {
@@ -81,40 +124,42 @@ final class ModelNode {
 
   /** Loses its disks and its state directory. */
   void wipe() {
-    List.copyOf(replicas.values()).forEach(this::remove);
+    pools.values().forEach(pool -> List.copyOf(pool.replicas.values()).forEach(this::remove));
     stateDirId = world.random.nextLong();
     storeAge = io.ashlar.control.v1.StoreAge.getDefaultInstance();
   }
 
   void add(ModelReplica replica) {
-    replicas.put(replica.volume.id, replica);
+    replica.pool.replicas.put(replica.volume.id, replica);
     replica.volume.replicas.add(replica);
     changed(replica);
   }
 
   void remove(ModelReplica replica) {
-    replicas.remove(replica.volume.id);
+    replica.pool.replicas.remove(replica.volume.id);
     replica.volume.replicas.remove(replica);
-    catalog.remove(replica.volume.id.value());
-    changedAt.remove(replica.volume.id);
+    if (of(replica.volume.id).isEmpty()) {
+      catalog.remove(replica.volume.id.value());
+    }
+    changedAt.remove(replica);
     oldestBase = ++version;
-    usedBytes = -1;
+    replica.pool.changed();
   }
 
   void changed(ModelReplica replica) {
-    changedAt.put(replica.volume.id, ++version);
-    usedBytes = -1;
+    changedAt.put(replica, ++version);
+    replica.pool.changed();
   }
 
+  /** Of the default class. */
   long usedBytes() {
-    if (usedBytes < 0) {
-      usedBytes = replicas.values().stream().mapToLong(ModelReplica::bytes).sum();
-    }
-    return usedBytes;
+    return pools.get(DiskClass.DEFAULT).usedBytes();
   }
 
   Optional<ModelReplica> find(VolumeId volume, Member member) {
-    return Optional.ofNullable(replicas.get(volume))
+    return Optional.ofNullable(pools.get(member.pool()))
+        .filter(pool -> !pool.unplugged)
+        .map(pool -> pool.replicas.get(volume))
         .filter(it -> it.incarnation == member.incarnation());
   }
 
@@ -124,8 +169,8 @@ final class ModelNode {
         changesOnly
             ? changedAt.entrySet().stream()
                 .filter(it -> it.getValue() > since)
-                .map(it -> replicas.get(it.getKey()))
-            : replicas.values().stream();
+                .map(Map.Entry::getKey)
+            : all().stream();
     return new Inventory(version, changesOnly, listed.map(ModelReplica::observed).toList());
   }
 
@@ -134,22 +179,18 @@ final class ModelNode {
   }
 
   void heartbeat(SimController controller) {
-    Pool pool =
-        Pool.newBuilder()
-            .setName("default")
-            .setTotalBytes(capacityBytes)
-            .setFreeBytes(capacityBytes - usedBytes())
-            .build();
+    List<Pool> reports = pools.values().stream().map(ModelPool::report).toList();
     try {
       if (!registeredWith.contains(controller)) {
-        World.<RegisterReply>call(reply -> controller.nodes().register(registration(pool), reply));
+        World.<RegisterReply>call(
+            reply -> controller.nodes().register(registration(reports), reply));
         registeredWith.add(controller);
       }
       HeartbeatRequest request =
           HeartbeatRequest.newBuilder()
               .setNodeId(id.value())
               .setInstance(instance)
-              .addPools(pool)
+              .addAllPools(reports)
               .setStoreAge(storeAge)
               .setInventoryVersion(version)
               .setPeersVersion(peersVersions.getOrDefault(controller, 0L))
@@ -170,14 +211,14 @@ final class ModelNode {
     }
   }
 
-  private RegisterRequest registration(Pool pool) {
+  private RegisterRequest registration(List<Pool> reports) {
     return RegisterRequest.newBuilder()
         .setNodeId(id.value())
         .setStateDirId(stateDirId)
         .setInstance(instance)
         .setBootId(bootId)
         .putTopology(PlacementRequest.NODE, id.value())
-        .addPools(pool)
+        .addAllPools(reports)
         .setAgentAddress(id + ":1")
         .setReplicationAddress(id + ":2")
         .setFeatureLevel(FeatureLevel.SUPPORTED)
@@ -186,7 +227,6 @@ final class ModelNode {
 
   @Override
   public String toString() {
-    return "%s(%s%s %d%%)"
-        .formatted(id, zone, up ? "" : " down", 100 * usedBytes() / capacityBytes);
+    return "%s(%s%s %s)".formatted(id, zone, up ? "" : " down", pools.values());
   }
 }

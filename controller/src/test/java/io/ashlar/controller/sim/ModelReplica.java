@@ -2,6 +2,8 @@ package io.ashlar.controller.sim;
 
 import io.ashlar.controller.internal.health.Corruption;
 import io.ashlar.controller.internal.health.ObservedReplica;
+import io.ashlar.controller.internal.health.SnapshotSpace;
+import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.model.Member;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
@@ -14,6 +16,7 @@ import java.util.TreeSet;
 /** A replica that counts bytes and holds no blocks. */
 final class ModelReplica {
   final ModelNode node;
+  final ModelPool pool;
   final Truth volume;
   final long replica;
   final long incarnation;
@@ -33,6 +36,7 @@ final class ModelReplica {
 
   ModelReplica(ModelNode node, Truth volume, Member member, long sizeBytes, View promise) {
     this.node = node;
+    this.pool = node.pools.get(member.pool());
     this.volume = volume;
     this.replica = member.replica();
     this.incarnation = member.incarnation();
@@ -73,14 +77,16 @@ final class ModelReplica {
         storedBytes,
         storedBytes,
         snapshotBytes(),
-        new Corruption(corrupt.size(), List.copyOf(corrupt)));
+        new Corruption(corrupt.size(), List.copyOf(corrupt)),
+        SnapshotSpace.UNKNOWN,
+        pool.diskClass);
   }
 
   @Override
   public String toString() {
     return "%s%s(writes=%d %dM%s%s%s)"
         .formatted(
-            node.id,
+            new PoolId(node.id, pool.diskClass),
             node.up ? "" : " down",
             writes,
             bytes() >> 20,

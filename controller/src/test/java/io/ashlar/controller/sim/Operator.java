@@ -5,6 +5,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
@@ -65,9 +66,12 @@ final class Operator {
       throw new Violation(
           "the promotion that the status offers is refused: %s", refused.getMessage());
     }
-    claim.volume.writes = world.nodes.get(node).replicas.get(claim.volume.id).writes;
+    Member chosen =
+        world.record(claim.name).orElseThrow().membership().memberOn(node).orElseThrow();
+    ModelReplica promoted = world.nodes.get(node).find(claim.volume.id, chosen).orElseThrow();
+    claim.volume.writes = promoted.writes;
     claim.volume.replicas.stream()
-        .filter(it -> !it.node.id.equals(node) && it.writes >= claim.volume.writes)
+        .filter(it -> it != promoted && it.writes >= claim.volume.writes)
         .forEach(it -> it.writes = -1);
     retention.forget(claim);
     claim.wantsPod = wantsPod;

@@ -1,5 +1,8 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.model.Member;
+import io.ashlar.model.Membership;
+
 /** Checked at the moment at which automation gives something up. */
 final class SafetyChecks {
   private SafetyChecks() {}
@@ -15,6 +18,17 @@ final class SafetyChecks {
     Violation.require(another, "the best replica, on %s, is deleted: %s", replica.node.id, volume);
   }
 
+  /** Leaving replicas go only when as many nodes as wanted have the data without them. */
+  static void beforeDropping(Truth volume, Membership membership, int copies) {
+    long nodes =
+        membership.members().stream()
+            .filter(it -> it.inSync() && !it.leaving())
+            .map(Member::node)
+            .distinct()
+            .count();
+    Violation.require(nodes >= copies, "a move lowers the redundancy: %s; %s", volume, membership);
+  }
+
   /** A replica that moved earlier is protected by the guard of its new node, even if cordoned. */
   private static boolean stays(World world, ModelNode node, boolean moved) {
     return !world.kubernetes.cordoned.contains(node.id)
@@ -24,7 +38,7 @@ final class SafetyChecks {
 
   /** The machine may be deleted as soon as its drain guard is gone. */
   static void beforeReleasing(World world, ModelNode node) {
-    for (ModelReplica replica : node.replicas.values()) {
+    for (ModelReplica replica : node.all()) {
       Truth volume = replica.volume;
       boolean moved =
           world.records().stream()

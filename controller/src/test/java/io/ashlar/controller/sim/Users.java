@@ -15,6 +15,8 @@ final class Users {
   private final long volumeBytesMax;
   private int count;
 
+  boolean useTrash = true;
+
   /**
    * @param volumeBytesMax decides how tight space becomes
    */
@@ -38,6 +40,7 @@ final class Users {
         world.pick(
             List.of(
                 Duration.ZERO, Duration.ofMinutes(10), Duration.ofDays(20), Duration.ofDays(90)));
+    claim.keepDeleted = useTrash ? claim.keepDeleted : Duration.ZERO;
     claim.dropsSnapshots = world.random.nextInt(4) > 0;
     world.claims.add(claim);
     timeline.note("user_creates", claim.name);

@@ -54,6 +54,9 @@ final class World {
   /** How often, in percent, coordinators run in the middle of a controller's step. */
   int interleaving;
 
+  /** Gives each new node its other disk classes. */
+  Consumer<ModelNode> equip = _ -> {};
+
   private final Map<VolumeId, Truth> volumes = new HashMap<>();
   private final Map<String, Decoded> decoded = new HashMap<>();
   private boolean inModel;
@@ -69,6 +72,7 @@ final class World {
 
   ModelNode addNode(String zone, long capacityBytes) {
     ModelNode node = new ModelNode(this, new NodeId("node" + ++nodeCount), zone, capacityBytes);
+    equip.accept(node);
     nodes.put(node.id, node);
     node.start();
     return node;

@@ -10,22 +10,30 @@ import io.ashlar.control.v1.ListDisksReply;
 import io.ashlar.control.v1.ListDisksRequest;
 import io.ashlar.control.v1.RemoveDiskReply;
 import io.ashlar.control.v1.RemoveDiskRequest;
+import io.ashlar.model.internal.DiskClass;
 import io.ashlar.node.pool.DiskChanges;
 import io.ashlar.node.pool.DiskRefusal;
+import io.ashlar.node.pool.internal.DiskClasses;
+import io.ashlar.node.pool.internal.DiskRouter;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** {@link DiskChanges} by gRPC; runs on threads that may wait. */
 public final class DisksService extends DisksGrpc.DisksImplBase {
   private static final int ID_DIGITS = 16;
 
-  private final DiskChanges disks;
+  private final DiskRouter disks;
 
   public DisksService(DiskChanges disks) {
-    this.disks = disks;
+    this(DiskClasses.only(disks));
+  }
+
+  public DisksService(DiskClasses classes) {
+    this.disks = new DiskRouter(classes);
   }
 
   @Override
@@ -41,7 +49,15 @@ public final class DisksService extends DisksGrpc.DisksImplBase {
   public void add(AddDiskRequest request, StreamObserver<Disk> observer) {
     answer(
         observer,
-        () -> disk(disks.add(path(request.getPath()), request.getFileBytes(), request.getErase())));
+        () ->
+            disk(
+                disks.add(
+                    path(request.getPath()),
+                    request.getFileBytes(),
+                    request.getErase(),
+                    Optional.of(request.getPool())
+                        .filter(it -> !it.isEmpty())
+                        .map(DiskClass::parse))));
   }
 
   @Override
@@ -75,8 +91,10 @@ public final class DisksService extends DisksGrpc.DisksImplBase {
     return Long.parseUnsignedLong(text, 16);
   }
 
-  private static Disk disk(DiskChanges.View view) {
+  private static Disk disk(DiskRouter.Listed listed) {
+    DiskChanges.View view = listed.disk();
     return Disk.newBuilder()
+        .setPool(listed.diskClass())
         .setDiskId(view.id())
         .setPath(view.path().toString())
         .setState(Disk.State.valueOf(view.state().name()))

@@ -11,6 +11,7 @@ import io.ashlar.node.internal.rpc.StatsService;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.store.pool.DiskPool;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -33,7 +34,14 @@ public final class NodeStatsService extends NodeStatsGrpc.NodeStatsImplBase {
       LongSupplier nanos,
       Supplier<FrontEndChoice> frontEnd) {
     this.service =
-        new StatsService(loop, pool, disks, coordinators, metrics, nanos, frontEnd, _ -> {});
+        new StatsService(
+            usage -> CompletableFuture.runAsync(() -> pool.replicas().forEach(usage), loop),
+            disks,
+            coordinators,
+            metrics,
+            nanos,
+            frontEnd,
+            _ -> {});
   }
 
   @Override

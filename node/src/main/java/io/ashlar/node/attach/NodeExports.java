@@ -1,13 +1,16 @@
 package io.ashlar.node.attach;
 
+import io.ashlar.block.BlockDevice;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Timers;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.DiskClass;
 import io.ashlar.node.frontend.nbd.Exports;
+import io.ashlar.node.frontend.nbd.Exports.Export;
 import io.ashlar.node.frontend.nbd.ReplicaExport;
-import io.ashlar.protocol.ReplicaMachine;
+import io.ashlar.node.loop.internal.LocalReplicas;
+import io.ashlar.runtime.CrossLoopDevice;
 import io.ashlar.runtime.ReplicaHost;
-import io.ashlar.store.ReplicaStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,12 +23,20 @@ public final class NodeExports implements Exports {
   private static final String REPLICA = "replica/";
 
   private final Attachments attachments;
-  private final ReplicaHost replicas;
+  private final LocalReplicas replicas;
   private final PayloadPool pool;
   private final Timers timers;
 
   public NodeExports(
       Attachments attachments, ReplicaHost replicas, PayloadPool pool, Timers timers) {
+    this(attachments, new LocalReplicas(task -> timers.after(0, task), replicas), pool, timers);
+  }
+
+  /**
+   * @param timers the loop of the default pool, to which {@code pool} belongs
+   */
+  public NodeExports(
+      Attachments attachments, LocalReplicas replicas, PayloadPool pool, Timers timers) {
     this.attachments = attachments;
     this.replicas = replicas;
     this.pool = pool;
@@ -36,9 +47,11 @@ public final class NodeExports implements Exports {
   public List<String> names() {
     List<String> names = new ArrayList<>();
     attachments.volumes().stream().sorted().forEach(volume -> names.add(volume.value()));
-    for (ReplicaMachine machine : replicas.all()) {
-      names.add(REPLICA + machine.meta().volume());
-    }
+    replicas.all().stream()
+        .flatMap(it -> it.replicas().volumes().stream())
+        .distinct()
+        .sorted()
+        .forEach(volume -> names.add(REPLICA + volume));
     return names;
   }
 
@@ -47,12 +60,23 @@ public final class NodeExports implements Exports {
     try {
       if (name.startsWith(REPLICA)) {
         VolumeId volume = new VolumeId(name.substring(REPLICA.length()));
-        Optional<ReplicaStore> store = replicas.store(volume);
-        return store.map(it -> new Export(new ReplicaExport(it, pool, timers), true));
+        return replica(volume).map(it -> new Export(it, true));
       }
       return attachments.export(new VolumeId(name));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
+  }
+
+  private Optional<BlockDevice> replica(VolumeId volume) {
+    LocalReplicas.Pool home = replicas.current(volume);
+    ReplicaHost host = home.replicas();
+    return home.diskClass().equals(DiskClass.DEFAULT)
+        ? host.store(volume).map(it -> new ReplicaExport(it, pool, timers))
+        : host.published(volume)
+            .map(
+                it ->
+                    new CrossLoopDevice(
+                        new LateReplicaExport(host, it), host.ports().timers(), timers));
   }
 }

@@ -32,6 +32,7 @@ import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.backup.Job.Outcome;
 import io.ashlar.node.backup.internal.FileSystemChecker;
 import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.loop.internal.LocalReplicas;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.seal.DataKey;
 import io.ashlar.seal.VolumeKey;
@@ -54,9 +55,7 @@ public final class DataMover {
   private static final Logger LOG = LoggerFactory.getLogger(DataMover.class);
   private static final Duration DELETION_POLL = Duration.ofSeconds(3);
 
-  private final Executor loop;
-
-  private final ReplicaHost replicas;
+  private final LocalReplicas replicas;
   private final PerLoop<Coordinators> coordinators;
   private final ControllerClient controller;
   private final KeySources keys;
@@ -87,8 +86,16 @@ public final class DataMover {
       ControllerClient controller,
       KeySources keys,
       FileSystemChecker checker) {
+    this(new LocalReplicas(loop, replicas), coordinators, controller, keys, checker);
+  }
+
+  public DataMover(
+      LocalReplicas replicas,
+      PerLoop<Coordinators> coordinators,
+      ControllerClient controller,
+      KeySources keys,
+      FileSystemChecker checker) {
     this.checker = checker;
-    this.loop = loop;
 
     this.replicas = replicas;
     this.coordinators = coordinators;
@@ -184,7 +191,9 @@ public final class DataMover {
   ReplicaSnapshot snapshot(String volume, int number, long version) {
     require(
         number > 0 && number <= Snapshot.NUMBER_MAX && version >= 0, "invalid snapshot %s", number);
-    return new ReplicaSnapshot(loop, replicas, new VolumeId(volume), new Snapshot(number, version));
+    VolumeId id = new VolumeId(volume);
+    LocalReplicas.Pool pool = replicas.current(id);
+    return new ReplicaSnapshot(pool.loop(), pool.replicas(), id, new Snapshot(number, version));
   }
 
   private void restore(Repository repository, RestoreJob job, Meter meter) {

@@ -7,6 +7,7 @@ import io.ashlar.control.v1.DrainDiskRequest;
 import io.ashlar.control.v1.ListDisksRequest;
 import io.ashlar.control.v1.RemoveDiskRequest;
 import io.ashlar.model.ByteSizes;
+import io.ashlar.model.internal.DiskClass;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.PrintWriter;
@@ -58,20 +59,31 @@ abstract class DiskVerb implements Callable<Integer> {
     @Override
     void run(DisksBlockingStub node, PrintWriter out) {
       List<Disk> disks = node.list(ListDisksRequest.getDefaultInstance()).getDisksList();
-      out.printf("%-16s  %-9s %9s %9s %6s  %s%n", "ID", "STATE", "SIZE", "FREE", "SHARDS", "PATH");
-      disks.forEach(disk -> out.println(row(disk)));
+      // Scripts of nodes without classes keep their columns.
+      boolean classes =
+          disks.stream()
+              .anyMatch(it -> !DiskClass.orDefault(it.getPool()).equals(DiskClass.DEFAULT));
+      out.printf(
+          "%-16s  %-9s %9s %9s %6s  %s%s%n",
+          "ID", "STATE", "SIZE", "FREE", "SHARDS", classCell(classes, "CLASS"), "PATH");
+      disks.forEach(disk -> out.println(row(disk, classes)));
     }
 
-    private static String row(Disk disk) {
+    private static String classCell(boolean shown, String text) {
+      return shown ? "%-9s ".formatted(text.isEmpty() ? "-" : text) : "";
+    }
+
+    private static String row(Disk disk, boolean classes) {
       boolean used = disk.getState() != Disk.State.LEFT_OUT;
       String row =
-          "%-16s  %-9s %9s %9s %6s  %s"
+          "%-16s  %-9s %9s %9s %6s  %s%s"
               .formatted(
                   disk.getDiskId().isEmpty() ? "-" : disk.getDiskId(),
                   state(disk),
                   used ? size(disk.getTotalBytes()) : "-",
                   used ? size(disk.getFreeBytes()) : "-",
                   used ? disk.getShards() : "-",
+                  classCell(classes, disk.getPool()),
                   disk.getPath());
       return disk.getDetail().isEmpty() ? row : row + "  (" + disk.getDetail() + ")";
     }
@@ -103,6 +115,12 @@ abstract class DiskVerb implements Callable<Integer> {
     @Option(names = "--erase", description = "Use it whatever is on it: all of that is lost.")
     private boolean erase;
 
+    @Option(
+        names = "--class",
+        paramLabel = "CLASS",
+        description = "Its disk class. Default: by the daemon's --disk-class rules, or default.")
+    private String diskClass = "";
+
     @Override
     void run(DisksBlockingStub node, PrintWriter out) {
       Disk disk =
@@ -111,6 +129,7 @@ abstract class DiskVerb implements Callable<Integer> {
                   .setPath(path.toAbsolutePath().normalize().toString())
                   .setFileBytes(size == null ? 0 : ByteSizes.parse(size))
                   .setErase(erase)
+                  .setPool(diskClass)
                   .build());
       out.println("disk " + disk.getDiskId() + " is in use");
     }

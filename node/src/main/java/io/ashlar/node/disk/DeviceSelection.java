@@ -1,5 +1,6 @@
 package io.ashlar.node.disk;
 
+import io.ashlar.node.disk.internal.DiskTraits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,6 +85,15 @@ public final class DeviceSelection {
   /** The devices on which a disk that changed its name is looked for. */
   public static List<Path> searchable() throws IOException {
     return new Devices().searchable();
+  }
+
+  /**
+   * Describes a file or device without opening it.
+   *
+   * @param fileBytes the size of a file that has yet to be created
+   */
+  public static DiskTraits traits(Path path, long fileBytes) throws IOException {
+    return new Devices().traits(path, fileBytes);
   }
 
   /** Whether this file or device is an attached volume, or lies on one. Does not open it. */

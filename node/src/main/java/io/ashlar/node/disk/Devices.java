@@ -1,5 +1,7 @@
 package io.ashlar.node.disk;
 
+import io.ashlar.model.ParameterType;
+import io.ashlar.node.disk.internal.DiskTraits;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -18,6 +20,9 @@ final class Devices {
 
   /** Opening an optical or floppy drive moves it. */
   private static final Pattern DRIVE = Pattern.compile("(sr|fd)[0-9]+");
+
+  /** Whatever the sector size of the device. */
+  private static final int SYSFS_SECTOR_BYTES = 512;
 
   private final Path sysBlock;
   private final Path dev;
@@ -86,12 +91,36 @@ final class Devices {
     if (VOLUME_FILE.matcher(real.toString()).matches()) {
       return true;
     }
+    Path entry = entryOf(real);
+    return Files.exists(entry) && isVolume(entry.toRealPath(), /* anyUblk= */ false);
+  }
+
+  /** The sysfs entry of a device, or of the one that a file is on. */
+  private Path entryOf(Path real) throws IOException {
     long number =
         (long) Files.getAttribute(real, Files.isRegularFile(real) ? "unix:dev" : "unix:rdev");
     long major = (number >>> 8) & 0xfff;
     long minor = (number & 0xff) | ((number >>> 12) & 0xfff00);
-    Path entry = sysBlock.resolve("../../dev/block/" + major + ":" + minor).normalize();
-    return Files.exists(entry) && isVolume(entry.toRealPath(), /* anyUblk= */ false);
+    return sysBlock.resolve("../../dev/block/" + major + ":" + minor).normalize();
+  }
+
+  /** See {@link DeviceSelection#traits}. */
+  DiskTraits traits(Path path, long fileBytes) throws IOException {
+    if (!Files.exists(path)) {
+      return new DiskTraits(List.of(path), Optional.empty(), fileBytes);
+    }
+    Path real = path.toRealPath();
+    List<Path> names = new ArrayList<>(List.of(path, real));
+    if (Files.isRegularFile(real) || !Files.exists(entryOf(real))) {
+      return new DiskTraits(names, Optional.empty(), Files.size(real));
+    }
+    Path entry = entryOf(real).toRealPath();
+    Path disk = Files.exists(entry.resolve("partition")) ? entry.getParent() : entry;
+    names.addAll(links().getOrDefault(node(entry), List.of()));
+    return new DiskTraits(
+        names,
+        ParameterType.flag(attribute(disk.resolve("queue/rotational"))),
+        Long.parseLong("0" + attribute(entry.resolve("size"))) * SYSFS_SECTOR_BYTES);
   }
 
   /**

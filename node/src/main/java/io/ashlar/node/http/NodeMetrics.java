@@ -6,6 +6,7 @@ import io.ashlar.control.v1.VolumeIo;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.internal.DiskClass;
 import io.ashlar.protocol.ResyncBudget;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.store.ReplicaStore;
@@ -34,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * What a node measures. I/O is counted on the data loop with plain meters of the volume; states of
@@ -50,8 +52,9 @@ public final class NodeMetrics {
   private final Map<String, DiskMeters> disks = new ConcurrentHashMap<>();
   private final Map<VolumeId, VolumeMeters> volumes = new ConcurrentHashMap<>();
   private final Map<VolumeId, ReplicaMeters> replicas = new ConcurrentHashMap<>();
-  private final AtomicLong resyncsActive = new AtomicLong();
-  private final AtomicLong resyncsQueued = new AtomicLong();
+  // By disk class.
+  private final Map<String, Integer> resyncsActive = new ConcurrentHashMap<>();
+  private final Map<String, Integer> resyncsQueued = new ConcurrentHashMap<>();
 
   /** Meters of one volume's front-end requests. */
   public final class VolumeMeters {
@@ -169,18 +172,27 @@ public final class NodeMetrics {
         "ashlar_node_resyncs_active",
         "Incoming resyncs that hold a slot.",
         none,
-        resyncsActive::get);
+        () -> sum(resyncsActive));
     gauge(
         "ashlar_node_resyncs_queued",
         "Incoming resyncs that wait for a slot.",
         none,
-        resyncsQueued::get);
+        () -> sum(resyncsQueued));
   }
 
   /** Called on the loop. */
   public void observeResyncs(ResyncBudget budget) {
-    resyncsActive.set(budget.active());
-    resyncsQueued.set(budget.queued());
+    observeResyncs(DiskClass.DEFAULT, budget);
+  }
+
+  /** Called on the pool's loop. */
+  public void observeResyncs(String diskClass, ResyncBudget budget) {
+    resyncsActive.put(diskClass, budget.active());
+    resyncsQueued.put(diskClass, budget.queued());
+  }
+
+  private static int sum(Map<String, Integer> counts) {
+    return counts.values().stream().mapToInt(Integer::intValue).sum();
   }
 
   public VolumeMeters volume(VolumeId volume) {
@@ -196,7 +208,7 @@ public final class NodeMetrics {
             .machine()
             .view()
             .map(VolumeView::membership)
-            .map(it -> it.inSync().size())
+            .map(it -> it.inSyncNodes())
             .orElse(0));
     meters.removals.set(coordinator.machine().counters().removals);
     meters.resyncDone.set(
@@ -243,6 +255,19 @@ public final class NodeMetrics {
     disk.threadTransfers.set(activity.threadTransfers());
   }
 
+  /** Called on the loop. */
+  public void observeClass(String id, String diskClass) {
+    DiskMeters disk = disks.computeIfAbsent(id, DiskMeters::new);
+    if (!disk.hasInfo) {
+      disk.hasInfo = true;
+      gauge(
+          "ashlar_disk_info",
+          "1, with the disk's class as pool.",
+          disk.tags.and("pool", diskClass),
+          () -> 1);
+    }
+  }
+
   /** A disk that is not used any more is not told of any more. */
   public void forgetDisk(String id) {
     disks.remove(id);
@@ -272,6 +297,7 @@ public final class NodeMetrics {
     private final AtomicLong mapMisses;
     private final AtomicLong mapBytes = new AtomicLong();
     private final AtomicLong mapLimitBytes = new AtomicLong();
+    private boolean hasInfo;
 
     DiskMeters(String id) {
       tags = Tags.of("disk", id);
@@ -317,30 +343,47 @@ public final class NodeMetrics {
    * coordinator for a while; called on the loop, every second.
    */
   public void observe(Collection<? extends ReplicaStore> there) {
+    observe(DiskClass.DEFAULT, there);
+  }
+
+  /** The same for one pool, on its loop. */
+  public void observe(String diskClass, Collection<? extends ReplicaStore> there) {
     Set<VolumeId> known = new HashSet<>();
     for (ReplicaStore replica : there) {
-      VolumeId volume = replica.meta().volume();
-      known.add(volume);
-      ReplicaMeters meters = replicas.computeIfAbsent(volume, ReplicaMeters::new);
-      meters.mappedBytes.set(replica.mappedBlocks() * Blocks.BLOCK_BYTES);
-      meters.storedBytes.set(replica.storedBytes());
-      meters.snapshotBytes.set(replica.snapshotBlocks() * Blocks.BLOCK_BYTES);
+      known.add(replica.meta().volume());
+      ReplicaBytes bytes =
+          new ReplicaBytes(
+              replica.mappedBlocks() * Blocks.BLOCK_BYTES,
+              replica.storedBytes(),
+              replica.snapshotBlocks() * Blocks.BLOCK_BYTES);
+      replicas.compute(
+          replica.meta().volume(),
+          (volume, old) -> {
+            ReplicaMeters meters = old == null ? new ReplicaMeters(volume) : old;
+            meters.byClass.put(diskClass, bytes);
+            return meters;
+          });
     }
-    for (VolumeId volume : List.copyOf(replicas.keySet())) {
+    for (VolumeId volume : replicas.keySet()) {
       if (!known.contains(volume)) {
-        replicas.remove(volume).meters.forEach(registry::remove);
+        replicas.computeIfPresent(
+            volume, (_, meters) -> meters.isGoneWithout(diskClass) ? null : meters);
       }
     }
-    for (VolumeId volume : volumes.keySet()) {
-      volumes.computeIfPresent(volume, (its, meters) -> meters.isForgotten() ? null : meters);
+    if (diskClass.equals(DiskClass.DEFAULT)) { // once a second, however many pools there are
+      for (VolumeId volume : volumes.keySet()) {
+        volumes.computeIfPresent(volume, (its, meters) -> meters.isForgotten() ? null : meters);
+      }
     }
   }
 
+  private record ReplicaBytes(long mapped, long stored, long snapshots) {}
+
   /** A copy of a volume on this node. */
   private final class ReplicaMeters {
-    private final AtomicLong mappedBytes = new AtomicLong();
-    private final AtomicLong storedBytes = new AtomicLong();
-    private final AtomicLong snapshotBytes = new AtomicLong();
+    /** While the replica changes its class there are two, and the larger is the complete one. */
+    private final Map<String, ReplicaBytes> byClass = new ConcurrentHashMap<>();
+
     private final List<Meter> meters;
 
     ReplicaMeters(VolumeId volume) {
@@ -351,17 +394,29 @@ public final class NodeMetrics {
                   "ashlar_replica_mapped_bytes",
                   "Data in this node's replica, before compression.",
                   tags,
-                  mappedBytes::get),
+                  () -> largest(ReplicaBytes::mapped)),
               gauge(
                   "ashlar_replica_stored_bytes",
                   "Data in this node's replica, after compression.",
                   tags,
-                  storedBytes::get),
+                  () -> largest(ReplicaBytes::stored)),
               gauge(
                   "ashlar_replica_snapshot_bytes",
                   "Data kept only for snapshots, before compression.",
                   tags,
-                  snapshotBytes::get));
+                  () -> largest(ReplicaBytes::snapshots)));
+    }
+
+    private long largest(ToLongFunction<ReplicaBytes> bytes) {
+      return byClass.values().stream().mapToLong(bytes).max().orElse(0);
+    }
+
+    private boolean isGoneWithout(String diskClass) {
+      byClass.remove(diskClass);
+      if (byClass.isEmpty()) {
+        meters.forEach(registry::remove);
+      }
+      return byClass.isEmpty();
     }
   }
 

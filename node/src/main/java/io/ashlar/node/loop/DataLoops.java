@@ -5,10 +5,11 @@ import io.ashlar.net.DataLoop;
 import io.ashlar.sys.HugePages;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The threads of a node's data path. The store loop runs the pool and its replicas; the volume
- * loops run front-ends, coordinators and connections. A single loop does both.
+ * The threads of a node's data path. Each pool and its replicas run on a store loop; the volume
+ * loops run front-ends, coordinators and connections. A single loop is both, for the default pool.
  */
 public final class DataLoops implements AutoCloseable {
   /**
@@ -22,11 +23,14 @@ public final class DataLoops implements AutoCloseable {
 
   private final List<PooledLoop> all = new ArrayList<>();
   private final PerLoop<PooledLoop> volumes;
+  private final List<PooledLoop> otherStores = new CopyOnWriteArrayList<>();
+  private final boolean polling;
+  private final long keptBytes;
 
   public DataLoops(Scheduling scheduling) {
     int count = scheduling.loops();
-    boolean polling = scheduling.busyPolling();
-    long keptBytes = Math.min(POOL_BYTES_PER_CLASS, 2 * POOL_BYTES_PER_CLASS / count);
+    polling = scheduling.busyPolling();
+    keptBytes = Math.min(POOL_BYTES_PER_CLASS, 2 * POOL_BYTES_PER_CLASS / count);
     AlignedPool storePool = new AlignedPool(keptBytes, HugePages.map(HUGE_PAGES));
     all.add(new PooledLoop(new DataLoop("data", polling), storePool));
     for (int i = 1; i < count; i++) {
@@ -37,6 +41,16 @@ public final class DataLoops implements AutoCloseable {
 
   public PooledLoop store() {
     return all.getFirst();
+  }
+
+  /** Starts the store loop of another disk class. The caller confines its pool. Any thread. */
+  public PooledLoop addStore(String diskClass) {
+    PooledLoop store =
+        new PooledLoop(
+            new DataLoop("store-" + diskClass, polling),
+            new AlignedPool(keptBytes, HugePages.map(HUGE_PAGES)));
+    otherStores.add(store);
+    return store;
   }
 
   public PerLoop<PooledLoop> volumes() {
@@ -51,5 +65,6 @@ public final class DataLoops implements AutoCloseable {
   @Override
   public void close() {
     all.reversed().forEach(it -> it.loop().close());
+    otherStores.forEach(it -> it.loop().close());
   }
 }

@@ -18,6 +18,13 @@ public record Scheduling(int loops, boolean fair, boolean busyPolling) {
   private static final int AUTO_LOOPS_MAX = 4;
 
   /**
+   * With a volume loop of its own, so that the default pool cannot delay another pool's volumes.
+   */
+  public Scheduling forSeveralPools() {
+    return new Scheduling(Math.max(2, loops), fair, busyPolling);
+  }
+
+  /**
    * Parses {@code --data-loops}. {@code auto} leaves at least half of the CPUs to the workloads.
    */
   public static int parseLoops(String text, int cpus) {

@@ -13,11 +13,11 @@ import io.ashlar.store.pool.DiskPool;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -73,8 +73,8 @@ public final class DiskChanges {
   private final DiskDrains drains;
   private final ReentrantLock changing = new ReentrantLock();
 
-  /** Disks whose removal is not yet persisted. Guarded by {@link #changing}. */
-  private final Map<Long, NodeDisk> halfRemoved = new HashMap<>();
+  /** Disks whose removal is not yet persisted. Changed under {@link #changing}. */
+  private final Map<Long, NodeDisk> halfRemoved = new ConcurrentHashMap<>();
 
   DiskChanges(
       NodeDisks disks,
@@ -160,9 +160,18 @@ public final class DiskChanges {
           int count = onLoop(() -> disks.pool().size());
           if (count >= DiskPool.DISKS_MAX) {
             throw new DiskRefusal(
-                Kind.WRONG_STATE, "the node has the maximum of %s disks: remove one first", count);
+                Kind.WRONG_STATE,
+                "the node has the maximum of %s disks in this class: remove one first",
+                count);
           }
           Optional<DiskLabel> own = protectOwnDisk(path, erase);
+          if (onLoop(disks::awaitsDisks)) {
+            throw new DiskRefusal(
+                Kind.WRONG_STATE,
+                "no disk of this class could be opened: reattach those that \"ashlar disk list\""
+                    + " shows as left out and restart the daemon, or remove them first if they are"
+                    + " lost");
+          }
           DiskOpener.Ready ready =
               openNew(new NewDiskOpener.Request(path, fileBytes, erase), count + 1);
           View added = addToPool(ready);
@@ -171,6 +180,33 @@ public final class DiskChanges {
           }
           return added;
         });
+  }
+
+  /** The class of the disk at this path, if it is one of this node's. */
+  public Optional<String> classAt(Path path) throws DiskRefusal {
+    requirePath(path);
+    return adding.classOf(Sighting.at(path));
+  }
+
+  /** Whether the disk at this path was removed from this pool. */
+  public boolean wasRemoved(Path path) {
+    return idAt(path).filter(orders.current().removed()::containsKey).isPresent();
+  }
+
+  /** Whether the disk at this path belongs to this pool, in any state. */
+  public boolean includes(Path path) throws InterruptedException {
+    Optional<Long> id = idAt(path);
+    return id.isPresent() && includes(id.get());
+  }
+
+  /** Whether this disk belongs to this pool, in any state. */
+  public boolean includes(long id) throws InterruptedException {
+    return halfRemoved.containsKey(id)
+        || onLoop(() -> disks.find(id).isPresent() || disks.missing(id).isPresent());
+  }
+
+  private static Optional<Long> idAt(Path path) {
+    return Sighting.at(path).label().map(label -> label.identity().diskId());
   }
 
   /** Refuses what would lose or revert this node's data. Returns the label if it is this node's. */
@@ -310,7 +346,8 @@ public final class DiskChanges {
     if (drain && onLoop(() -> disks.pool().size()) == 1) {
       throw new DiskRefusal(
           Kind.WRONG_STATE,
-          "disk %s is the only one of this node that works: add another one first",
+          "disk %s is the only one of this node that works in its class: add another one first, or"
+              + " move the volumes off with \"ashlar node drain\" or another disk-class",
           NodeDisk.name(id));
     }
     persist(now -> now.draining(id, drain));
@@ -351,13 +388,21 @@ public final class DiskChanges {
 
   /** Permanently removes a drained, failed or missing disk. */
   public void remove(long id) throws DiskRefusal, InterruptedException {
+    remove(id, /* evenLast= */ false);
+  }
+
+  /**
+   * @param evenLast whether the last disk may go if the pool has no replica, because the node has
+   *     another class
+   */
+  public void remove(long id, boolean evenLast) throws DiskRefusal, InterruptedException {
     oneAtATime(
         () -> {
           if (forgetMissing(id)) {
             return null;
           }
           if (!halfRemoved.containsKey(id)) {
-            removeFromPool(requireDisk(id));
+            removeFromPool(requireDisk(id), evenLast);
           }
           NodeDisk disk = halfRemoved.get(id);
           persist(now -> now.removing(id, disk.path()));
@@ -384,13 +429,23 @@ public final class DiskChanges {
         });
   }
 
-  private void removeFromPool(NodeDisk disk) throws DiskRefusal, InterruptedException {
+  private void removeFromPool(NodeDisk disk, boolean evenLast)
+      throws DiskRefusal, InterruptedException {
     long id = disk.id();
-    Optional<String> hindrance = onLoop(() -> whyNotRemoved(disk));
+    boolean last = evenLast && onLoop(() -> disks.pool().size() == 1 && !disk.store().failed());
+    Optional<String> hindrance = onLoop(() -> last ? whyLastNotRemoved(disk) : whyNotRemoved(disk));
     if (hindrance.isPresent()) {
       throw new DiskRefusal(Kind.WRONG_STATE, "%s", hindrance.get());
     }
-    Result result = awaitOnLoop(done -> disks.pool().remove(id, done::complete));
+    Result result =
+        awaitOnLoop(
+            done -> {
+              if (last) {
+                disks.pool().removeLast(id, done::complete);
+              } else {
+                disks.pool().remove(id, done::complete);
+              }
+            });
     if (result != Result.OK) {
       onLoop(() -> restoreDrainState(id));
       throw new DiskRefusal(
@@ -416,11 +471,20 @@ public final class DiskChanges {
     return stays;
   }
 
+  private Optional<String> whyLastNotRemoved(NodeDisk disk) {
+    int replicas = disks.pool().replicas().size();
+    return replicas == 0
+        ? Optional.empty()
+        : Optional.of(
+            "disk %s is the last one of its class on this node, and holds %s replicas: change the disk-class of their volumes, drain the node, or add another disk"
+                .formatted(disk.name(), replicas));
+  }
+
   private Optional<String> whyNotRemoved(NodeDisk disk) {
     DiskPool pool = disks.pool();
     if (disk.store().failed()) {
       return pool.failed()
-          ? Optional.of("all disks of this node have failed: add a working one first")
+          ? Optional.of("all disks of this node have failed in this class: add a working one first")
           : Optional.empty();
     }
     if (pool.size() == 1) {

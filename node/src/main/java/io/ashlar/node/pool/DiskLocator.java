@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -35,7 +36,23 @@ final class DiskLocator {
       List<Sighting> strangers,
       Map<Long, String> missing,
       Set<Long> unconfigured,
-      Map<Long, List<Path>> names) {}
+      Map<Long, List<Path>> names) {
+    /** Without the configured paths that are another pool's. */
+    Plan only(Predicate<Path> own) {
+      return new Plan(
+          found,
+          fresh.stream().filter(own).toList(),
+          strangers.stream().filter(it -> own.test(it.path())).toList(),
+          missing,
+          unconfigured,
+          names);
+    }
+
+    /** The paths that would be opened. */
+    List<Path> paths() {
+      return Stream.concat(found.values().stream(), fresh.stream()).toList();
+    }
+  }
 
   private final DiskIdentity owner;
   private final KnownDisks known;

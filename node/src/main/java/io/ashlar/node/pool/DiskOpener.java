@@ -59,6 +59,11 @@ final class DiskOpener {
     this.loop = loop;
   }
 
+  /** The class of a disk of this node; empty for any other. */
+  Optional<String> classOf(Sighting disk) {
+    return owner.classOf(disk);
+  }
+
   /** Whether it belongs to this cluster, node and pool. */
   boolean isOurs(DiskIdentity disk) {
     return disk.serves(owner.disk(random));

@@ -1,19 +1,20 @@
 package io.ashlar.node.pool;
 
-import static io.ashlar.model.Invariants.require;
-
 import io.ashlar.block.PayloadPool;
 import io.ashlar.disk.DataDisk;
 import io.ashlar.disk.DiskInUseException;
 import io.ashlar.disk.FileDisk;
 import io.ashlar.disk.KeptMemory;
+import io.ashlar.disk.internal.DiskLabel;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.DiskClass;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.DeviceSelection;
 import io.ashlar.node.disk.DiskOrders;
 import io.ashlar.node.disk.NoDeviceException;
 import io.ashlar.node.disk.RosterFile;
+import io.ashlar.node.disk.internal.ClassDirectories;
 import io.ashlar.node.pool.DiskLocator.Plan;
 import io.ashlar.node.pool.DiskOpener.Ready;
 import io.ashlar.store.DiskIdentity;
@@ -27,12 +28,16 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -42,17 +47,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Opens the disks that {@link DiskLocator} finds, in parallel, as one pool. An unusable disk is
  * left out if another works, and its replicas are rebuilt. A node that never had a disk and whose
- * filter matches none is compute-only. Blocks the starting thread.
+ * filter matches none is compute-only. A node with several disk classes has one opening for each,
+ * from {@link #withOtherClasses}. Blocks the starting thread.
  */
 public final class DiskOpening {
   private static final Logger LOG = LoggerFactory.getLogger(DiskOpening.class);
   private static final Path DEV = Path.of("/dev");
-
-  /** In the state directory. */
-  private static final String ROSTER = "disks";
-
-  private static final String ORDERS = "disk-orders";
-  private static final String HISTORY = "disk-history";
 
   /** Stands for the name of a missing device that an earlier release did not record. */
   static final Path UNKNOWN_DEVICE = DEV.resolve("unknown");
@@ -68,6 +68,15 @@ public final class DiskOpening {
     DiskIdentity disk(LongSupplier random) {
       return new DiskIdentity(cluster, node, pool, random.getAsLong() | 1);
     }
+
+    /** The class of a disk of this node; empty for any other. */
+    Optional<String> classOf(Sighting disk) {
+      return disk.label()
+          .map(DiskLabel::identity)
+          .filter(it -> it.cluster().equals(cluster) && it.node().equals(node))
+          .map(DiskIdentity::pool)
+          .filter(name -> DiskClass.canonical(name).equals(Optional.of(name)));
+    }
   }
 
   private final Path stateDir;
@@ -77,13 +86,24 @@ public final class DiskOpening {
   private final PayloadPool payloads;
   private final DataLoop loop;
   private final DeferredTimers timers;
-  private final DiskOpener opener;
+
   private final Optional<KeptMemory> memory;
   private final IntSupplier featureLevel;
   private final DiskSearch search;
   private final List<Ready> opened = new ArrayList<>();
-  private final List<LeftOutDisk> declined = new ArrayList<>();
+
   private final Map<Path, IOException> failures = new LinkedHashMap<>();
+
+  // Null until the disks are located.
+  private PoolFiles files;
+  private Discovery discovery;
+  private Plan plan;
+
+  /** Whether the node has no other class, and so cannot run without this pool. */
+  private boolean alone = true;
+
+  /** The pools that share the index page cache. */
+  private int pools = 1;
 
   /**
    * @param payloads used exclusively until {@link #open} returns, then owned by the loop
@@ -122,11 +142,118 @@ public final class DiskOpening {
     this.loop = loop;
     this.memory = memory;
     this.timers = new DeferredTimers(loop);
-    this.opener = new DiskOpener(settings, owner, random, loop, memory);
   }
 
   /**
-   * Opens all disks and hands the pool to the loop. Call once.
+   * Locates the disks of all classes, and divides the configured paths among them. Call on the
+   * opening of the default class, before any is opened.
+   *
+   * @param ofClass makes the opening of another class, with its own directory and loop
+   * @return by class, including this one
+   */
+  public SortedMap<String, DiskOpening> withOtherClasses(Function<String, DiskOpening> ofClass)
+      throws IOException {
+    locate(Optional.empty());
+    SortedMap<String, DiskOpening> all = new TreeMap<>(Map.of(owner.pool(), this));
+    Set<String> known = new ClassDirectories(stateDir).known();
+    discovery.configured().forEach(path -> owner.classOf(Sighting.at(path)).ifPresent(known::add));
+    join(known, all, ofClass);
+    Map<Path, String> classes = new HashMap<>();
+    for (Path path : discovery.configured()) {
+      classes.put(path, classOf(path, all.values()));
+    }
+    join(classes.values(), all, ofClass);
+    all.forEach((name, it) -> it.plan = it.plan.only(path -> name.equals(classes.get(path))));
+    long used = all.values().stream().filter(it -> !it.plan.paths().isEmpty()).count();
+    for (DiskOpening each : all.values()) {
+      each.alone = all.size() == 1;
+      each.pools = (int) used;
+    }
+    return all;
+  }
+
+  private void join(
+      Collection<String> classes,
+      Map<String, DiskOpening> all,
+      Function<String, DiskOpening> ofClass)
+      throws IOException {
+    for (String name : classes) {
+      if (!all.containsKey(name)) {
+        all.put(name, ofClass.apply(name));
+        all.get(name)
+            .locate(
+                Optional.of(new Discovery(discovery.configured(), List.of(), discovery.noMatch())));
+      }
+    }
+  }
+
+  /**
+   * A disk keeps the class in its superblock. A path that meant a disk stays with that disk's
+   * class, which decides whether it may be formatted. Only the others are left to the rules.
+   */
+  private String classOf(Path path, Collection<DiskOpening> all) throws IOException {
+    Optional<String> known =
+        owner
+            .classOf(Sighting.at(path))
+            .or(
+                () ->
+                    Stream.concat(
+                            all.stream().filter(it -> !it.plan.fresh().contains(path)),
+                            all.stream().filter(it -> it.files.hadName(path)))
+                        .map(it -> it.owner.pool())
+                        .findFirst());
+    return known.isPresent() ? known.get() : settings.classOf(path, settings.fileBytes());
+  }
+
+  /**
+   * Prepares a class that gets its first disk while the daemon runs.
+   *
+   * @param poolCount the node's pools, including this one
+   */
+  public DiskOpening withoutDisks(int poolCount) throws IOException {
+    locate(Optional.of(Discovery.NOTHING));
+    alone = false;
+    pools = poolCount;
+    return this;
+  }
+
+  /** Whether the located class has never had a disk here. */
+  public boolean isNew() {
+    return plan.found().isEmpty()
+        && files.known().ids().isEmpty()
+        && files.known().orders().removed().isEmpty();
+  }
+
+  /** The located paths that are formatted if they are blank. */
+  public List<Path> freshPaths() {
+    return plan.fresh();
+  }
+
+  private void locate(Optional<Discovery> shared) throws IOException {
+    files = PoolFiles.read(stateDir, loop, featureLevel);
+    DeviceAdoption adoption =
+        new DeviceAdoption(settings, files.history().current(), files.roster().known().isPresent());
+    discovery = shared.isPresent() ? shared.get() : Discovery.of(settings, adoption, this::look);
+    plan =
+        new DiskLocator(
+                owner.disk(random),
+                files.known(),
+                discovery.configured(),
+                settings.filter().isPresent(),
+                files.roster().acceptsStaleDisks(),
+                search)
+            .locate();
+  }
+
+  private void look(Path device) throws IOException {
+    String pool = owner.classOf(Sighting.at(device)).orElse(owner.pool());
+    DiskIdentity wanted = new Owner(owner.cluster(), owner.node(), pool).disk(random);
+    DataDisk.look(device, wanted, StoreFormat.SEGMENT_BYTES_DEFAULT, payloads, loop, loop);
+  }
+
+  /**
+   * Opens all disks and hands the pool to the loop. Call once. If the node has other classes, a
+   * pool that cannot be opened starts empty instead, with its {@link NodeDisks#refusal}.
    *
    * @throws DiskInUseException if another process holds a disk; leaving it out would cause a
    *     needless rebuild
@@ -134,65 +261,76 @@ public final class DiskOpening {
    * @throws IllegalArgumentException if a disk is named twice
    */
   public NodeDisks open() throws IOException, InterruptedException {
-    DiskOrdersFile orders = DiskOrdersFile.open(stateDir.resolve(ORDERS));
-    RosterFile roster = RosterFile.open(stateDir.resolve(ROSTER), loop);
+    if (plan == null) {
+      locate(Optional.empty());
+    }
+    DiskOpener opener = new DiskOpener(settings.sharedBy(pools), owner, random, loop, memory);
     try {
-      memory.ifPresent(kept -> roster.known().ifPresent(kept::dropUntrustedMarks));
-      DiskHistoryFile history = new DiskHistoryFile(stateDir.resolve(HISTORY), featureLevel);
-      KnownDisks known = new KnownDisks(roster.known(), orders.current(), history.current());
-      DeviceAdoption adoption =
-          new DeviceAdoption(settings, history.current(), roster.known().isPresent());
-      Plan plan = locate(known, adoption, roster.acceptsStaleDisks());
-      openAll(plan, known.orders());
-      DiskReport report = new DiskReport(plan, known, failures);
-      if (opened.isEmpty()) {
-        requireComputeOnly(plan, report);
-      }
-      List<NodeDisk> disks = opened.stream().map(Ready::disk).toList();
-      List<LogStore> stores = disks.stream().map(NodeDisk::store).toList();
-      DiskPool pool = DiskPool.open(stores, payloads, timers, roster, PoolOptions.DEFAULT);
-      pool.balance(BalancePlan.atMost(settings.balanceRate()), System::nanoTime, LOG::info);
-      orders.change(_ -> report.orders(disks));
-      history.change(_ -> report.history(disks, history).withFilter(settings.filter()));
-      roster.resetStaleConsent();
-      report.log();
-      opened.forEach(each -> each.timers().release());
-      timers.release();
-      history.start();
-      List<LeftOutDisk> leftOut =
-          Stream.concat(report.leftOut().stream(), declined.stream()).toList();
-      return new NodeDisks(
-          pool, disks, leftOut, roster, orders, history, new NewDiskOpener(opener), loop);
+      return openPool(opener);
     } catch (IOException | InterruptedException | RuntimeException e) {
       opened.forEach(each -> each.disk().store().close());
-      roster.close();
+      if (!alone && e instanceof IOException refusal && !(e instanceof DiskInUseException)) {
+        return withoutPool(opener, refusal);
+      }
+      files.roster().close();
       throw e;
     }
   }
 
-  // ---- discovery
+  private NodeDisks openPool(DiskOpener opener) throws IOException, InterruptedException {
+    RosterFile roster = files.roster();
+    DiskHistoryFile history = files.history();
+    memory.ifPresent(kept -> roster.known().ifPresent(kept::dropUntrustedMarks));
+    if (discovery.noMatch().isPresent()) {
+      requireNoneMissing(discovery.noMatch().get(), files.known());
+    }
+    openAll(opener, files.known().orders());
+    DiskReport report = new DiskReport(plan, files.known(), failures);
+    if (opened.isEmpty()) {
+      requireComputeOnly(report);
+    }
+    List<NodeDisk> disks = opened.stream().map(Ready::disk).toList();
+    List<LogStore> stores = disks.stream().map(NodeDisk::store).toList();
+    DiskPool pool = DiskPool.open(stores, payloads, timers, roster, PoolOptions.DEFAULT);
+    balance(pool);
+    files.orders().change(_ -> report.orders(disks));
+    history.change(_ -> report.history(disks, history).withFilter(settings.filter()));
+    roster.resetStaleConsent();
+    report.log();
+    opened.forEach(each -> each.timers().release());
+    timers.release();
+    history.start();
+    List<LeftOutDisk> leftOut =
+        Stream.concat(report.leftOut().stream(), discovery.declined().stream()).toList();
+    return new NodeDisks(
+        pool, disks, leftOut, files, new NewDiskOpener(opener), loop, Optional.empty());
+  }
 
-  private Plan locate(KnownDisks known, DeviceAdoption adoption, boolean acceptsStale)
-      throws IOException {
-    boolean byFilter = settings.filter().isPresent();
-    requireDifferent(byFilter ? List.of() : settings.paths());
-    List<Path> configured = List.of();
-    Optional<NoDeviceException> noMatch = Optional.empty();
-    try {
-      configured = byFilter ? devices(adoption) : settings.paths();
-    } catch (NoDeviceException none) {
-      if (Arrays.stream(none.getSuppressed()).anyMatch(DiskInUseException.class::isInstance)) {
-        throw none;
-      }
-      noMatch = Optional.of(none);
+  private NodeDisks withoutPool(DiskOpener opener, IOException refusal) throws IOException {
+    String reason =
+        "%s. The state directory of class %s is %s"
+            .formatted(refusal.getMessage(), owner.pool(), stateDir);
+    LOG.error("event=pool_not_opened class={} reason=\"{}\"", owner.pool(), reason);
+    List<LeftOutDisk> leftOut =
+        new ArrayList<>(new DiskReport(plan, files.known(), failures).leftOut());
+    for (Ready each : opened) {
+      Optional<Long> id = Optional.of(each.disk().id()).filter(files.known().ids()::contains);
+      leftOut.add(new LeftOutDisk(id, each.disk().path(), reason));
     }
-    Plan plan =
-        new DiskLocator(owner.disk(random), known, configured, byFilter, acceptsStale, search)
-            .locate();
-    if (noMatch.isPresent()) {
-      requireNoneMissing(noMatch.get(), known, plan);
-    }
-    return plan;
+    leftOut.addAll(discovery.declined());
+    DeferredTimers own = new DeferredTimers(loop);
+    DiskPool empty =
+        DiskPool.open(List.of(), payloads, own, files.untouchedRoster(), PoolOptions.DEFAULT);
+    files.history().change(it -> it.withFilter(settings.filter()));
+    balance(empty);
+    own.release();
+    files.history().start();
+    return new NodeDisks(
+        empty, List.of(), leftOut, files, new NewDiskOpener(opener), loop, Optional.of(refusal));
+  }
+
+  private void balance(DiskPool pool) {
+    pool.balance(BalancePlan.atMost(settings.balanceRate()), System::nanoTime, LOG::info);
   }
 
   /** Never creates a file in place of a missing device or a dangling link. */
@@ -202,16 +340,8 @@ public final class DiskOpening {
     }
   }
 
-  private static void requireDifferent(List<Path> disks) {
-    Map<String, Path> seen = new HashMap<>();
-    for (Path disk : disks) {
-      Path same = seen.put(Sighting.key(disk), disk);
-      require(same == null, "--disk %s and --disk %s are the same: name it once", same, disk);
-    }
-  }
-
   /** The filter may match nothing, unless it matched disks that the node still has in use. */
-  private void requireNoneMissing(NoDeviceException none, KnownDisks known, Plan plan)
+  private void requireNoneMissing(NoDeviceException none, KnownDisks known)
       throws NoDeviceException {
     List<String> missing =
         known.roster().stream()
@@ -222,56 +352,14 @@ public final class DiskOpening {
     if (!missing.isEmpty()) {
       throw new NoDeviceException(
           "%s. This node's disks %s are missing: bring them back or, if they are lost for good, remove %s to start with blank disks or compute-only"
-              .formatted(none.getMessage(), missing, stateDir.resolve(ROSTER)));
+              .formatted(none.getMessage(), missing, stateDir.resolve(ClassDirectories.ROSTER)));
     }
     LOG.warn("event=no_matching_device reason=\"{}\"", none.getMessage());
   }
 
-  private List<Path> devices(DeviceAdoption adoption) throws IOException {
-    DeviceSelection.Found found =
-        DeviceSelection.select(
-            settings.filter().orElseThrow(),
-            device ->
-                DataDisk.look(
-                    device,
-                    owner.disk(random),
-                    StoreFormat.SEGMENT_BYTES_DEFAULT,
-                    payloads,
-                    loop,
-                    loop));
-    for (Map.Entry<Path, IOException> refused : found.refused().entrySet()) {
-      if (refused.getValue() instanceof DiskInUseException ours) {
-        throw ours;
-      }
-      LOG.warn(
-          "event=device_left_out device={} filter={} reason=\"{}\"",
-          refused.getKey(),
-          settings.filter().get(),
-          refused.getValue().getMessage());
-    }
-    declined.addAll(adoption.declined(found));
-    List<Path> taken = new ArrayList<>(found.usable());
-    for (LeftOutDisk device : declined) {
-      taken.remove(device.path());
-      LOG.warn(
-          "event=device_left_out device={} filter={} reason=\"{}\"",
-          device.path(),
-          settings.filter().get(),
-          device.reason());
-    }
-    if (taken.isEmpty()) {
-      throw new NoDeviceException(
-          "--device-filter %s matches only blank devices that may have another owner: %s"
-              .formatted(settings.filter().get(), found.usable()));
-    }
-    LOG.info("event=devices_found devices={} filter={}", taken, settings.filter());
-    return taken;
-  }
-
-  // ---- opening
-
   /** In parallel, so that a restart waits only for the slowest disk. */
-  private void openAll(Plan plan, DiskOrders orders) throws IOException, InterruptedException {
+  private void openAll(DiskOpener opener, DiskOrders orders)
+      throws IOException, InterruptedException {
     Map<Path, DiskOpener.Check> checks = new LinkedHashMap<>();
     plan.found().forEach((id, path) -> checks.put(path, (disk, _) -> isStill(id, path, disk)));
     for (Path path : plan.fresh()) {
@@ -308,10 +396,13 @@ public final class DiskOpening {
     }
   }
 
-  private void requireComputeOnly(Plan plan, DiskReport report) throws IOException {
+  private void requireComputeOnly(DiskReport report) throws IOException {
     Optional<IOException> refusal = report.whyNoDisk();
     if (refusal.isPresent()) {
       throw refusal.get();
+    }
+    if (!alone) {
+      return;
     }
     if (settings.filter().isEmpty() || !plan.fresh().isEmpty()) {
       throw new NoDeviceException(

@@ -19,7 +19,7 @@ public final class DiskRefusal extends Exception {
 
   private final Kind kind;
 
-  DiskRefusal(Kind kind, String format, Object... arguments) {
+  public DiskRefusal(Kind kind, String format, Object... arguments) {
     super(format.formatted(arguments));
     this.kind = kind;
   }

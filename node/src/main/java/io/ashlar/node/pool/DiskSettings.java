@@ -2,8 +2,12 @@ package io.ashlar.node.pool;
 
 import static io.ashlar.model.Invariants.require;
 
+import io.ashlar.model.internal.DiskClass;
+import io.ashlar.node.disk.DeviceSelection;
+import io.ashlar.node.disk.internal.DiskClassRule;
 import io.ashlar.store.StoreFormat;
 import io.ashlar.store.StoreOptions;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +23,7 @@ import java.util.regex.Pattern;
  * @param growFiles whether smaller files among {@code paths} are extended to {@code fileBytes}
  * @param adoptNewDevices whether the filter takes blank devices at every start
  * @param balanceRate bytes per second for moves that balance the disks; 0 turns them off
+ * @param classRules the first that matches gives a blank disk its class
  */
 public record DiskSettings(
     List<Path> paths,
@@ -27,7 +32,8 @@ public record DiskSettings(
     StoreOptions store,
     boolean growFiles,
     boolean adoptNewDevices,
-    long balanceRate) {
+    long balanceRate,
+    List<DiskClassRule> classRules) {
   /** Twelve segments and the superblock area. */
   static final long FILE_BYTES_MIN = StoreFormat.diskBytesMin(StoreFormat.SEGMENT_BYTES_DEFAULT);
 
@@ -36,6 +42,7 @@ public record DiskSettings(
 
   public DiskSettings {
     paths = List.copyOf(paths);
+    classRules = List.copyOf(classRules);
     requireSize("--disk-size", fileBytes);
     require(
         balanceRate == 0 || balanceRate >= 1 << 20,
@@ -43,7 +50,7 @@ public record DiskSettings(
         balanceRate);
   }
 
-  /** Settings that leave shards where they were placed. */
+  /** Settings without disk classes, which leave shards where they were placed. */
   public DiskSettings(
       List<Path> paths,
       Optional<Pattern> filter,
@@ -51,7 +58,31 @@ public record DiskSettings(
       StoreOptions store,
       boolean growFiles,
       boolean adoptNewDevices) {
-    this(paths, filter, fileBytes, store, growFiles, adoptNewDevices, 0);
+    this(paths, filter, fileBytes, store, growFiles, adoptNewDevices, 0, List.of());
+  }
+
+  /**
+   * The class that the rules give a blank disk. Blocking.
+   *
+   * @param newFileBytes the size of the file, if it has yet to be created
+   */
+  public String classOf(Path disk, long newFileBytes) throws IOException {
+    return classRules.isEmpty()
+        ? DiskClass.DEFAULT
+        : DiskClassRule.classOf(classRules, DeviceSelection.traits(disk, newFileBytes));
+  }
+
+  /** The settings of one of this many pools, with its share of the index page cache. */
+  DiskSettings sharedBy(int pools) {
+    return new DiskSettings(
+        paths,
+        filter,
+        fileBytes,
+        optionsPerDisk(pools),
+        growFiles,
+        adoptNewDevices,
+        balanceRate,
+        classRules);
   }
 
   /** Settings that leave blank devices alone after the first start with the filter. */

@@ -56,6 +56,10 @@ final class NewDiskOpener {
         .orElseThrow();
   }
 
+  Optional<String> classOf(Sighting disk) {
+    return opener.classOf(disk);
+  }
+
   boolean isOurs(DiskIdentity disk) {
     return opener.isOurs(disk);
   }

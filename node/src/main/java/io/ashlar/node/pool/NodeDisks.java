@@ -6,6 +6,7 @@ import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.store.LogStore;
 import io.ashlar.store.internal.DiskActivity;
 import io.ashlar.store.pool.DiskPool;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's open disks, with their metrics and failure logging. Loop thread only, after opening.
+ * The open disks of one pool, with their metrics and failure logging. Loop thread only, after
+ * opening.
  */
 public final class NodeDisks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeDisks.class);
@@ -31,6 +33,7 @@ public final class NodeDisks implements AutoCloseable {
   private final DiskHistoryFile history;
   private final RosterFile roster;
   private final DiskChanges changes;
+  private final Optional<IOException> refusal;
   private final Map<NodeDisk, Long> lossesTold = new HashMap<>();
   private final Set<NodeDisk> failuresTold = new HashSet<>();
   private Optional<NodeMetrics> metrics = Optional.empty();
@@ -40,26 +43,36 @@ public final class NodeDisks implements AutoCloseable {
       DiskPool pool,
       List<NodeDisk> disks,
       List<LeftOutDisk> leftOut,
-      RosterFile roster,
-      DiskOrdersFile orders,
-      DiskHistoryFile history,
+      PoolFiles files,
       NewDiskOpener adding,
-      DataLoop loop) {
+      DataLoop loop,
+      Optional<IOException> refusal) {
+    this.refusal = refusal;
     this.pool = pool;
     this.disks = new ArrayList<>(disks);
     this.leftOut = new ArrayList<>(leftOut);
-    this.history = history;
-    this.roster = roster;
-    this.changes = new DiskChanges(this, orders, history, adding, loop);
+    this.history = files.history();
+    this.roster = files.roster();
+    this.changes = new DiskChanges(this, files.orders(), history, adding, loop);
   }
 
   public DiskPool pool() {
     return pool;
   }
 
-  /** Whether the node has no disk, not even a failed one. */
+  /** Whether the pool has no disk, not even a failed one or one that it could not start without. */
   public boolean isComputeOnly() {
-    return disks.isEmpty();
+    return disks.isEmpty() && !awaitsDisks();
+  }
+
+  /** Why the pool started without its disks, while the node's other classes work. Any thread. */
+  public Optional<IOException> refusal() {
+    return refusal;
+  }
+
+  /** Whether disks that may hold the pool's replicas have to return, or be removed. */
+  public boolean awaitsDisks() {
+    return refusal.isPresent() && leftOut.stream().anyMatch(disk -> disk.id().isPresent());
   }
 
   /** For operators; any thread. */
@@ -102,9 +115,10 @@ public final class NodeDisks implements AutoCloseable {
     missing(id).ifPresent(leftOut::remove);
   }
 
-  /** Whether a replica has a shard on this disk, present or not. */
+  /** Whether a replica has, or may have, a shard on this disk, present or not. */
   boolean hasShardsOn(long id) {
-    return pool.replicas().stream().anyMatch(replica -> replica.meta().spread().countOn(id) > 0);
+    return (refusal.isPresent() && missing(id).isPresent())
+        || pool.replicas().stream().anyMatch(replica -> replica.meta().spread().countOn(id) > 0);
   }
 
   void add(NodeDisk disk) {
@@ -127,6 +141,7 @@ public final class NodeDisks implements AutoCloseable {
       LogStore store = disk.store();
       into.observe(disk.name(), store.counters(), store.space(), store.failed());
       into.observe(disk.name(), store.activity());
+      into.observeClass(disk.name(), store.identity().pool());
       logFailure(disk);
       logLostPages(disk);
     }

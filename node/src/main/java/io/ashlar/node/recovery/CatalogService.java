@@ -16,13 +16,16 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -32,7 +35,7 @@ public final class CatalogService extends CatalogGrpc.CatalogImplBase implements
   private static final RareLog RARE = new RareLog(LoggerFactory.getLogger(CatalogService.class));
   private static final long MAINTENANCE_SECONDS = 2;
 
-  private final NodeDisks disks;
+  private final Supplier<Map<NodeDisks, DataLoop>> pools;
   private final DataLoop loop;
   private final RecoveryCatalog catalog = new RecoveryCatalog(this::open);
   private final ScheduledExecutorService thread =
@@ -45,7 +48,14 @@ public final class CatalogService extends CatalogGrpc.CatalogImplBase implements
   }
 
   public CatalogService(NodeDisks disks, DataLoop loop) {
-    this.disks = disks;
+    this(() -> Map.of(disks, loop), loop);
+  }
+
+  /**
+   * @param pools each with its loop. The catalog is on the disks of all.
+   */
+  public CatalogService(Supplier<Map<NodeDisks, DataLoop>> pools, DataLoop loop) {
+    this.pools = pools;
     this.loop = loop;
     var _ =
         thread.scheduleWithFixedDelay(
@@ -97,7 +107,11 @@ public final class CatalogService extends CatalogGrpc.CatalogImplBase implements
 
   private RecoveryCatalog.Inventory inventory() throws IOException {
     RecoveryCatalog.Inventory inventory =
-        CompletableFuture.supplyAsync(this::readInventory, loop).join();
+        new RecoveryCatalog.Inventory(new HashMap<>(), new HashSet<>());
+    pools
+        .get()
+        .forEach(
+            (disks, own) -> CompletableFuture.runAsync(() -> read(disks, inventory), own).join());
     if (closed) {
       throw new IOException(
           "the node is shutting down"); // a closed pool's inventory must not prune entries
@@ -105,12 +119,9 @@ public final class CatalogService extends CatalogGrpc.CatalogImplBase implements
     return inventory;
   }
 
-  private RecoveryCatalog.Inventory readInventory() {
-    return new RecoveryCatalog.Inventory(
-        disks.workingPaths(),
-        disks.pool().replicas().stream()
-            .map(replica -> replica.meta().volume().value())
-            .collect(Collectors.toSet()));
+  private static void read(NodeDisks disks, RecoveryCatalog.Inventory into) {
+    into.disks().putAll(disks.workingPaths());
+    disks.pool().replicas().forEach(replica -> into.volumes().add(replica.meta().volume().value()));
   }
 
   private Disk open(long diskId, Path path) throws IOException {

@@ -39,7 +39,7 @@ public final class EvictionPolicy {
     boolean othersUsable = context.status().hasServed() && context.sets().spareReplicas() > 0;
     for (MemberLink member : context.members().all()) {
       if ((inSync & member.bit()) != 0) {
-        if (slow == null && member.latency().isLagging()) {
+        if (slow == null && member.latency().isLagging() && hasPeerInClass(member, inSync)) {
           slow = member;
         } else {
           othersUsable &= member.usable(context.epoch());
@@ -47,6 +47,12 @@ public final class EvictionPolicy {
       }
     }
     return slow != null && othersUsable ? List.of(slow) : List.of();
+  }
+
+  /** While a volume changes its disk class, the replica on the slower disks is expected to lag. */
+  private boolean hasPeerInClass(MemberLink member, long inSync) {
+    return context.members().of(inSync & ~member.bit()).stream()
+        .anyMatch(other -> other.member().pool().equals(member.member().pool()));
   }
 
   /** The leaving members, once the others are usable and meet the replica count. */

@@ -105,14 +105,15 @@ public final class Members {
     return found;
   }
 
-  /** The slot of the replica on this node, or -1. */
+  /** The slot of the replica on this node, or -1. Of two, one that is in sync. */
   public int localSlot() {
+    int slot = -1;
     for (MemberLink member : all) {
-      if (member.member().node().equals(self.node())) {
-        return member.slot();
+      if (member.member().node().equals(self.node()) && (slot < 0 || member.member().inSync())) {
+        slot = member.slot();
       }
     }
-    return -1;
+    return slot;
   }
 
   public long nextRequest() {

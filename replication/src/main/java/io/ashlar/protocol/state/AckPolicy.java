@@ -82,7 +82,7 @@ public final class AckPolicy {
   }
 
   private boolean enoughReplicas() {
-    return sets.inSyncCount() >= record.current().copiesToWrite();
+    return sets.inSyncNodes() >= record.current().copiesToWrite();
   }
 
   private boolean leasesAreValid(long mask) {

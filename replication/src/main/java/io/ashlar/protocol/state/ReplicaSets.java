@@ -40,6 +40,7 @@ public final class ReplicaSets {
   private MemberLink[] inSyncLinks;
   private long inSyncMask;
   private int inSyncCount;
+  private int inSyncNodes;
 
   ReplicaSets(CoordinatorStatus status, RecordClient record, Members members) {
     this.status = status;
@@ -76,6 +77,12 @@ public final class ReplicaSets {
     return inSyncCount;
   }
 
+  /** See {@link Membership#inSyncNodes}. */
+  int inSyncNodes() {
+    refreshInSync();
+    return inSyncNodes;
+  }
+
   /** Whether the replica count is met without the members marked as leaving. */
   public boolean canDropLeaving() {
     return record.membership().stayingCount() > record.current().replicas();
@@ -86,7 +93,7 @@ public final class ReplicaSets {
    * never remove the last redundancy.
    */
   public int spareReplicas() {
-    return inSyncCount() - Math.max(2, record.current().copiesToWrite());
+    return inSyncNodes() - Math.max(2, record.current().copiesToWrite());
   }
 
   /** The members that must apply a write before it is acknowledged. */
@@ -146,6 +153,7 @@ public final class ReplicaSets {
       inSyncLinks = members.all();
       inSyncMask = maskOfKnown(recorded.inSync());
       inSyncCount = recorded.inSyncCount();
+      inSyncNodes = recorded.inSyncNodes();
     }
   }
 

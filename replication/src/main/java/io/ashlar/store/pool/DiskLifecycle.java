@@ -118,6 +118,16 @@ final class DiskLifecycle {
     roster.whenDurable(() -> close(disk, done));
   }
 
+  void removeLast(long id, ReplicaStore.Callback done) {
+    Optional<PoolDisk> disk = pool.disk(id);
+    if (disk.isEmpty() || pool.size() > 1 || catalog.isCreating() || !catalog.all().isEmpty()) {
+      pool.later(() -> done.done(Result.GONE));
+      return;
+    }
+    pool.diskFailed(disk.get());
+    roster.whenDurable(() -> close(disk.get(), done));
+  }
+
   /** Waits for in-flight operations, which a closed disk would never complete. */
   private void close(PoolDisk disk, ReplicaStore.Callback done) {
     disk.whenIdle(

@@ -230,6 +230,15 @@ public final class DiskPool implements StoreEngine {
     return disk(id).flatMap(from -> balancer.flatMap(it -> it.targetOf(from))).map(PoolDisk::id);
   }
 
+  /**
+   * Removes and closes the only disk of a pool without replicas.
+   *
+   * @param done GONE if there is a replica or another disk
+   */
+  public void removeLast(long id, ReplicaStore.Callback done) {
+    lifecycle.removeLast(id, done);
+  }
+
   /** Marks the disk as draining, which also resumes a cancelled drain that has not yet ended. */
   public void drains(long id) {
     disk(id).ifPresent(disk -> disk.setDraining(true));

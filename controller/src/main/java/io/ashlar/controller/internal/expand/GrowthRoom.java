@@ -1,11 +1,12 @@
 package io.ashlar.controller.internal.expand;
 
+import io.ashlar.controller.internal.space.PoolId;
+import io.ashlar.controller.internal.space.SpaceView;
 import io.ashlar.controller.placement.Candidate;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,17 +23,18 @@ final class GrowthRoom {
   record Room(long bytes, NodeId node) {}
 
   private final SpacePolicy policy;
-  private final List<Candidate> nodes;
-  private final Map<NodeId, Long> promisedBytes = new HashMap<>();
+  private final SpaceView space;
+  private final Map<String, List<Candidate>> nodesByClass = new HashMap<>();
+  private final Map<PoolId, Long> promisedBytes = new HashMap<>();
 
   GrowthRoom(Cluster cluster) {
     this.policy = cluster.placement().space();
-    this.nodes = cluster.space().view().leftForMoves();
+    this.space = cluster.space().view();
   }
 
   /** Counts growth that was requested and is not in the volume's record yet. */
   void promise(VolumeRecord volume, long bytes) {
-    holders(volume).forEach(node -> promisedBytes.merge(node, Math.max(0, bytes), Long::sum));
+    holders(volume).forEach(pool -> promisedBytes.merge(pool, Math.max(0, bytes), Long::sum));
   }
 
   /**
@@ -41,9 +43,11 @@ final class GrowthRoom {
    * @param unusedBytes what the file system may still write without growing
    */
   Optional<Room> of(VolumeRecord volume, long unusedBytes) {
-    List<NodeId> holders = holders(volume);
-    return nodes.stream()
-        .filter(node -> holders.contains(node.id()))
+    return holders(volume).stream()
+        .flatMap(
+            held ->
+                nodesByClass.computeIfAbsent(held.diskClass(), space::leftForMoves).stream()
+                    .filter(node -> node.id().equals(held.node())))
         .flatMap(
             node ->
                 node
@@ -57,11 +61,12 @@ final class GrowthRoom {
   private Room room(Candidate node, PoolState pool, long unusedBytes) {
     long free = pool.freeBytes() - policy.floorBytes(pool) - unusedBytes;
     long bytes =
-        Math.min(free, policy.headroomBytes(node)) - promisedBytes.getOrDefault(node.id(), 0L);
+        Math.min(free, policy.headroomBytes(node))
+            - promisedBytes.getOrDefault(new PoolId(node.id(), pool.name()), 0L);
     return new Room(Math.max(0, bytes), node.id());
   }
 
-  private static List<NodeId> holders(VolumeRecord volume) {
-    return volume.replicas().stream().map(Member::node).toList();
+  private static List<PoolId> holders(VolumeRecord volume) {
+    return volume.replicas().stream().map(it -> new PoolId(it.node(), it.pool())).toList();
   }
 }

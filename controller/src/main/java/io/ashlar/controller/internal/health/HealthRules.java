@@ -107,7 +107,7 @@ public final class HealthRules {
   }
 
   private Corruption corruption(Member member) {
-    return observations.corruption(member.node(), record.id());
+    return observations.corruption(member, record.id());
   }
 
   /** The record as a coordinator would correct it. */

@@ -8,6 +8,7 @@ import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * What each node last reported of its replicas, compared with the records. A defect stays known
@@ -46,7 +48,7 @@ public final class Observations {
       long instance,
       long version,
       long atNanos,
-      Map<VolumeId, ObservedReplica> replicas,
+      Map<VolumeId, List<ObservedReplica>> replicas,
       Anomalies anomalies) {
     Report withNamed(VolumeId volume) {
       Set<VolumeId> unnamed = new HashSet<>(anomalies.unnamed);
@@ -65,13 +67,15 @@ public final class Observations {
    * @param unnamed replicas that no record named on this node
    */
   private record Anomalies(
-      Map<Long, Presence> defects, Map<VolumeId, Corruption> corruption, Set<VolumeId> unnamed) {}
+      Map<Long, Presence> defects,
+      Map<VolumeId, List<Corruption>> corruption,
+      Set<VolumeId> unnamed) {}
 
   private record Fingerprint(
       boolean current,
       boolean awaited,
       Map<Long, Presence> defects,
-      Map<VolumeId, Corruption> corruption) {}
+      Map<VolumeId, List<Corruption>> corruption) {}
 
   private static final Report NO_REPORT =
       new Report(0, 0, 0, Map.of(), new Anomalies(Map.of(), Map.of(), Set.of()));
@@ -148,27 +152,32 @@ public final class Observations {
    *     exists on its node before a record names it
    */
   public void update(NodeId node, long instance, List<VolumeRecord> records, Inventory inventory) {
-    Map<VolumeId, ObservedReplica> replicas =
+    Map<VolumeId, List<ObservedReplica>> replicas =
         new HashMap<>(inventory.changesOnly() ? report(node).replicas : Map.of());
-    inventory.replicas().forEach(replica -> replicas.put(replica.volume(), replica));
-    Map<VolumeId, Corruption> corruption = new HashMap<>();
-    replicas.values().stream()
-        .filter(it -> it.corruption().count() > 0)
-        .forEach(it -> corruption.put(it.volume(), it.corruption()));
+    inventory
+        .replicas()
+        .forEach(it -> replicas.merge(it.volume(), List.of(it), Observations::merged));
+    Map<VolumeId, List<Corruption>> corruption = new HashMap<>();
+    replicas.forEach(
+        (volume, all) -> {
+          if (all.stream().anyMatch(it -> it.corruption().count() > 0)) {
+            corruption.put(volume, all.stream().map(ObservedReplica::corruption).toList());
+          }
+        });
     Map<Long, Presence> defects = new HashMap<>();
     Set<VolumeId> unnamed = new HashSet<>(replicas.keySet());
     for (VolumeRecord record : records) {
       unnamed.remove(record.id());
-      Optional<Member> member = record.membership().memberOn(node).filter(_ -> record.exists());
-      member
-          .map(
-              it ->
-                  Presence.of(
-                      it,
-                      record.membership().settled(),
-                      Optional.ofNullable(replicas.get(record.id()))))
-          .filter(Presence::isDefect)
-          .ifPresent(defect -> defects.put(member.get().incarnation(), defect));
+      for (Member member : record.membership().members()) {
+        if (record.exists() && member.node().equals(node)) {
+          Presence presence =
+              Presence.of(
+                  member, record.membership().settled(), find(replicas, member, record.id()));
+          if (presence.isDefect()) {
+            defects.put(member.incarnation(), presence);
+          }
+        }
+      }
     }
     reports.put(
         node,
@@ -178,6 +187,29 @@ public final class Observations {
             clock.nanos(),
             Collections.unmodifiableMap(replicas),
             new Anomalies(defects, corruption, unnamed)));
+  }
+
+  /** A node has at most one replica of a volume in each disk class. */
+  private static List<ObservedReplica> merged(
+      List<ObservedReplica> old, List<ObservedReplica> one) {
+    return Stream.concat(
+            old.stream().filter(it -> !it.diskClass().equals(one.getFirst().diskClass())),
+            one.stream())
+        .sorted(Comparator.comparing(ObservedReplica::diskClass))
+        .toList();
+  }
+
+  /** The member's replica, or else the one that is in its place. */
+  private static Optional<ObservedReplica> find(
+      Map<VolumeId, List<ObservedReplica>> replicas, Member member, VolumeId volume) {
+    ObservedReplica found = null;
+    for (ObservedReplica each : replicas.getOrDefault(volume, List.of())) {
+      if (each.incarnation() == member.incarnation()) {
+        return Optional.of(each);
+      }
+      found = each.diskClass().equals(member.pool()) ? each : found;
+    }
+    return Optional.ofNullable(found);
   }
 
   /** Replaces the volumes whose resync has made no progress for minutes. */
@@ -209,8 +241,11 @@ public final class Observations {
         : isFresh(member.node(), EXPIRY) ? Presence.PRESENT : Presence.UNKNOWN;
   }
 
-  public Corruption corruption(NodeId node, VolumeId volume) {
-    return report(node).anomalies.corruption.getOrDefault(volume, Corruption.NONE);
+  public Corruption corruption(Member member, VolumeId volume) {
+    return replica(member, volume)
+        .map(ObservedReplica::corruption)
+        .filter(it -> it.count() > 0)
+        .orElse(Corruption.NONE);
   }
 
   /** Whether it is normal that the node has not reported yet. */
@@ -235,17 +270,29 @@ public final class Observations {
   /** The replicas that no record named on this node at its last report. */
   public List<ObservedReplica> unnamed(NodeId node) {
     Report report = report(node);
-    return report.anomalies.unnamed.stream().sorted().map(report.replicas::get).toList();
+    return report.anomalies.unnamed.stream()
+        .sorted()
+        .flatMap(it -> report.replicas.get(it).stream())
+        .toList();
   }
 
   /** As last reported, also if the node is down. */
+  public Optional<ObservedReplica> replica(Member member, VolumeId volume) {
+    return find(report(member.node()).replicas, member, volume);
+  }
+
+  /** The same for any disk class; of two, the larger. */
   public Optional<ObservedReplica> replica(String nodeId, String volumeId) {
-    return Optional.ofNullable(report(new NodeId(nodeId)).replicas.get(new VolumeId(volumeId)));
+    return report(new NodeId(nodeId))
+        .replicas
+        .getOrDefault(new VolumeId(volumeId), List.of())
+        .stream()
+        .max(Comparator.comparingLong(ObservedReplica::mappedBytes));
   }
 
   /** As last reported, also if the node is down. */
   public Collection<ObservedReplica> on(String nodeId) {
-    return report(new NodeId(nodeId)).replicas.values();
+    return report(new NodeId(nodeId)).replicas.values().stream().flatMap(List::stream).toList();
   }
 
   private Report report(NodeId node) {

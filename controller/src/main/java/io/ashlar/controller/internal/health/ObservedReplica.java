@@ -1,6 +1,7 @@
 package io.ashlar.controller.internal.health;
 
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.DiskClass;
 
 /**
  * A replica as its node last reported it.
@@ -20,7 +21,34 @@ public record ObservedReplica(
     long storedBytes,
     long snapshotBytes,
     Corruption corruption,
-    SnapshotSpace snapshotSpace) {
+    SnapshotSpace snapshotSpace,
+    String diskClass) {
+  /** In the default class. */
+  public ObservedReplica(
+      VolumeId volume,
+      long incarnation,
+      int promisedEpoch,
+      boolean incomplete,
+      boolean shardMissing,
+      long mappedBytes,
+      long storedBytes,
+      long snapshotBytes,
+      Corruption corruption,
+      SnapshotSpace snapshotSpace) {
+    this(
+        volume,
+        incarnation,
+        promisedEpoch,
+        incomplete,
+        shardMissing,
+        mappedBytes,
+        storedBytes,
+        snapshotBytes,
+        corruption,
+        snapshotSpace,
+        DiskClass.DEFAULT);
+  }
+
   /** With no measured snapshots. */
   public ObservedReplica(
       VolumeId volume,

@@ -329,7 +329,7 @@ public final class SnapshotService {
                 cluster
                     .nodes()
                     .observations()
-                    .replica(member.node().value(), volume.id().value())
+                    .replica(member, volume.id())
                     .filter(it -> it.incarnation() == member.incarnation() && !it.incomplete())
                     .stream())
         .flatMap(

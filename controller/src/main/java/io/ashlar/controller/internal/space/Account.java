@@ -5,11 +5,15 @@ import io.ashlar.controller.state.PoolState;
 import java.util.List;
 
 /**
- * One node's pool and the claims on it.
+ * One pool and the claims on it.
  *
  * @param committedBytes a lower bound of the pool's content once all copies are complete
  */
 record Account(Candidate node, PoolState pool, List<Claim> claims, long committedBytes) {
+  PoolId id() {
+    return new PoolId(node.id(), pool.name());
+  }
+
   /** A daemon that is starting reports a size of zero, which is no shortage. */
   boolean isMeasured() {
     return pool.totalBytes() > 0;

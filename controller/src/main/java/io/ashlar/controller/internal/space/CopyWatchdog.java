@@ -11,7 +11,6 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Member;
-import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -35,8 +34,8 @@ public final class CopyWatchdog {
   private final OutOfSync outOfSync;
   private final Events events;
   private final Clock clock;
-  private final Map<NodeId, Long> shortSinceNanos = new HashMap<>();
-  private final Map<NodeId, Freed> freed = new HashMap<>();
+  private final Map<PoolId, Long> shortSinceNanos = new HashMap<>();
+  private final Map<PoolId, Freed> freed = new HashMap<>();
 
   /** An abandonment that the pool's report may not show yet. */
   private record Freed(long atNanos, long freeBytesBefore, long bytes) {}
@@ -65,9 +64,9 @@ public final class CopyWatchdog {
   /** Otherwise one shortage would cost a copy at every step, until the node reports again. */
   private Account withFreedSpace(Account account) {
     PoolState pool = account.pool();
-    Freed last = freed.get(account.node().id());
+    Freed last = freed.get(account.id());
     if (last == null || pool.freeBytes() != last.freeBytesBefore()) {
-      freed.remove(account.node().id());
+      freed.remove(account.id());
       return account;
     }
     return new Account(
@@ -78,13 +77,13 @@ public final class CopyWatchdog {
   }
 
   private void check(Ledger ledger, Account account) {
-    NodeId node = account.node().id();
+    PoolId pool = account.id();
     Overdraft suspected = Overdraft.of(ledger, account, _ -> true);
     if (suspected.victims().isEmpty()) {
-      shortSinceNanos.remove(node);
+      shortSinceNanos.remove(pool);
       return;
     }
-    long shortNanos = clock.nanos() - shortSinceNanos.computeIfAbsent(node, _ -> clock.nanos());
+    long shortNanos = clock.nanos() - shortSinceNanos.computeIfAbsent(pool, _ -> clock.nanos());
     boolean confirmed = shortNanos >= SETTLE.toNanos();
     if (suspected.certain() || confirmed) {
       Overdraft overdraft = Overdraft.of(ledger, account, this::isExpendable);
@@ -121,9 +120,9 @@ public final class CopyWatchdog {
     if (cluster.volumes().swap(stored.get(), next).isEmpty()) {
       return;
     }
-    shortSinceNanos.remove(member.node());
+    shortSinceNanos.remove(account.id());
     freed.merge(
-        member.node(),
+        account.id(),
         new Freed(clock.nanos(), account.pool().freeBytes(), copy.heldBytes()),
         (old, now) -> new Freed(now.atNanos(), old.freeBytesBefore(), old.bytes() + now.bytes()));
     log.warn("copy abandoned for lack of space volume={} node={}", record.id(), member.node());

@@ -8,7 +8,6 @@ import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Compression;
-import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -43,7 +42,7 @@ public final class FillAdmission {
   private final Map<VolumeId, Sized> restores = new ConcurrentHashMap<>();
 
   /** Guarded by the admission's lock. */
-  private final Map<NodeId, Unreported> unreported = new HashMap<>();
+  private final Map<PoolId, Unreported> unreported = new HashMap<>();
 
   FillAdmission(SpaceAdmission admission, Clock clock) {
     this.admission = admission;
@@ -138,7 +137,7 @@ public final class FillAdmission {
             for (Account account : accounts(ledger, volume)) {
               Unreported before = unreported(account);
               unreported.put(
-                  account.node().id(),
+                  account.id(),
                   new Unreported(before.pool(), before.bytes() + bytes, before.sinceNanos()));
             }
           }
@@ -148,7 +147,7 @@ public final class FillAdmission {
 
   private Unreported unreported(Account account) {
     long now = clock.nanos();
-    return Optional.ofNullable(unreported.get(account.node().id()))
+    return Optional.ofNullable(unreported.get(account.id()))
         .filter(
             it ->
                 it.pool().equals(account.pool())
@@ -158,7 +157,7 @@ public final class FillAdmission {
 
   private static List<Account> accounts(Ledger ledger, VolumeRecord volume) {
     return volume.replicas().stream()
-        .flatMap(it -> ledger.live(it.node()).stream())
+        .flatMap(it -> ledger.live(it).stream())
         .filter(Account::isMeasured)
         .toList();
   }
@@ -184,7 +183,7 @@ public final class FillAdmission {
         return Optional.of(
             ("not enough space on node %s: at least %s is missing, with %s kept free for running"
                     + " volumes. Add a disk, or delete volumes or snapshots")
-                .formatted(account.node().id(), ByteText.of(margin - free), ByteText.of(margin)));
+                .formatted(account.id(), ByteText.of(margin - free), ByteText.of(margin)));
       }
     }
     return Optional.empty();

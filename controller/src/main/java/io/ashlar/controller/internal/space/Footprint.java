@@ -2,7 +2,6 @@ package io.ashlar.controller.internal.space;
 
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Member;
-import io.ashlar.model.NodeId;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
@@ -18,14 +17,14 @@ public record Footprint(long bytes, long atLeastBytes, boolean reported) {
   static final Footprint EMPTY = new Footprint(0, 0, true);
 
   /** From the volume's own replicas; a clone that is being filled will grow beyond this. */
-  static Footprint of(VolumeRecord volume, ReplicaSizes sizes, ToLongFunction<NodeId> poolUsed) {
+  static Footprint of(VolumeRecord volume, ReplicaSizes sizes, ToLongFunction<Member> poolUsed) {
     long bytes = -1;
     long atLeast = 0;
     long fullestPool = 0;
     for (Member member : volume.membership().members()) {
       if (member.inSync()) {
-        fullestPool = Math.max(fullestPool, poolUsed.applyAsLong(member.node()));
-        Optional<ReplicaSizes.Size> size = sizes.of(member.node(), volume.id());
+        fullestPool = Math.max(fullestPool, poolUsed.applyAsLong(member));
+        Optional<ReplicaSizes.Size> size = sizes.of(member, volume.id());
         if (size.isPresent()) {
           bytes = Math.max(bytes, size.get().atMostBytes());
           atLeast = Math.max(atLeast, size.get().atLeastBytes());
@@ -51,7 +50,7 @@ public record Footprint(long bytes, long atLeastBytes, boolean reported) {
     long content =
         source.membership().members().stream()
             .filter(member -> direct && member.inSync())
-            .flatMap(member -> sizes.of(member.node(), source.id()).stream())
+            .flatMap(member -> sizes.of(member, source.id()).stream())
             .mapToLong(ReplicaSizes.Size::storedBytes)
             .max()
             .orElse(bytes);

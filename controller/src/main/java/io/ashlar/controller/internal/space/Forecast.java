@@ -40,8 +40,9 @@ public record Forecast(List<Loss> nodes, List<Loss> zones) {
     for (Account account : ledger.accounts()) {
       Candidate node = account.node();
       if (node.node().reachable()) {
-        domains.computeIfAbsent(node.zone(), _ -> new TreeSet<>()).add(node.id());
-        if (hosted.containsKey(node.id())) {
+        boolean firstPool =
+            domains.computeIfAbsent(node.zone(), _ -> new TreeSet<>()).add(node.id());
+        if (firstPool && hosted.containsKey(node.id())) {
           nodes.add(loss(ledger, node.id().value(), Set.of(node.id()), hosted));
         }
       }

@@ -32,36 +32,21 @@ public final class Ledger {
   private final SpacePolicy policy;
   private final ReplicaSizes sizes;
   private final Map<VolumeId, Long> restoring;
-  private final Map<NodeId, Tally> nodes = new LinkedHashMap<>();
+  private final Map<NodeId, NodeStatus> nodes = new LinkedHashMap<>();
+  private final Map<PoolId, Tally> tallies = new HashMap<>();
   private final Map<VolumeId, VolumeRecord> volumes = new LinkedHashMap<>();
   private final Map<VolumeId, VolumeRecord> deleting = new HashMap<>();
   private final Map<VolumeId, VolumeId> sourcesOfClones = new LinkedHashMap<>();
   private final Map<VolumeId, Footprint> footprints = new HashMap<>();
   private final Map<VolumeId, PlacementRules> rules = new ConcurrentHashMap<>();
-  private final Map<NodeId, Account> accounts = new LinkedHashMap<>();
+  private final Map<PoolId, Account> accounts = new LinkedHashMap<>();
 
-  /** The running totals of one node. */
+  /** The running totals of one pool. */
   private static final class Tally {
     final List<Claim> claims = new ArrayList<>();
-    NodeStatus status;
-    long usedBytes;
     long provisionedBytes;
     int copies;
     long committedBytes;
-
-    Tally(NodeStatus status) {
-      report(status);
-    }
-
-    void report(NodeStatus now) {
-      status = now;
-      usedBytes =
-          candidate().pool().map(it -> it.totalBytes() - it.freeBytes()).orElse(Long.MAX_VALUE);
-    }
-
-    Candidate candidate() {
-      return new Candidate(status, provisionedBytes, copies);
-    }
   }
 
   /**
@@ -76,7 +61,7 @@ public final class Ledger {
     this.policy = policy;
     this.sizes = sizes;
     this.restoring = restoring;
-    nodes.forEach(node -> this.nodes.put(node.id(), new Tally(node)));
+    nodes.forEach(node -> this.nodes.put(node.id(), node));
     volumes.forEach(this::store);
     volumes.forEach(this::enter);
     this.nodes.values().forEach(this::settle);
@@ -108,11 +93,23 @@ public final class Ledger {
         .map(Member::node)
         .distinct()
         .filter(nodes::containsKey)
-        .forEach(
-            node -> {
-              statuses.apply(node).ifPresent(nodes.get(node)::report);
-              settle(nodes.get(node));
-            });
+        .forEach(node -> report(statuses.apply(node).orElse(nodes.get(node))));
+  }
+
+  private void report(NodeStatus now) {
+    for (PoolState pool : nodes.put(now.id(), now).record().pools()) {
+      if (now.pool(pool.name()).isEmpty()) {
+        accounts.remove(new PoolId(now.id(), pool.name()));
+      }
+    }
+    settle(now);
+  }
+
+  /** Null if the member's node is unknown. */
+  private Tally tally(Member member) {
+    return nodes.containsKey(member.node())
+        ? tallies.computeIfAbsent(PoolId.of(member), _ -> new Tally())
+        : null;
   }
 
   /** Precedes {@link #enter} of any volume, since a clone is measured by its source. */
@@ -135,14 +132,14 @@ public final class Ledger {
             : Optional.of(measure(volume));
     footprint.ifPresent(it -> footprints.put(volume.id(), it));
     for (Member member : volume.replicas()) {
-      Tally node = nodes.get(member.node());
-      if (node != null) {
-        node.provisionedBytes += volume.spec().sizeBytes();
-        node.copies++;
+      Tally pool = tally(member);
+      if (pool != null) {
+        pool.provisionedBytes += volume.spec().sizeBytes();
+        pool.copies++;
         if (footprint.isPresent() && member.state() != ReplicaState.FAILED) {
-          copyClaim(volume, member, footprint.get()).ifPresent(node.claims::add);
-          fillClaim(volume, member, footprint.get(), restoring).ifPresent(node.claims::add);
-          node.committedBytes += committedBytes(volume, footprint.get());
+          copyClaim(volume, member, footprint.get()).ifPresent(pool.claims::add);
+          fillClaim(volume, member, footprint.get(), restoring).ifPresent(pool.claims::add);
+          pool.committedBytes += committedBytes(volume, footprint.get());
         }
       }
     }
@@ -163,28 +160,32 @@ public final class Ledger {
     sourcesOfClones.remove(id);
     rules.remove(id);
     for (Member member : volume.replicas()) {
-      Tally node = nodes.get(member.node());
-      if (node != null) {
-        node.provisionedBytes -= volume.spec().sizeBytes();
-        node.copies--;
+      Tally pool = tally(member);
+      if (pool != null) {
+        pool.provisionedBytes -= volume.spec().sizeBytes();
+        pool.copies--;
         if (footprint != null && member.state() != ReplicaState.FAILED) {
-          node.claims.removeIf(claim -> claim.volume().id().equals(id));
-          node.committedBytes -= committedBytes(volume, footprint);
+          pool.claims.removeIf(claim -> claim.volume().id().equals(id));
+          pool.committedBytes -= committedBytes(volume, footprint);
         }
       }
     }
     return Optional.of(volume);
   }
 
-  private void settle(Tally tally) {
-    Candidate node = tally.candidate();
-    node.pool()
-        .ifPresentOrElse(
-            pool ->
-                accounts.put(
-                    node.id(),
-                    new Account(node, pool, List.copyOf(tally.claims), tally.committedBytes)),
-            () -> accounts.remove(node.id()));
+  private void settle(NodeStatus node) {
+    for (PoolState pool : node.record().pools()) {
+      PoolId id = new PoolId(node.id(), pool.name());
+      Tally tally = tallies.computeIfAbsent(id, _ -> new Tally());
+      if (pool.failed()) {
+        accounts.remove(id);
+      } else {
+        Candidate candidate =
+            new Candidate(node.inClass(pool.name()), tally.provisionedBytes, tally.copies);
+        accounts.put(
+            id, new Account(candidate, pool, List.copyOf(tally.claims), tally.committedBytes));
+      }
+    }
   }
 
   private Footprint measure(VolumeRecord volume) {
@@ -197,9 +198,16 @@ public final class Ledger {
         .orElse(own);
   }
 
-  private long usedBytes(NodeId node) {
-    Tally tally = nodes.get(node);
-    return tally == null ? Long.MAX_VALUE : tally.usedBytes;
+  private long usedBytes(Member member) {
+    NodeStatus node = nodes.get(member.node());
+    if (node != null) {
+      for (PoolState pool : node.record().pools()) {
+        if (!pool.failed() && pool.name().equals(member.pool())) {
+          return pool.totalBytes() - pool.freeBytes();
+        }
+      }
+    }
+    return Long.MAX_VALUE;
   }
 
   /**
@@ -210,7 +218,7 @@ public final class Ledger {
     if (!DataLoss.of(volume).replicas().isEmpty()) {
       return Optional.empty(); // a copy without a source must not hold space that others need
     }
-    Optional<Long> held = sizes.of(member.node(), volume.id()).map(ReplicaSizes.Size::atMostBytes);
+    Optional<Long> held = sizes.of(member, volume.id()).map(ReplicaSizes.Size::atMostBytes);
     boolean wasCopied = member.joinAttempt() != 0 && footprint.reported();
     if (member.inSync() && held.isEmpty() && !volume.needsSource() && !wasCopied) {
       return Optional.empty();
@@ -254,25 +262,46 @@ public final class Ledger {
   }
 
   /**
-   * The nodes with the free space that remains once the claims up to this kind are met.
+   * The nodes with the free space that remains in one class once the claims up to this kind are
+   * met.
    *
-   * @param reserved further bytes to deduct, by node
+   * @param reserved further bytes to deduct
    */
-  List<Candidate> projected(Claim.Kind kind, Map<NodeId, Long> reserved) {
-    return projected(nodes.keySet(), kind, reserved);
+  List<Candidate> projected(String diskClass, Claim.Kind kind, Map<PoolId, Long> reserved) {
+    return projected(nodes.keySet(), _ -> diskClass, kind, reserved);
   }
 
-  /** The same for some of the ledger's nodes. */
-  List<Candidate> projected(Collection<NodeId> among, Claim.Kind kind, Map<NodeId, Long> reserved) {
+  /** The same for some of the ledger's nodes, each in a class of its own. */
+  List<Candidate> projected(
+      Collection<NodeId> among,
+      Function<NodeId, String> classOn,
+      Claim.Kind kind,
+      Map<PoolId, Long> reserved) {
     List<Candidate> all = new ArrayList<>();
     for (NodeId node : among) {
-      Account account = accounts.get(node);
+      PoolId id = new PoolId(node, classOn.apply(node));
+      Account account = accounts.get(id);
       all.add(
           account == null
-              ? nodes.get(node).candidate()
-              : withFree(account, account.freeAfter(kind) - reserved.getOrDefault(node, 0L)));
+              ? new Candidate(nodes.get(node).inClass(id.diskClass()), 0, 0)
+              : withFree(account, account.freeAfter(kind) - reserved.getOrDefault(id, 0L)));
     }
     return all;
+  }
+
+  Collection<NodeId> nodes() {
+    return nodes.keySet();
+  }
+
+  /**
+   * Where a missing replica may go, best first. Until a change of class is complete, the former
+   * class is better than no replica.
+   */
+  static List<String> classesFor(VolumeRecord volume, String wanted) {
+    return Stream.concat(
+            Stream.of(wanted), volume.membership().members().stream().map(Member::pool))
+        .distinct()
+        .toList();
   }
 
   private static Candidate withFree(Account account, long freeBytes) {
@@ -306,17 +335,18 @@ public final class Ledger {
     return Optional.ofNullable(volumes.get(id));
   }
 
-  /** Of the nodes with a working pool. */
+  /** Of the working pools. */
   Collection<Account> accounts() {
     return accounts.values();
   }
 
-  /** Empty if the node is unreachable or has no working pool. */
-  Optional<Account> live(NodeId node) {
-    return Optional.ofNullable(accounts.get(node)).filter(it -> it.node().node().reachable());
+  /** Empty if the member's node is unreachable or its pool does not work. */
+  Optional<Account> live(Member member) {
+    return Optional.ofNullable(accounts.get(PoolId.of(member)))
+        .filter(it -> it.node().node().reachable());
   }
 
   public Optional<NodeStatus> node(NodeId node) {
-    return Optional.ofNullable(nodes.get(node)).map(it -> it.status);
+    return Optional.ofNullable(nodes.get(node));
   }
 }

@@ -40,11 +40,12 @@ public final class RebuildPlan {
 
   private record Demand(VolumeRecord volume, int rank, long bytes, List<NodeId> holders) {}
 
-  private record Grant(int rank, NodeId node, long bytes) {}
+  private record Grant(int rank, PoolId pool, long bytes) {}
 
-  /** A node that takes replicas, with what the plan has left of it. */
+  /** A pool that takes replicas, with what the plan has left of it. */
   private static final class Target {
     final NodeStatus node;
+    final PoolId pool;
     final int position;
 
     /** The sets that are sorted by its available space. */
@@ -56,6 +57,7 @@ public final class RebuildPlan {
     Target(Account account, SpacePolicy policy, int position) {
       this.position = position;
       node = account.node().node();
+      pool = account.id();
       availableBytes = account.freeAfter(Claim.Kind.COPY) - policy.marginBytes(account.pool());
       provisionableBytes = policy.headroomBytes(account.node());
     }
@@ -72,7 +74,8 @@ public final class RebuildPlan {
   private final Map<PlacementRules, Map<String, SortedSet<Target>>> eligible = new HashMap<>();
   private final List<Grant> grants = new ArrayList<>();
   private final Map<VolumeId, Outcome> outcomes = new LinkedHashMap<>();
-  private final SortedMap<NodeId, Long> missingBytes = new TreeMap<>();
+  private final SortedMap<PoolId, Long> missingBytes =
+      new TreeMap<>(Comparator.comparing(PoolId::node).thenComparing(PoolId::diskClass));
   private boolean estimated;
 
   /** For the replicas that are missing now, or on unreachable or draining nodes. */
@@ -97,7 +100,7 @@ public final class RebuildPlan {
       Optional<Target> target = best(demand, demand.bytes());
       if (target.isPresent()) {
         take(demand, target.get());
-        grants.add(new Grant(demand.rank(), target.get().node.id(), demand.bytes()));
+        grants.add(new Grant(demand.rank(), target.get().pool, demand.bytes()));
         outcomes.putIfAbsent(demand.volume().id(), Outcome.FITS);
       } else {
         unplaced.add(demand);
@@ -125,10 +128,19 @@ public final class RebuildPlan {
     return demands;
   }
 
-  /** Like placement, it prefers the failure domain with the fewest replicas of the volume. */
   private Optional<Target> best(Demand demand, long availableMin) {
+    PlacementRules rules = ledger.rules(demand.volume());
+    Optional<Target> best = best(demand, rules, availableMin);
+    return best.isPresent() || !demand.volume().changesClass()
+        ? best
+        : Ledger.classesFor(demand.volume(), rules.diskClass()).stream()
+            .flatMap(other -> best(demand, rules.inClass(other), availableMin).stream())
+            .findFirst();
+  }
+
+  /** Like placement, it prefers the failure domain with the fewest replicas of the volume. */
+  private Optional<Target> best(Demand demand, PlacementRules rules, long availableMin) {
     VolumeRecord volume = demand.volume();
-    PlacementRules rules = ledger.rules(volume);
     List<NodeId> taken = new ArrayList<>(demand.holders());
     volume.replicas().forEach(member -> taken.add(member.node()));
     List<String> domains =
@@ -163,7 +175,8 @@ public final class RebuildPlan {
   private Map<String, SortedSet<Target>> allowedBy(PlacementRules rules) {
     Map<String, SortedSet<Target>> domains = new TreeMap<>();
     for (Target target : targets) {
-      if (rules.violation(target.node).isEmpty()) {
+      if (target.pool.diskClass().equals(rules.diskClass())
+          && rules.violation(target.node).isEmpty()) {
         SortedSet<Target> domain =
             domains.computeIfAbsent(rules.domain(target.node), _ -> new TreeSet<>(ROOMIEST_FIRST));
         domain.add(target);
@@ -186,7 +199,7 @@ public final class RebuildPlan {
     Optional<Target> target = best(demand, Long.MIN_VALUE);
     if (target.isPresent()) {
       take(demand, target.get());
-      missingBytes.put(target.get().node.id(), -target.get().availableBytes);
+      missingBytes.put(target.get().pool, -target.get().availableBytes);
       estimated |= !ledger.footprint(demand.volume()).reported();
     }
     outcomes.merge(
@@ -204,9 +217,16 @@ public final class RebuildPlan {
     return outcomes.values().stream().filter(outcome::equals).count();
   }
 
-  /** The further free space, by node, with which every replica that has an eligible node fits. */
-  public SortedMap<NodeId, Long> missingBytesByNode() {
+  /** The further free space with which every replica that has an eligible node fits. */
+  public SortedMap<PoolId, Long> missingBytesByPool() {
     return Collections.unmodifiableSortedMap(missingBytes);
+  }
+
+  /** The same over all classes of each node. */
+  public SortedMap<NodeId, Long> missingBytesByNode() {
+    SortedMap<NodeId, Long> byNode = new TreeMap<>();
+    missingBytes.forEach((pool, bytes) -> byNode.merge(pool.node(), bytes, Long::sum));
+    return byNode;
   }
 
   public long missingBytes() {
@@ -223,14 +243,14 @@ public final class RebuildPlan {
     return grants.stream().mapToLong(Grant::bytes).sum();
   }
 
-  /** The space, by node, that goes to volumes with fewer replicas than this. */
-  Map<NodeId, Long> reservedBelow(int rank) {
-    Map<NodeId, Long> reserved = new HashMap<>();
+  /** The space that goes to volumes with fewer replicas than this. */
+  Map<PoolId, Long> reservedBelow(int rank) {
+    Map<PoolId, Long> reserved = new HashMap<>();
     for (Grant grant : grants) {
       if (grant.rank() >= rank) {
         break;
       }
-      reserved.merge(grant.node(), grant.bytes(), Long::sum);
+      reserved.merge(grant.pool(), grant.bytes(), Long::sum);
     }
     return reserved;
   }

@@ -24,13 +24,20 @@ record Redundancy(int inSync, int copying, List<NodeId> staying, int missing) {
     int copying = 0;
     List<NodeId> staying = new ArrayList<>();
     for (Member member : volume.replicas()) {
-      Optional<Account> account = ledger.live(member.node());
+      Optional<Account> account = ledger.live(member);
       if (account.isEmpty()
           || lost.contains(member.node())
           || member.state() == ReplicaState.FAILED) {
         continue;
       }
-      inSync += member.inSync() ? 1 : 0;
+      // Two on one node, during a change of class, count once.
+      boolean twice =
+          member.leaving()
+              && volume
+                  .successorOnNode(member)
+                  .filter(it -> it.inSync() && ledger.live(it).isPresent())
+                  .isPresent();
+      inSync += member.inSync() && !twice ? 1 : 0;
       if (!member.leaving()
           && account.get().node().node().record().scheduling() != Scheduling.DRAINING) {
         copying += member.inSync() ? 0 : 1;

@@ -1,6 +1,8 @@
 package io.ashlar.controller.internal.space;
 
+import io.ashlar.controller.internal.health.ObservedReplica;
 import io.ashlar.controller.nodes.NodeDirectory;
+import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.util.Optional;
@@ -25,11 +27,26 @@ public interface ReplicaSizes {
   }
 
   static ReplicaSizes observedBy(NodeDirectory nodes) {
-    return (node, volume) ->
-        nodes
-            .observations()
-            .replica(node.value(), volume.value())
-            .map(it -> new Size(it.storedBytes(), it.snapshotBytes(), it.mappedBytes()));
+    return new ReplicaSizes() {
+      @Override
+      public Optional<Size> of(NodeId node, VolumeId volume) {
+        return nodes.observations().replica(node.value(), volume.value()).map(ReplicaSizes::size);
+      }
+
+      @Override
+      public Optional<Size> of(Member member, VolumeId volume) {
+        return nodes.observations().replica(member, volume).map(ReplicaSizes::size);
+      }
+    };
+  }
+
+  private static Size size(ObservedReplica replica) {
+    return new Size(replica.storedBytes(), replica.snapshotBytes(), replica.mappedBytes());
+  }
+
+  /** Tells apart two replicas in different disk classes of one node. */
+  default Optional<Size> of(Member member, VolumeId volume) {
+    return of(member.node(), volume);
   }
 
   /** Empty if the node has not reported the replica. */

@@ -8,7 +8,6 @@ import io.ashlar.controller.store.CachedRecords;
 import io.ashlar.controller.store.internal.ChangeFeed;
 import io.ashlar.controller.store.internal.ChangeFeed.Change;
 import io.ashlar.env.Clock;
-import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -36,7 +35,7 @@ final class RunningLedger {
 
     private final List<NodeStatus> nodes;
     private final long atNanos;
-    private final Map<Integer, Map<NodeId, Long>> reserved = new HashMap<>();
+    private final Map<Integer, Map<PoolId, Long>> reserved = new HashMap<>();
 
     private Books(Ledger ledger, List<NodeStatus> nodes, long atNanos) {
       this.ledger = ledger;
@@ -50,7 +49,7 @@ final class RunningLedger {
      * The space that less redundant volumes need. With many volumes it is as old as the reports,
      * and still includes replicas that were admitted since, which only delays the others.
      */
-    Map<NodeId, Long> reservedBelow(int rank) {
+    Map<PoolId, Long> reservedBelow(int rank) {
       return reserved.computeIfAbsent(
           rank,
           _ -> {

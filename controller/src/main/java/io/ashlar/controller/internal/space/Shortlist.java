@@ -66,7 +66,9 @@ final class Shortlist {
     List<Site> sites = new ArrayList<>();
     for (Account account : ledger.accounts()) {
       NodeStatus node = account.node().node();
-      if (node.inService() && rules.violation(node).isEmpty()) {
+      if (node.inService()
+          && account.pool().name().equals(rules.diskClass())
+          && rules.violation(node).isEmpty()) {
         int position = order.hashUnencodedChars(node.id().value()).asInt();
         sites.add(new Site(node.id(), rules.domain(node), position));
       }

@@ -10,6 +10,7 @@ import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records;
 import io.ashlar.env.Clock;
+import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
@@ -42,7 +43,7 @@ public final class SpaceAdmission {
   /** How long a volume avoids the node on which its copy was abandoned. */
   public static final Duration BACKOFF = Duration.ofMinutes(10);
 
-  private record Site(VolumeId volume, NodeId node) {}
+  private record Site(VolumeId volume, PoolId pool) {}
 
   private record Abandoned(long atNanos, long poolBytes) {}
 
@@ -135,11 +136,44 @@ public final class SpaceAdmission {
 
   private Placement.Plan placeDespiteCordon(
       Books books, VolumeRecord volume, PlacementRequest request, Set<NodeId> cordoned) {
-    List<Candidate> candidates =
-        books.ledger.projected(Claim.Kind.COPY, Map.of()).stream()
-            .map(it -> cordoned.contains(it.id()) ? uncordoned(it) : it)
-            .toList();
-    return place(books.ledger, volume, request, candidates);
+    return inAnyClass(
+        volume,
+        request,
+        each ->
+            place(
+                books.ledger,
+                volume,
+                each,
+                books.ledger.projected(each.rules().diskClass(), Claim.Kind.COPY, Map.of()).stream()
+                    .map(it -> cordoned.contains(it.id()) ? uncordoned(it) : it)
+                    .toList()));
+  }
+
+  /**
+   * See {@link Ledger#classesFor}. If no class takes a replica, the reasons are the first one's.
+   */
+  private static Placement.Plan inAnyClass(
+      VolumeRecord volume,
+      PlacementRequest request,
+      Function<PlacementRequest, Placement.Plan> planner) {
+    Placement.Plan wanted = planner.apply(request);
+    return !wanted.chosen().isEmpty()
+        ? wanted
+        : Ledger.classesFor(volume, request.rules().diskClass()).stream()
+            .skip(1)
+            .map(
+                other ->
+                    new PlacementRequest(
+                        request.copies(),
+                        request.sizeBytes(),
+                        request.holders(),
+                        request.excluded(),
+                        request.preferred(),
+                        request.rules().inClass(other)))
+            .map(planner)
+            .filter(plan -> !plan.chosen().isEmpty())
+            .findFirst()
+            .orElse(wanted);
   }
 
   private static Candidate uncordoned(Candidate candidate) {
@@ -216,25 +250,36 @@ public final class SpaceAdmission {
         || admittedAtNanosByRank.headMap(rank).values().stream().anyMatch(at -> now - at < limit);
   }
 
-  /** A plan that chooses nothing has looked at every node. */
   private Placement.Plan place(
-      Books books, VolumeRecord volume, PlacementRequest request, Map<NodeId, Long> reserved) {
+      Books books, VolumeRecord volume, PlacementRequest request, Map<PoolId, Long> reserved) {
+    return inAnyClass(volume, request, each -> placeInClass(books, volume, each, reserved));
+  }
+
+  /** A plan that chooses nothing has looked at every node. */
+  private Placement.Plan placeInClass(
+      Books books, VolumeRecord volume, PlacementRequest request, Map<PoolId, Long> reserved) {
     Ledger ledger = books.ledger;
+    String diskClass = request.rules().diskClass();
     return books
         .shortlist
         .filter(_ -> request.copies() == 1)
-        .map(it -> ledger.projected(it.next(request), Claim.Kind.COPY, reserved))
+        .map(it -> ledger.projected(it.next(request), _ -> diskClass, Claim.Kind.COPY, reserved))
         .map(few -> place(ledger, volume, request, few))
         .filter(plan -> !plan.chosen().isEmpty())
         .orElseGet(
-            () -> place(ledger, volume, request, ledger.projected(Claim.Kind.COPY, reserved)));
+            () ->
+                place(
+                    ledger,
+                    volume,
+                    request,
+                    ledger.projected(diskClass, Claim.Kind.COPY, reserved)));
   }
 
   private Placement.Plan place(
       Ledger ledger, VolumeRecord volume, PlacementRequest request, List<Candidate> candidates) {
     Set<NodeId> excluded = new HashSet<>(request.excluded());
     candidates.stream()
-        .filter(it -> isBackingOff(volume.id(), it))
+        .filter(it -> isBackingOff(volume.id(), it, request.rules().diskClass()))
         .forEach(it -> excluded.add(it.id()));
     return placement.planCopy(
         new PlacementRequest(
@@ -253,11 +298,11 @@ public final class SpaceAdmission {
    *
    * @param claim records the move; false if it could not
    */
-  public boolean admitMove(VolumeRecord volume, NodeId target, BooleanSupplier claim) {
+  public boolean admitMove(VolumeRecord volume, Placement.Chosen target, BooleanSupplier claim) {
     return exclusively(
         ledger ->
-            view.leftForMoves().stream()
-                    .filter(node -> node.id().equals(target))
+            view.leftForMoves(target.pool()).stream()
+                    .filter(node -> node.id().equals(target.node()))
                     .flatMap(node -> node.pool().stream())
                     .anyMatch(
                         pool ->
@@ -265,12 +310,24 @@ public final class SpaceAdmission {
                 && claim.getAsBoolean());
   }
 
-  /** Where the replicas of a clone fit. To be called within {@link #exclusively}. */
+  /**
+   * Where the replicas of a clone fit. Each starts in the pool of the replica that it reads, and
+   * moves to its own class once it is filled. To be called within {@link #exclusively}.
+   */
   public Placement.Plan planClone(PlacementRequest request, VolumeRecord source, boolean direct) {
     Ledger ledger = view.ledger();
     return placement.planCopy(
         request,
-        ledger.projected(Claim.Kind.UNSIZED, Map.of()),
+        ledger.projected(
+            ledger.nodes(),
+            node ->
+                source
+                    .membership()
+                    .memberOn(node)
+                    .map(Member::pool)
+                    .orElse(source.spec().diskClass()),
+            Claim.Kind.UNSIZED,
+            Map.of()),
         ledger.ofClone(source, direct).bytes());
   }
 
@@ -280,7 +337,8 @@ public final class SpaceAdmission {
    * admits the data.
    */
   public Placement.Plan planFill(PlacementRequest request) {
-    List<Candidate> candidates = view.ledger().projected(Claim.Kind.RESTORE, Map.of());
+    List<Candidate> candidates =
+        view.ledger().projected(request.rules().diskClass(), Claim.Kind.RESTORE, Map.of());
     Placement.Plan anySize = placement.planCopy(request, candidates, 0);
     for (long bytes = request.sizeBytes(); bytes > 0; bytes = bytes * 3 / 4) {
       Placement.Plan plan = placement.planCopy(request, candidates, bytes);
@@ -294,13 +352,12 @@ public final class SpaceAdmission {
   void noteAbandoned(VolumeId volume, Account account) {
     long now = clock.nanos();
     abandoned.values().removeIf(it -> now - it.atNanos() >= BACKOFF.toNanos());
-    abandoned.put(
-        new Site(volume, account.node().id()), new Abandoned(now, account.pool().totalBytes()));
+    abandoned.put(new Site(volume, account.id()), new Abandoned(now, account.pool().totalBytes()));
   }
 
   /** A pool that has grown is tried again at once. */
-  private boolean isBackingOff(VolumeId volume, Candidate node) {
-    Abandoned last = abandoned.get(new Site(volume, node.id()));
+  private boolean isBackingOff(VolumeId volume, Candidate node, String diskClass) {
+    Abandoned last = abandoned.get(new Site(volume, new PoolId(node.id(), diskClass)));
     return last != null
         && clock.nanos() - last.atNanos() < BACKOFF.toNanos()
         && node.pool().filter(pool -> pool.totalBytes() > last.poolBytes()).isEmpty();

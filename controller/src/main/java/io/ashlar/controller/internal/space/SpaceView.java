@@ -8,7 +8,6 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
-import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -101,20 +100,21 @@ public final class SpaceView {
   }
 
   /** The nodes with the free space that copies under way and missing replicas leave. */
-  public List<Candidate> leftForMoves() {
+  public List<Candidate> leftForMoves(String diskClass) {
     Snapshot now = snapshot();
-    return now.ledger.projected(Claim.Kind.UNSIZED, now.plan().reservedBelow(Integer.MAX_VALUE));
+    return now.ledger.projected(
+        diskClass, Claim.Kind.UNSIZED, now.plan().reservedBelow(Integer.MAX_VALUE));
   }
 
-  /** The volumes with a resync that its pool cannot take, with the node. */
-  public Map<VolumeId, NodeId> overdrawn() {
+  /** The volumes with a resync that its pool cannot take. */
+  public Map<VolumeId, PoolId> overdrawn() {
     Ledger ledger = ledger();
-    Map<VolumeId, NodeId> all = new LinkedHashMap<>();
+    Map<VolumeId, PoolId> all = new LinkedHashMap<>();
     for (Account account : ledger.accounts()) {
       if (account.node().node().reachable()) {
         Overdraft.of(ledger, account, _ -> true)
             .victims()
-            .forEach(it -> all.put(it.volume().id(), account.node().id()));
+            .forEach(it -> all.put(it.volume().id(), account.id()));
       }
     }
     return all;

@@ -9,6 +9,7 @@ import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
@@ -35,7 +36,7 @@ public final class TrashCollector {
   private final Map<Freed, Long> freedAtNanos = new HashMap<>();
 
   /** Space that a pool is about to get back. */
-  private record Freed(NodeId node, VolumeId volume, long bytes) {}
+  private record Freed(Member member, VolumeId volume, long bytes) {}
 
   public TrashCollector(Cluster cluster, Events events) {
     this.cluster = cluster;
@@ -64,8 +65,7 @@ public final class TrashCollector {
       for (NodeStatus node : cluster.nodes().all()) {
         node.record().pools().stream()
             .filter(pool -> node.reachable() && !pool.failed())
-            .findFirst()
-            .ifPresent(pool -> relieve(node.id(), pool, kept));
+            .forEach(pool -> relieve(node.id(), pool, kept));
       }
     }
   }
@@ -74,7 +74,7 @@ public final class TrashCollector {
     return VolumeKeys.ofId(freed.volume().value())
         .flatMap(cluster.volumes().cached()::get)
         .filter(it -> it.value().id().equals(freed.volume()))
-        .flatMap(_ -> sizes.of(freed.node(), freed.volume()))
+        .flatMap(_ -> sizes.of(freed.member(), freed.volume()))
         .isPresent();
   }
 
@@ -89,7 +89,11 @@ public final class TrashCollector {
     for (Iterator<Versioned<VolumeRecord>> each = oldestFirst.iterator();
         each.hasNext() && isFilling(node, pool); ) {
       Versioned<VolumeRecord> volume = each.next();
-      long bytes = freedBytes(volume.value(), node);
+      long bytes =
+          volume.value().membership().members().stream()
+              .filter(it -> PoolId.of(it).equals(new PoolId(node, pool.name())))
+              .mapToLong(it -> freedBytes(volume.value(), it))
+              .sum();
       if (bytes > 0) {
         if (!purge(volume)) {
           return; // it may still be the oldest, so no younger one takes its turn
@@ -103,7 +107,7 @@ public final class TrashCollector {
                     + " is %d%% full.",
                 TrashEntry.displayName(volume.value()),
                 ByteText.of(bytes),
-                node,
+                new PoolId(node, pool.name()),
                 100 - pool.freeBytes() * 100 / pool.totalBytes()));
       }
     }
@@ -112,16 +116,16 @@ public final class TrashCollector {
   private boolean isFilling(NodeId node, PoolState pool) {
     long freed =
         freedAtNanos.keySet().stream()
-            .filter(it -> it.node().equals(node))
+            .filter(it -> PoolId.of(it.member()).equals(new PoolId(node, pool.name())))
             .mapToLong(Freed::bytes)
             .sum();
     return PoolUsage.FILLING.isReached(pool, -freed);
   }
 
   /** Snapshots outlive their volume and keep its replicas, so purging it would free nothing. */
-  private long freedBytes(VolumeRecord volume, NodeId node) {
-    return volume.snapshots().all().isEmpty() && volume.membership().memberOn(node).isPresent()
-        ? sizes.of(node, volume.id()).map(ReplicaSizes.Size::atMostBytes).orElse(0L)
+  private long freedBytes(VolumeRecord volume, Member member) {
+    return volume.snapshots().all().isEmpty()
+        ? sizes.of(member, volume.id()).map(ReplicaSizes.Size::atMostBytes).orElse(0L)
         : 0;
   }
 
@@ -130,7 +134,7 @@ public final class TrashCollector {
     VolumeRecord record = volume.value();
     List<Freed> freed =
         record.replicas().stream()
-            .map(it -> new Freed(it.node(), record.id(), freedBytes(record, it.node())))
+            .map(it -> new Freed(it, record.id(), freedBytes(record, it)))
             .filter(it -> it.bytes() > 0)
             .toList();
     if (cluster.volumes().swap(volume, TrashEntry.purged(record)).isEmpty()) {

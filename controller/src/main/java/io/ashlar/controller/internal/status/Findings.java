@@ -2,11 +2,13 @@ package io.ashlar.controller.internal.status;
 
 import io.ashlar.control.v1.Disk;
 import io.ashlar.controller.internal.observe.UnrecordedReplicas;
+import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.controller.internal.status.Finding.Severity;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.store.UnreadableRecordException;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.DiskClass;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -110,7 +112,7 @@ final class Findings {
           new Finding(
               Severity.WARNING,
               "PoolFailed",
-              "Node %s has no working disk.".formatted(node),
+              "Node %s has no working disk%s.".formatted(node, DiskClass.qualifier(pool.name())),
               "Replace the disk and restart the node daemon.",
               "ashlar disk list --node " + node));
     }
@@ -121,9 +123,17 @@ final class Findings {
             new Finding(
                 Severity.WARNING,
                 "PoolNearlyFull",
-                "The pool of node %s is %d%% full.".formatted(node, percent),
+                "The pool of node %s is %d%% full."
+                    .formatted(new PoolId(node, pool.name()), percent),
                 "Delete snapshots or volumes, run fstrim, or add a disk.",
-                "ashlar disk add --node %s DEVICE".formatted(node)));
+                addDisk(new PoolId(node, pool.name()))));
+  }
+
+  static String addDisk(PoolId pool) {
+    return "ashlar disk add --node %s%s DEVICE"
+        .formatted(
+            pool.node(),
+            pool.diskClass().equals(DiskClass.DEFAULT) ? "" : " --class " + pool.diskClass());
   }
 
   static Optional<Finding> ofFrontEnd(NodeId node, String warning) {

@@ -4,6 +4,7 @@ import io.ashlar.controller.internal.space.ByteText;
 import io.ashlar.controller.internal.space.Forecast;
 import io.ashlar.controller.internal.space.Forecast.Loss;
 import io.ashlar.controller.internal.space.Ledger;
+import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.controller.internal.space.RebuildPlan;
 import io.ashlar.controller.internal.space.RebuildPlan.Outcome;
 import io.ashlar.controller.internal.space.SpaceView;
@@ -11,16 +12,14 @@ import io.ashlar.controller.internal.status.Finding.Severity;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.DiskClass;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -32,7 +31,7 @@ final class SpaceFindings {
 
   private final Ledger ledger;
   private final RebuildPlan plan;
-  private final Map<VolumeId, NodeId> overdrawn;
+  private final Map<VolumeId, PoolId> overdrawn;
   private final Forecast forecast;
   private final List<NodeStatus> nodes;
   private final Function<VolumeRecord, String> names;
@@ -77,7 +76,7 @@ final class SpaceFindings {
     if (volumes.isEmpty()) {
       return Optional.empty();
     }
-    SortedMap<NodeId, Long> missing = plan.missingBytesByNode();
+    SortedMap<PoolId, Long> missing = plan.missingBytesByPool();
     boolean absent = volumes.stream().anyMatch(this::hasUnreachableReplica);
     return Optional.of(
         about(
@@ -95,7 +94,7 @@ final class SpaceFindings {
             ADD_SPACE
                 + (absent ? "; or bring the unreachable node back" : "")
                 + ". The rebuild then continues.",
-            addDisk(missing.firstKey())));
+            Findings.addDisk(missing.firstKey())));
   }
 
   /** A volume that was never complete has a finding of its own. */
@@ -109,7 +108,9 @@ final class SpaceFindings {
                     "RebuildNeedsNode",
                     "The replicas of %s cannot be rebuilt: no other node is eligible."
                         .formatted(volumeCount(volumes.size())),
-                    "Bring the unreachable node back. Otherwise add or uncordon a node that"
+                    "Bring the unreachable node back. Otherwise add or uncordon a node"
+                        + withClass(volumes)
+                        + " that"
                         + " satisfies the placement rules and the provisioning limit.",
                     "ashlar node list"));
   }
@@ -120,18 +121,23 @@ final class SpaceFindings {
     if (volumes.isEmpty()) {
       return Optional.empty();
     }
-    SortedSet<NodeId> full = new TreeSet<>(overdrawn.values());
+    List<PoolId> full =
+        overdrawn.values().stream()
+            .distinct()
+            .sorted(Comparator.comparing(PoolId::toString))
+            .toList();
     return Optional.of(
         about(
             volumes,
             "ResyncNeedsSpace",
             "The resync of %s does not fit the pool of %s."
                 .formatted(
-                    volumeCount(volumes.size()), list(full.stream().map(NodeId::value).toList())),
+                    volumeCount(volumes.size()),
+                    list(full.stream().map(PoolId::toString).toList())),
             ADD_SPACE
                 + ". Otherwise the out-of-sync replica is deleted once an in-sync one is"
                 + " confirmed.",
-            addDisk(full.first())));
+            Findings.addDisk(full.getFirst())));
   }
 
   private Optional<Finding> blockedDrain(NodeStatus node) {
@@ -144,10 +150,10 @@ final class SpaceFindings {
         Stream.concat(volumes(Outcome.NO_SPACE), volumes(Outcome.NO_NODE))
             .filter(
                 it ->
-                    it.membership()
-                        .memberOn(node.id())
-                        .filter(member -> draining || member.leaving())
-                        .isPresent())
+                    it.membership().members().stream()
+                        .anyMatch(
+                            member ->
+                                member.node().equals(node.id()) && (draining || member.leaving())))
             .toList();
     if (volumes.isEmpty()) {
       return Optional.empty();
@@ -163,7 +169,9 @@ final class SpaceFindings {
                     node.id(),
                     lacksNode ? "is eligible" : "has space",
                     volumeCount(volumes.size())),
-            (lacksNode ? "Add or uncordon a node, or lower 'replicas'" : ADD_SPACE)
+            (lacksNode
+                    ? "Add or uncordon a node" + withClass(volumes) + ", or lower 'replicas'"
+                    : ADD_SPACE)
                 + ". To cancel the drain, undo any 'kubectl cordon', and:",
             "ashlar node uncordon " + node.id()));
   }
@@ -230,8 +238,13 @@ final class SpaceFindings {
     return new Finding(Severity.WARNING, code, message, remedy, command, listed, volumes.size());
   }
 
-  private static String addDisk(NodeId node) {
-    return "ashlar disk add --node %s DEVICE".formatted(node);
+  /** Empty if all of them are in the default class. */
+  private static String withClass(List<VolumeRecord> volumes) {
+    List<String> classes =
+        volumes.stream().map(it -> it.spec().diskClass()).distinct().sorted().toList();
+    return classes.equals(List.of(DiskClass.DEFAULT))
+        ? ""
+        : " with a disk of class " + list(classes);
   }
 
   private static String anyOf(String kind, List<Loss> losses) {

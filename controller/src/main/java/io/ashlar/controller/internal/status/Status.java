@@ -22,7 +22,11 @@ public record Status(
 
   public record Nodes(int total, long reachable) {}
 
-  public record Capacity(long totalBytes, long freeBytes, long provisionedBytes) {}
+  public record Capacity(
+      long totalBytes, long freeBytes, long provisionedBytes, List<ClassCapacity> classes) {}
+
+  public record ClassCapacity(
+      String name, int nodes, long totalBytes, long freeBytes, long provisionedBytes) {}
 
   public List<Finding> findingsAbout(VolumeId volume) {
     return findings.stream()

@@ -129,6 +129,7 @@ public final class StatusService {
             records.stream().filter(VolumeRecord::trashed).toList(), cluster.health()::of));
     if (cluster.nodes().isLivenessKnown()) {
       all.addAll(space.all());
+      all.addAll(new DiskClassFindings(cluster, name).of(records));
     }
     Findings.ofUnrecorded(UnrecordedReplicas.of(cluster)).ifPresent(all::add);
     all.sort(Comparator.comparing(Finding::severity));
@@ -178,6 +179,7 @@ public final class StatusService {
     return new Status.Capacity(
         pools.stream().mapToLong(PoolState::totalBytes).sum(),
         pools.stream().mapToLong(PoolState::freeBytes).sum(),
-        volumes.stream().mapToLong(it -> it.spec().sizeBytes() * it.replicas().size()).sum());
+        volumes.stream().mapToLong(it -> it.spec().sizeBytes() * it.replicas().size()).sum(),
+        DiskClassFindings.capacity(pools, volumes));
   }
 }

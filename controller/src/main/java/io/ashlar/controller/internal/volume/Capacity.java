@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -74,11 +75,17 @@ public record Capacity(long availableBytes, long volumeBytesMax) {
     }
   }
 
-  /** A selector that matches too few nodes is left for CreateVolume to report, too. */
+  /**
+   * An unknown disk class, or a selector that matches too few nodes, is left for CreateVolume to
+   * report, too.
+   */
   private static List<Candidate> eligible(Cluster cluster, Parameters parameters) {
     PlacementRules rules = PlacementRules.of(parameters.settings(), List.of());
-    List<Candidate> storage =
-        candidates(cluster).stream().filter(it -> !it.node().computeOnly()).toList();
+    List<Candidate> all =
+        DiskClassChecks.offered(cluster).contains(rules.diskClass())
+            ? candidates(cluster, rules.diskClass())
+            : Candidates.of(cluster.nodes().all(), List.of());
+    List<Candidate> storage = all.stream().filter(it -> !it.node().computeOnly()).toList();
     List<Candidate> selected =
         storage.stream().filter(it -> rules.violation(it.node()).isEmpty()).toList();
     return selected.size() < parameters.failureMode().copiesToWrite(parameters.replicas())
@@ -145,16 +152,26 @@ public record Capacity(long availableBytes, long volumeBytesMax) {
 
   /** The nodes with a replica of the volume whose overprovisioning limit forbids this growth. */
   static List<NodeId> nodesLackingHeadroom(Cluster cluster, VolumeRecord record, long moreBytes) {
-    List<NodeId> holders = record.replicas().stream().map(Member::node).toList();
-    return candidates(cluster).stream()
-        .filter(candidate -> holders.contains(candidate.id()))
+    Map<String, List<NodeId>> holders =
+        record.replicas().stream()
+            .collect(
+                Collectors.groupingBy(
+                    Member::pool,
+                    TreeMap::new,
+                    Collectors.mapping(Member::node, Collectors.toList())));
+    return holders.entrySet().stream()
+        .flatMap(
+            inClass ->
+                candidates(cluster, inClass.getKey()).stream()
+                    .filter(it -> inClass.getValue().contains(it.id())))
         .filter(candidate -> candidate.pool().isPresent())
         .filter(candidate -> cluster.placement().space().headroomBytes(candidate) < moreBytes)
         .map(Candidate::id)
+        .distinct()
         .toList();
   }
 
-  private static List<Candidate> candidates(Cluster cluster) {
-    return Candidates.of(cluster.nodes().all(), cluster.volumes().cached().values());
+  private static List<Candidate> candidates(Cluster cluster, String diskClass) {
+    return Candidates.of(cluster.nodes().all(), cluster.volumes().cached().values(), diskClass);
   }
 }

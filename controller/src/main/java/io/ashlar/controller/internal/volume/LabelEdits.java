@@ -36,6 +36,7 @@ final class LabelEdits {
   private static String normalisedKey(String key) {
     return VolumeParameter.find(key)
         .map(it -> it == VolumeParameter.NOCOMPRESS ? VolumeParameter.COMPRESSION : it)
+        .map(it -> it == VolumeParameter.DISK_SELECTOR ? VolumeParameter.DISK_CLASS : it)
         .map(VolumeParameter::key)
         .orElse(key);
   }

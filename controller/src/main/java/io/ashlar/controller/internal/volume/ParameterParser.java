@@ -55,6 +55,7 @@ final class ParameterParser {
       }
     }
     replaceNocompress(what, values);
+    replaceDiskSelector(what, values);
     return values;
   }
 
@@ -107,6 +108,23 @@ final class ParameterParser {
       throw Checks.invalid(
           "%s '%s' is '%s' and '%s' is '%s': they contradict each other",
           what, NOCOMPRESS.key(), off, COMPRESSION.key(), codec);
+    }
+  }
+
+  private static void replaceDiskSelector(String what, Map<String, String> values) {
+    String selected = values.remove(VolumeParameter.DISK_SELECTOR.key());
+    if (selected == null) {
+      return;
+    }
+    String named = values.putIfAbsent(VolumeParameter.DISK_CLASS.key(), selected);
+    if (named != null && !named.equals(selected)) {
+      throw Checks.invalid(
+          "%s '%s' is '%s' and '%s' is '%s': they contradict each other",
+          what,
+          VolumeParameter.DISK_SELECTOR.key(),
+          selected,
+          VolumeParameter.DISK_CLASS.key(),
+          named);
     }
   }
 

@@ -134,6 +134,9 @@ final class VolumeCreator {
             .orElseGet(() -> Sizes.forNew(request.size(), request.uses()));
     VolumeSpec spec =
         settings.spec(sizeBytes, source, cluster.volumes().allowsLevel(VolumeSpec.SETTINGS_LEVEL));
+    DiskClassChecks.requireLevel(cluster, spec);
+    // Placement would not notice, since a clone starts in the class of its source.
+    source.ifPresent(it -> DiskClassChecks.requireChange(cluster, it.volume().spec(), spec));
     List<Map<String, String>> preferred = settings.preferred();
     Optional<WrappedKey> dataKey =
         keys.forNew(

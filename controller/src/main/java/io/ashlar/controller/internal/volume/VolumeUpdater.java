@@ -35,6 +35,7 @@ final class VolumeUpdater {
     OptionalLong expected = update.isAppliedTo(before.spec()) ? OptionalLong.empty() : atRevision;
     VolumeRecords.requireRevision(found, expected);
     requireHeadroom(before, update.applied(before.spec()).sizeBytes() - before.spec().sizeBytes());
+    DiskClassChecks.requireChange(cluster, before.spec(), update.applied(before.spec()));
     boolean upgraded = cluster.volumes().allowsLevel(VolumeSpec.SETTINGS_LEVEL);
     Versioned<VolumeRecord> changed =
         records

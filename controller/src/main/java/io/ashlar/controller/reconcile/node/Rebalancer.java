@@ -1,6 +1,8 @@
 package io.ashlar.controller.reconcile.node;
 
+import com.google.common.collect.Comparators;
 import io.ashlar.controller.internal.space.Ledger;
+import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.placement.Move;
@@ -39,6 +41,9 @@ public final class Rebalancer {
 
   private static final Duration RETRY_DELAY = Duration.ofMinutes(30);
 
+  /** A user waits for a change of class, so its delay starts here and doubles. */
+  private static final Duration CLASS_RETRY_DELAY = Duration.ofSeconds(15);
+
   /** A move may take this long, plus the time to copy the volume at the slowest expected rate. */
   private static final Duration TIMEOUT = Duration.ofMinutes(30);
 
@@ -59,13 +64,39 @@ public final class Rebalancer {
   private final Stability<NodeId, NodeState> nodes;
   private final Stability<VolumeId, Attachment> remoteAttachments;
   private final Map<String, Running> running = new HashMap<>();
-  private final Map<VolumeId, Long> failedAtNanos = new HashMap<>();
+  private final Map<VolumeId, Failures> failures = new HashMap<>();
   private final Set<VolumeId> reportedMisplaced = new HashSet<>();
   private long nextSearchNanos;
 
   private record NodeState(long instance, Map<String, String> labels) {}
 
   private record Running(Moving move, long sinceNanos) {}
+
+  private record Failures(int count, long lastNanos) {
+    Duration delay(VolumeRecord volume) {
+      return volume.changesClass()
+          ? Comparators.min(
+              RETRY_DELAY, CLASS_RETRY_DELAY.multipliedBy(1L << Math.min(count - 1, 10)))
+          : RETRY_DELAY;
+    }
+  }
+
+  /** One planner for each disk class, made when it is first needed. */
+  private final class Planners {
+    private final Map<String, MovePlanner> byClass = new HashMap<>();
+
+    MovePlanner of(String diskClass) {
+      return byClass.computeIfAbsent(
+          diskClass,
+          _ ->
+              new MovePlanner(
+                  cluster.placement(), cluster.space().view().leftForMoves(diskClass), nodes::age));
+    }
+
+    MovePlanner of(VolumeRecord volume) {
+      return of(volume.spec().diskClass());
+    }
+  }
 
   /**
    * @param rebalance if false, replicas move only for placement rules, space and data locality
@@ -92,24 +123,24 @@ public final class Rebalancer {
     List<VolumeRecord> volumes = cluster.volumes().cached().values();
     List<VolumeRecord> movable = movable(volumes);
     Ledger ledger = cluster.space().view().ledger();
-    MovePlanner planner =
-        new MovePlanner(cluster.placement(), cluster.space().view().leftForMoves(), nodes::age);
+    Planners planners = new Planners();
     boolean mayBalance = rebalance && volumes.stream().noneMatch(this::isResyncing);
     for (Reason reason : Reason.values()) {
       boolean started =
           switch (reason) {
-            case RULES -> startOne(planner, ledger, misplaced(planner, movable), reason);
+            case RULES -> startOne(planners, ledger, misplaced(planners, movable), reason);
+            case CLASS -> changeClass(planners, ledger, movable);
             case SPACE ->
-                statuses.stream().anyMatch(node -> relieve(planner, ledger, movable, node));
-            case LOCALITY -> startOne(planner, ledger, attachedRemotely(movable), reason);
+                statuses.stream().anyMatch(node -> relieve(planners, ledger, movable, node));
+            case LOCALITY -> startOne(planners, ledger, attachedRemotely(movable), reason);
             case SPREAD ->
                 mayBalance
                     && startOne(
-                        planner,
+                        planners,
                         ledger,
-                        movable.stream().filter(planner::sharesDomain).toList(),
+                        movable.stream().filter(it -> planners.of(it).sharesDomain(it)).toList(),
                         reason);
-            case LOAD -> mayBalance && startOne(planner, ledger, movable, reason);
+            case LOAD -> mayBalance && startOne(planners, ledger, movable, reason);
           };
       if (started) {
         return;
@@ -119,21 +150,41 @@ public final class Rebalancer {
     nextSearchNanos = clock.nanos() + Duration.ofSeconds(seconds).toNanos();
   }
 
+  private boolean changeClass(Planners planners, Ledger ledger, List<VolumeRecord> movable) {
+    List<VolumeRecord> changing = movable.stream().filter(VolumeRecord::changesClass).toList();
+    return !changing.isEmpty() && startOne(planners, ledger, changing, Reason.CLASS);
+  }
+
   private List<VolumeRecord> attachedRemotely(List<VolumeRecord> volumes) {
     return volumes.stream()
         .filter(it -> remoteAttachments.age(it.id()).compareTo(Reason.LOCALITY.delay()) >= 0)
         .toList();
   }
 
-  /** Moves the largest replica that fits elsewhere out of a nearly full pool. */
   private boolean relieve(
-      MovePlanner planner, Ledger ledger, List<VolumeRecord> movable, NodeStatus node) {
-    if (!node.inService() || !PoolUsage.CRITICAL.isReached(node)) {
-      return false;
-    }
+      Planners planners, Ledger ledger, List<VolumeRecord> movable, NodeStatus node) {
+    return node.inService()
+        && node.record().pools().stream()
+            .filter(pool -> !pool.failed() && PoolUsage.CRITICAL.isReached(pool, 0))
+            .anyMatch(
+                pool -> relieve(planners.of(pool.name()), ledger, movable, node, pool.name()));
+  }
+
+  /** Moves the largest replica that fits elsewhere in its class out of a nearly full pool. */
+  private boolean relieve(
+      MovePlanner planner,
+      Ledger ledger,
+      List<VolumeRecord> movable,
+      NodeStatus node,
+      String diskClass) {
     List<VolumeRecord> largestFirst =
         movable.stream()
-            .filter(it -> it.membership().memberOn(node.id()).isPresent())
+            .filter(
+                it ->
+                    it.membership()
+                        .memberOn(node.id())
+                        .filter(member -> member.pool().equals(diskClass))
+                        .isPresent())
             .filter(it -> ledger.footprint(it).reported() && ledger.footprint(it).bytes() > 0)
             .sorted(Comparator.comparingLong(it -> -ledger.footprint(it).bytes()))
             .toList();
@@ -161,7 +212,7 @@ public final class Rebalancer {
             .collect(
                 Collectors.toMap(
                     VolumeRecord::id, it -> it.membership().attachment().orElseThrow())));
-    failedAtNanos.values().removeIf(at -> clock.nanos() - at > RETRY_DELAY.toNanos());
+    failures.values().removeIf(it -> clock.nanos() - it.lastNanos() > RETRY_DELAY.toNanos());
     // A former leader may have started a move.
     cluster.volumes().cached().where(MOVING).forEach(it -> track(it.value()));
   }
@@ -196,17 +247,30 @@ public final class Rebalancer {
             .filter(it -> it.replica() == started.move().to() && it.inSync())
             .findFirst();
     if (target.isPresent()) {
+      failures.remove(volume.id());
       events.volume(
-          volume.id(), Events.normal("ReplicaMoved", "Moved a replica to %s", target.get().node()));
+          volume.id(),
+          Events.normal(
+              "ReplicaMoved",
+              "Moved a replica to %s",
+              new PoolId(target.get().node(), target.get().pool())));
     } else {
-      failedAtNanos.put(volume.id(), clock.nanos());
+      Duration delay =
+          failures
+              .merge(
+                  volume.id(),
+                  new Failures(1, clock.nanos()),
+                  (old, now) -> new Failures(old.count() + 1, now.lastNanos()))
+              .delay(volume);
       events.volume(
           volume.id(),
           Events.warning(
               "ReplicaMoveCancelled",
               "The new replica failed, timed out or no longer fits, or a node or the volume"
-                  + " changed. The next attempt is in %d minutes.",
-              RETRY_DELAY.toMinutes()));
+                  + " changed. The next attempt is in %s.",
+              delay.toMinutes() > 1
+                  ? delay.toMinutes() + " minutes"
+                  : delay.toSeconds() + " seconds"));
     }
     return true;
   }
@@ -219,12 +283,13 @@ public final class Rebalancer {
             .map(it -> it.source().orElseThrow().volume())
             .collect(Collectors.toSet());
     return volumes.stream()
-        .filter(
-            it ->
-                isSettled(it)
-                    && !cloneSources.contains(it.id())
-                    && !failedAtNanos.containsKey(it.id()))
+        .filter(it -> isSettled(it) && !cloneSources.contains(it.id()) && !isBackingOff(it))
         .toList();
+  }
+
+  private boolean isBackingOff(VolumeRecord volume) {
+    Failures failed = failures.get(volume.id());
+    return failed != null && clock.nanos() - failed.lastNanos() <= failed.delay(volume).toNanos();
   }
 
   private boolean isSettled(VolumeRecord volume) {
@@ -251,9 +316,9 @@ public final class Rebalancer {
     return false;
   }
 
-  private List<VolumeRecord> misplaced(MovePlanner planner, List<VolumeRecord> volumes) {
+  private List<VolumeRecord> misplaced(Planners planners, List<VolumeRecord> volumes) {
     List<VolumeRecord> misplaced =
-        volumes.stream().filter(it -> planner.violation(it).isPresent()).toList();
+        volumes.stream().filter(it -> planners.of(it).violation(it).isPresent()).toList();
     reportedMisplaced.retainAll(
         misplaced.stream().map(VolumeRecord::id).collect(Collectors.toSet()));
     return misplaced;
@@ -261,10 +326,11 @@ public final class Rebalancer {
 
   /** Begins at a random volume, so that those that cannot move do not starve the others. */
   private boolean startOne(
-      MovePlanner planner, Ledger ledger, List<VolumeRecord> volumes, Reason reason) {
+      Planners planners, Ledger ledger, List<VolumeRecord> volumes, Reason reason) {
     long offset = cluster.rng().nextLong();
     for (int index = 0; index < Math.min(SAMPLE_SIZE, volumes.size()); index++) {
       VolumeRecord volume = volumes.get(Math.floorMod(offset + index, volumes.size()));
+      MovePlanner planner = planners.of(volume);
       Optional<Move> move = planner.plan(volume, reason, ledger.footprint(volume).bytes());
       if (move.isPresent() && !cluster.health().of(volume).abnormal()) {
         start(volume, move.get());
@@ -288,15 +354,14 @@ public final class Rebalancer {
 
   /** Does nothing if the record has changed since the move was planned, or the space is taken. */
   private void start(VolumeRecord volume, Move move) {
-    VolumeRecord next =
-        volume.moving(
-            volume.membership().memberOn(move.from()).orElseThrow(), cluster.newMember(move.to()));
+    Member from = volume.membership().memberOn(move.from()).orElseThrow();
+    VolumeRecord next = volume.moving(from, cluster.newMember(move.to()));
     boolean started =
         cluster
             .space()
             .admitMove(
                 volume,
-                move.to().node(),
+                move.to(),
                 () ->
                     cluster
                         .volume(volume.id())
@@ -310,8 +375,8 @@ public final class Rebalancer {
           Events.normal(
               "ReplicaMoving",
               "Moving a replica from %s to %s %s",
-              move.from(),
-              move.to().node(),
+              new PoolId(move.from(), from.pool()),
+              new PoolId(move.to().node(), move.to().pool()),
               move.reason().text()));
     }
   }

@@ -26,15 +26,30 @@ public final class MoveProgress {
     List<Member> replicas = record.replicas();
     return replicas.stream().anyMatch(it -> it.replica() == move.from() && it.leaving())
         && replicas.stream()
-            .anyMatch(it -> it.replica() == move.to() && isViableTarget(nodes, record, it))
+            .anyMatch(
+                it ->
+                    it.replica() == move.to()
+                        && isViableTarget(nodes, record, it)
+                        && isInWantedClass(record, move, it))
         && replicas.stream()
             .filter(it -> it.replica() != move.from())
             .allMatch(it -> nodes.find(it.node()).filter(NodeStatus::inService).isPresent());
   }
 
+  /** False if the volume's class has changed again. A move within one class is never in vain. */
+  private static boolean isInWantedClass(VolumeRecord record, Moving move, Member target) {
+    return target.pool().equals(record.spec().diskClass())
+        || record
+            .membership()
+            .member(move.from())
+            .filter(it -> it.pool().equals(target.pool()))
+            .isPresent();
+  }
+
   private static boolean isViableTarget(NodeDirectory nodes, VolumeRecord record, Member target) {
     return !target.leaving()
         && target.state() != ReplicaState.FAILED
+        && !nodes.hasFailedPool(target)
         && nodes.find(target.node()).flatMap(PlacementRules.of(record.spec())::violation).isEmpty();
   }
 }

@@ -63,7 +63,12 @@ public final class ReplicaEviction {
       return Optional.of(mark(volume, drained.get(), true));
     }
     Optional<Member> reinstatable =
-        first(record, member -> member.leaving() && mayStay.test(member));
+        first(
+            record,
+            member ->
+                member.leaving()
+                    && mayStay.test(member)
+                    && record.successorOnNode(member).isEmpty());
     if (record.copiesMissing() > 0 && reinstatable.isPresent()) {
       return Optional.of(mark(volume, reinstatable.get(), false));
     }
@@ -114,10 +119,11 @@ public final class ReplicaEviction {
   private int cost(VolumeRecord record, Member member) {
     boolean misplaced =
         cluster
-            .nodes()
-            .find(member.node())
-            .flatMap(PlacementRules.of(record.spec())::violation)
-            .isPresent();
+                .nodes()
+                .find(member.node())
+                .flatMap(PlacementRules.of(record.spec())::violation)
+                .isPresent()
+            || !member.pool().equals(record.spec().diskClass());
     return (member.inSync() && !cluster.health().isDefective(member) ? 8 : 0)
         + (cluster.nodes().isReachable(member.node()) && !cluster.nodes().isCordoned(member.node())
             ? 4

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Rebuilds replicas whose node has been unreachable for a grace period; a returning node only needs
- * a delta resync. There is no grace period when writes are blocked or all of the node's disks have
+ * a delta resync. There is no grace period when writes are blocked or all disks of its pool have
  * failed.
  *
  * <p>The lost replica is marked as leaving and kept until its replacement is in sync. If its node
@@ -64,8 +64,7 @@ public final class ReplicaReplacement {
   private boolean isLost(VolumeRecord record, Member member) {
     Duration silent = cluster.nodes().unreachableFor(member.node());
     boolean broken =
-        cluster.nodes().hasOnlyFailedPools(member.node())
-            || cluster.nodes().isDeleted(member.node());
+        cluster.nodes().hasFailedPool(member) || cluster.nodes().isDeleted(member.node());
     if (member.inSync()) {
       reinstated.remove(member.replica());
       return record.membership().attachment().isEmpty() && (broken || silent.compareTo(grace) > 0);
@@ -77,7 +76,12 @@ public final class ReplicaReplacement {
 
   private boolean cannotResync(Member member) {
     return resyncTimedOut(member)
-        || cluster.nodes().find(member.node()).filter(PoolUsage.FULL::isReached).isPresent();
+        || cluster
+            .nodes()
+            .find(member.node())
+            .map(it -> it.inClass(member.pool()))
+            .filter(PoolUsage.FULL::isReached)
+            .isPresent();
   }
 
   /** The node is reachable but the resync does not complete, for example on a failing disk. */
@@ -96,7 +100,7 @@ public final class ReplicaReplacement {
     return cluster.nodes().isReachable(member.node())
         && !cluster.nodes().isDraining(member.node())
         && !DrainPolicy.isEvacuating(cluster.nodes(), member.node())
-        && !cluster.nodes().hasOnlyFailedPools(member.node())
+        && !cluster.nodes().hasFailedPool(member)
         && (member.inSync() || !cannotResync(member));
   }
 
@@ -108,7 +112,7 @@ public final class ReplicaReplacement {
   }
 
   private static boolean blocksWrites(VolumeRecord record) {
-    return record.membership().inSync().size() < record.spec().copiesToWrite();
+    return record.membership().inSyncNodes() < record.spec().copiesToWrite();
   }
 
   /**
@@ -152,7 +156,8 @@ public final class ReplicaReplacement {
     VolumeRecord record = volume.value();
     // A replica that was leaving can take the place of the lost one, and needs no other node.
     boolean hasSuccessor =
-        record.membership().members().stream().anyMatch(it -> it.leaving() && mayStay(it));
+        record.membership().members().stream()
+            .anyMatch(it -> it.leaving() && mayStay(it) && canReplace(record, it, lost));
     if (!hasSuccessor && ReplicaAddition.plan(cluster, record, Set.of()).chosen().isEmpty()) {
       return Step.DONE;
     }
@@ -168,6 +173,11 @@ public final class ReplicaReplacement {
       log.warn("incomplete replica dropped volume={} node={}", record.id(), lost.node());
     }
     return Step.AGAIN;
+  }
+
+  /** Not if it would then share its node with a replica that stays. */
+  private static boolean canReplace(VolumeRecord record, Member leaving, Member replaced) {
+    return record.successorOnNode(leaving).map(replaced::equals).orElse(true);
   }
 
   /** Other replicas hold partial data at most. */
@@ -195,6 +205,7 @@ public final class ReplicaReplacement {
     }
     return members.stream()
         .filter(each -> each.leaving() && hasBeenInSync(each) && mayStay(each))
+        .filter(each -> canReplace(record, each, unfinished.get()))
         .filter(each -> existsOnNode(record, each).equals(Optional.of(true)))
         .findFirst()
         .map(back -> reinstate(volume, back, unfinished.get()));

@@ -34,6 +34,7 @@ final class HydrationPolicy {
   private static boolean isSteady(Cluster cluster, VolumeRecord volume) {
     Observations observations = cluster.nodes().observations();
     return volume.copiesMissing() == 0
+        && !volume.changesClass()
         && volume.operations().adding().isEmpty()
         && volume.membership().members().stream()
             .allMatch(
@@ -42,6 +43,6 @@ final class HydrationPolicy {
                         && !member.leaving()
                         && cluster.nodes().isReachable(member.node())
                         && !observations.presence(member).isDefect()
-                        && observations.corruption(member.node(), volume.id()).count() == 0);
+                        && observations.corruption(member, volume.id()).count() == 0);
   }
 }

@@ -75,7 +75,8 @@ final class LedgerPropertyTest {
         long bytes = inSync ? size : random.nextLong(size / 2);
         if (members.size() < copies && random.nextBoolean() && bytes <= free(node)) {
           ReplicaState state = inSync ? ReplicaState.IN_SYNC : ReplicaState.SYNCING;
-          members.add(new Member(random.nextLong(), node, "p", 1, state, random.nextInt(2), 0));
+          members.add(
+              new Member(random.nextLong(), node, "default", 1, state, random.nextInt(2), 0));
           held.get(node).put(id, bytes);
         }
       }
@@ -107,7 +108,7 @@ final class LedgerPropertyTest {
     }
 
     PoolState pool(NodeId node) {
-      return new PoolState("p", totals.get(node), free(node), false);
+      return new PoolState("default", totals.get(node), free(node), false);
     }
 
     Ledger ledger(boolean reported) {
@@ -138,7 +139,7 @@ final class LedgerPropertyTest {
       return new Placement(POLICY)
               .planCopy(
                   PlacementRequest.more(1, volume.spec(), holders, Set.of()),
-                  ledger.projected(Claim.Kind.COPY, Map.of()),
+                  ledger.projected("default", Claim.Kind.COPY, Map.of()),
                   ledger.footprint(volume).bytes())
               .chosen()
               .stream()
@@ -158,14 +159,22 @@ final class LedgerPropertyTest {
         if (target.isPresent()) {
           admitted++;
           NodeId node = target.get();
-          Member added = new Member(1, node, "p", 1, ReplicaState.EMPTY, 0, 0);
+          Member added = new Member(1, node, "default", 1, ReplicaState.EMPTY, 0, 0);
           world.volumes.put(volume.id(), volume.adding(added));
           world.held.get(node).put(volume.id(), 0L);
           Ledger after = world.ledger(reported);
           assertThat(world.finallyFree(node))
               .as("seed %d", seed)
               .isGreaterThanOrEqualTo(POLICY.marginBytes(world.pool(node)));
-          assertThat(Overdraft.of(after, after.live(node).orElseThrow(), _ -> true).victims())
+          assertThat(
+                  Overdraft.of(
+                          after,
+                          after.accounts().stream()
+                              .filter(it -> it.node().id().equals(node))
+                              .findFirst()
+                              .orElseThrow(),
+                          _ -> true)
+                      .victims())
               .as("seed %d", seed)
               .isEmpty();
         }
@@ -224,7 +233,7 @@ final class LedgerPropertyTest {
           default ->
               world
                   .place(volume, true)
-                  .map(node -> new Member(1, node, "p", 1, ReplicaState.EMPTY, 0, 0))
+                  .map(node -> new Member(1, node, "default", 1, ReplicaState.EMPTY, 0, 0))
                   .ifPresent(added -> world.volumes.put(id, volume.adding(added)));
         }
         Ledger fresh = world.ledger(true);
@@ -246,7 +255,9 @@ final class LedgerPropertyTest {
     for (int seed = 0; seed < SEEDS; seed++) {
       World world = new World(seed, false);
       RebuildPlan plan = RebuildPlan.of(world.ledger(true));
-      Map<NodeId, Long> granted = plan.reservedBelow(Integer.MAX_VALUE);
+      Map<NodeId, Long> granted = new HashMap<>();
+      plan.reservedBelow(Integer.MAX_VALUE)
+          .forEach((pool, bytes) -> granted.put(pool.node(), bytes));
       ToLongFunction<NodeId> left =
           node ->
               world.free(node)

@@ -67,6 +67,35 @@ final class ParametersTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "ashlar.io/disk-class,Fast",
+    "ashlar.io/diskClass,fast",
+    "storageos.com/disk-selector,fast",
+    "storageos.com/disk-selector,class=fast"
+  })
+  void aDiskClassIsReadInEverySpellingAndTheClaimWins(String key, String value) {
+    assertThat(
+            Parameters.of(
+                    Parameters.ofClass(Map.of("ashlar.io/disk-class", "bulk")),
+                    Parameters.ofClaim(Map.of(key, value)))
+                .settings())
+        .isEqualTo(Map.of("ashlar.io/disk-class", "fast"));
+  }
+
+  @Test
+  void theDefaultDiskClassIsNotStoredAndOtherSelectorsAreRefused() {
+    assertThat(
+            Parameters.of(Parameters.ofClass(Map.of("ashlar.io/disk-class", "default")), NOTHING)
+                .settings())
+        .isEmpty();
+    assertRefused(
+        Map.of("storageos.com/disk-selector", "worker-1=/mnt/nvme1"), "ashlar disk add --class");
+    assertRefused(Map.of("ashlar.io/disk-class", "../x"), "want a disk class");
+    assertRefused(
+        Map.of("ashlar.io/disk-class", "a", "storageos.com/disk-selector", "b"), "contradict");
+  }
+
   private static boolean encryption(Map<String, String> parameters, Map<String, String> labels) {
     return Parameters.of(Parameters.ofClass(parameters), Parameters.ofClaim(labels)).encryption();
   }

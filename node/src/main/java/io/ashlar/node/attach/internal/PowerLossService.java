@@ -9,22 +9,19 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.loop.internal.LocalReplicas;
 import io.ashlar.protocol.internal.PowerLossWait;
-import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** Tells controllers which volumes wait for replicas after a power loss, and ends such a wait. */
 public final class PowerLossService extends PowerLossGrpc.PowerLossImplBase {
-  private final Executor storeLoop;
-  private final ReplicaHost replicas;
+  private final LocalReplicas replicas;
   private final PerLoop<Coordinators> coordinators;
   private final Predicate<VolumeId> attached;
 
@@ -32,11 +29,8 @@ public final class PowerLossService extends PowerLossGrpc.PowerLossImplBase {
    * @param attached whether this node has, or is resuming, an attachment of the volume
    */
   public PowerLossService(
-      Executor storeLoop,
-      ReplicaHost replicas,
-      PerLoop<Coordinators> coordinators,
-      Predicate<VolumeId> attached) {
-    this.storeLoop = storeLoop;
+      LocalReplicas replicas, PerLoop<Coordinators> coordinators, Predicate<VolumeId> attached) {
+
     this.replicas = replicas;
     this.coordinators = coordinators;
     this.attached = attached;
@@ -45,14 +39,15 @@ public final class PowerLossService extends PowerLossGrpc.PowerLossImplBase {
   /** Blocks until every loop has been visited. */
   public void addReport(NodeStatsReply.Builder stats) {
     PowerLossReport.Builder report = PowerLossReport.newBuilder();
-    report.addAllUnclean(CompletableFuture.supplyAsync(this::unclean, storeLoop).join());
+    replicas.visitAll(pool -> report.addAllUnclean(unclean(pool))).join();
     Coordinators.visitAll(coordinators, each -> addWait(each, report)).join();
     stats.setPowerLoss(report);
   }
 
-  private List<String> unclean() {
-    return replicas.all().stream()
-        .filter(replica -> !replica.clean())
+  private List<String> unclean(LocalReplicas.Pool pool) {
+    return pool.replicas().all().stream()
+        .filter(
+            replica -> !replica.clean() && replicas.current(replica.meta().volume()).equals(pool))
         .map(replica -> replica.meta().volume().value())
         .toList();
   }

@@ -3,6 +3,7 @@ package io.ashlar.node.frontend.nbd;
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 
 import io.ashlar.block.BlockDevice;
+import io.ashlar.block.BlockDevice.MappedCallback;
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.block.BlockRequest.Status;
@@ -45,7 +46,11 @@ public final class ReplicaExport implements BlockDevice {
 
   @Override
   public DeviceGeometry geometry() {
-    return new DeviceGeometry(store.meta().sizeBytes(), BLOCK_BYTES, REQUEST_BYTES_MAX);
+    return geometryOf(store.meta().sizeBytes());
+  }
+
+  public static DeviceGeometry geometryOf(long sizeBytes) {
+    return new DeviceGeometry(sizeBytes, BLOCK_BYTES, REQUEST_BYTES_MAX);
   }
 
   @Override

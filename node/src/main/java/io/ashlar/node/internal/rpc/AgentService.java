@@ -32,6 +32,7 @@ import io.ashlar.control.v1.VolumeStatusRequest;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.loop.internal.LocalReplicas;
 import io.ashlar.runtime.ReplicaHost;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Executor;
@@ -55,15 +56,24 @@ public final class AgentService extends NodeAgentGrpc.NodeAgentImplBase {
       PerLoop<Coordinators> loops,
       BiConsumer<VolumeId, Long> resized,
       LongSupplier nanos) {
-    this.inventory = new ReplicaInventory(host, nanos);
-    this.replicas = new ReplicaRequests(loop, host, inventory, loops, resized);
-    this.coordinators = new CoordinatorRequests(loops, nanos);
-    this.blocks = new BlockRequests(loop, host);
+    this(new LocalReplicas(loop, host), loops, resized, nanos);
   }
 
-  /** Looks for changes of the replicas that controllers should fetch. Call on the store loop. */
-  public void sampleInventory() {
-    inventory.sample(false);
+  /** For a node with a pool for each disk class. */
+  public AgentService(
+      LocalReplicas pools,
+      PerLoop<Coordinators> loops,
+      BiConsumer<VolumeId, Long> resized,
+      LongSupplier nanos) {
+    this.inventory = new ReplicaInventory(pools, nanos);
+    this.replicas = new ReplicaRequests(pools, inventory, loops, resized);
+    this.coordinators = new CoordinatorRequests(loops, nanos);
+    this.blocks = new BlockRequests(pools);
+  }
+
+  /** Looks for changes of the replicas that controllers should fetch. Call on the pool's loop. */
+  public void sampleInventory(String diskClass) {
+    inventory.sample(diskClass);
   }
 
   /** For heartbeats; 0 before the first sample. Any thread. */

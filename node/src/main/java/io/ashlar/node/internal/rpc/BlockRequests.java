@@ -1,6 +1,6 @@
 package io.ashlar.node.internal.rpc;
 
-import static io.ashlar.node.internal.rpc.Calls.onLoop;
+import static io.ashlar.node.internal.rpc.Calls.onPoolLoop;
 import static io.ashlar.node.internal.rpc.Calls.respond;
 
 import io.ashlar.control.v1.ListBlocksReply;
@@ -9,6 +9,7 @@ import io.ashlar.control.v1.VerifyBlocksReply;
 import io.ashlar.control.v1.VerifyBlocksRequest;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
+import io.ashlar.node.loop.internal.LocalReplicas;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.runtime.SnapshotBlocks;
 import io.ashlar.store.ReplicaStore;
@@ -16,17 +17,14 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Lists and verifies the blocks of a complete local replica, on the store loop. */
+/** Lists and verifies the blocks of a complete local replica, on its store loop. */
 final class BlockRequests {
-  private final Executor loop;
-  private final ReplicaHost replicas;
+  private final LocalReplicas pools;
 
-  BlockRequests(Executor loop, ReplicaHost replicas) {
-    this.loop = loop;
-    this.replicas = replicas;
+  BlockRequests(LocalReplicas pools) {
+    this.pools = pools;
   }
 
   void verifyBlocks(VerifyBlocksRequest request, StreamObserver<VerifyBlocksReply> observer) {
@@ -42,22 +40,24 @@ final class BlockRequests {
                         Status.FAILED_PRECONDITION
                             .withDescription("no complete replica is readable here")
                             .asException()));
-    onLoop(
-        loop,
+    onPoolLoop(
+        pools,
+        request.getVolumeId(),
         observer,
-        () ->
-            trustedStore(request.getVolumeId())
+        replicas ->
+            trustedStore(replicas, request.getVolumeId())
                 .ifPresentOrElse(
                     store -> new BlockVerification(store, request.getBlocksList(), done).run(),
                     () -> done.accept(Optional.empty())));
   }
 
   void listBlocks(ListBlocksRequest request, StreamObserver<ListBlocksReply> observer) {
-    onLoop(
-        loop,
+    onPoolLoop(
+        pools,
+        request.getVolumeId(),
         observer,
-        () -> {
-          Optional<ReplicaStore> store = trustedStore(request.getVolumeId());
+        replicas -> {
+          Optional<ReplicaStore> store = trustedStore(replicas, request.getVolumeId());
           Optional<Snapshot> base =
               store
                   .flatMap(
@@ -104,7 +104,7 @@ final class BlockRequests {
     respond(observer, reply.build());
   }
 
-  private Optional<ReplicaStore> trustedStore(String volume) {
+  private static Optional<ReplicaStore> trustedStore(ReplicaHost replicas, String volume) {
     return replicas
         .replica(new VolumeId(volume))
         .filter(machine -> machine.clean() && machine.whole())

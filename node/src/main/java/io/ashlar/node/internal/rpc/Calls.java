@@ -3,6 +3,8 @@ package io.ashlar.node.internal.rpc;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.loop.internal.LocalReplicas;
+import io.ashlar.runtime.ReplicaHost;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Executor;
@@ -19,6 +21,17 @@ final class Calls {
 
   static void onLoop(Executor loop, StreamObserver<?> observer, Runnable task) {
     loop.execute(() -> validating(observer, task));
+  }
+
+  /** Runs the task on the loop of the pool that has the volume's replica. */
+  static void onPoolLoop(
+      LocalReplicas pools, String volume, StreamObserver<?> observer, Consumer<ReplicaHost> task) {
+    validating(
+        observer,
+        () -> {
+          LocalReplicas.Pool pool = pools.current(new VolumeId(volume));
+          onLoop(pool.loop(), observer, () -> task.accept(pool.replicas()));
+        });
   }
 
   static void onVolumeLoop(

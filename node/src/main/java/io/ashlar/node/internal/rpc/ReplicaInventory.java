@@ -9,18 +9,21 @@ import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.VolumeId;
+import io.ashlar.node.loop.internal.LocalReplicas;
 import io.ashlar.protocol.ReplicaMachine;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.store.ReplicaStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 
 /**
  * What this node's disks hold, versioned so that a controller fetches only the replicas that have
- * changed. Store loop only, except for {@link #announcedVersion}.
+ * changed. All pools share the version, and each reads its replicas on its own loop.
  */
 final class ReplicaInventory {
   static final int CORRUPT_ADDRESSES_MAX = 64;
@@ -64,9 +67,11 @@ final class ReplicaInventory {
 
   private record Entry(Sample sample, long version) {}
 
-  private final ReplicaHost replicas;
+  private final LocalReplicas pools;
   private final LongSupplier nanos;
-  private final Map<VolumeId, Entry> entries = new HashMap<>();
+
+  /** By disk class. Each inner map belongs to its pool's loop. */
+  private final Map<String, Map<VolumeId, Entry>> entriesByClass = new ConcurrentHashMap<>();
 
   /** Starts at random, so that a version of an earlier process is not mistaken for one of ours. */
   private long version = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE / 2);
@@ -76,8 +81,8 @@ final class ReplicaInventory {
 
   private volatile long announcedVersion;
 
-  ReplicaInventory(ReplicaHost replicas, LongSupplier nanos) {
-    this.replicas = replicas;
+  ReplicaInventory(LocalReplicas pools, LongSupplier nanos) {
+    this.pools = pools;
     this.nanos = nanos;
   }
 
@@ -86,39 +91,59 @@ final class ReplicaInventory {
     return announcedVersion;
   }
 
+  /** Records significant changes. Call on the pool's loop. */
+  void sample(String diskClass) {
+    sample(pools.of(diskClass).orElseThrow(), false, false);
+  }
+
   /**
    * @param exact also record insignificant changes
    */
-  void sample(boolean exact) {
-    sample(exact, false);
-  }
-
-  private void sample(boolean exact, boolean measureSnapshots) {
+  private void sample(LocalReplicas.Pool pool, boolean exact, boolean measureSnapshots) {
+    ReplicaHost replicas = pool.replicas();
+    Map<VolumeId, Entry> entries = entries(pool);
     boolean significant = announcedVersion == 0;
     if (entries.keySet().removeIf(volume -> replicas.replica(volume).isEmpty())) {
-      oldestBase = ++version;
+      noteRemoval();
       significant = true;
     }
     for (ReplicaMachine machine : replicas.all()) {
+      ReplicaStore store = replicas.store(machine.meta().volume()).orElseThrow();
       Entry old = entries.get(machine.meta().volume());
       SnapshotSpace known = old == null ? SnapshotSpace.NONE : old.sample.space;
       Sample now =
           sample(
               machine,
-              measureSnapshots ? SnapshotSpace.of(store(machine).reclaimableBytes()) : known);
+              store,
+              measureSnapshots ? SnapshotSpace.of(store.reclaimableBytes()) : known);
       boolean differs = old == null || now.differsSignificantly(old.sample);
       if (differs || (exact && !now.equals(old.sample))) {
-        entries.put(machine.meta().volume(), new Entry(now, ++version));
+        entries.put(machine.meta().volume(), new Entry(now, nextVersion()));
       }
       significant |= differs;
     }
     if (significant) {
-      announcedVersion = version;
+      announce();
     }
   }
 
-  private Sample sample(ReplicaMachine machine, SnapshotSpace space) {
-    ReplicaStore store = store(machine);
+  private Map<VolumeId, Entry> entries(LocalReplicas.Pool pool) {
+    return entriesByClass.computeIfAbsent(pool.diskClass(), _ -> new HashMap<>());
+  }
+
+  private synchronized long nextVersion() {
+    return ++version;
+  }
+
+  private synchronized void noteRemoval() {
+    oldestBase = ++version;
+  }
+
+  private synchronized void announce() {
+    announcedVersion = version;
+  }
+
+  private static Sample sample(ReplicaMachine machine, ReplicaStore store, SnapshotSpace space) {
     return new Sample(
         new Condition(
             store.meta().incarnation(),
@@ -133,19 +158,39 @@ final class ReplicaInventory {
         space);
   }
 
-  /** The replicas as they are now, without coordinators. */
-  ListReplicasReply.Builder list(ListReplicasRequest request) {
-    sample(true, request.getSnapshotSpace());
-    long since = request.getChangedSince();
-    boolean changesOnly = since >= oldestBase && since <= version;
-    ListReplicasReply.Builder reply =
-        ListReplicasReply.newBuilder().setInventoryVersion(version).setChangesOnly(changesOnly);
-    for (ReplicaMachine machine : replicas.all()) {
-      Entry entry = entries.get(machine.meta().volume());
-      if (!changesOnly || entry.version > since) {
-        ReplicaInfo.Builder info = info(machine, entry.sample);
+  /**
+   * The replicas as they are now, without coordinators. Any thread. The version is fixed between
+   * sampling and listing, so the response has every change up to it, whichever pool made it.
+   */
+  CompletableFuture<ListReplicasReply.Builder> list(ListReplicasRequest request) {
+    return pools
+        .visitAll(pool -> sample(pool, true, request.getSnapshotSpace()))
+        .thenApply(_ -> header(request.getChangedSince()))
+        .thenCompose(
+            reply -> pools.visitAll(pool -> list(pool, request, reply)).thenApply(_ -> reply));
+  }
+
+  private synchronized ListReplicasReply.Builder header(long since) {
+    return ListReplicasReply.newBuilder()
+        .setInventoryVersion(version)
+        .setChangesOnly(since >= oldestBase && since <= version);
+  }
+
+  private void list(
+      LocalReplicas.Pool pool, ListReplicasRequest request, ListReplicasReply.Builder reply) {
+    for (ReplicaMachine machine : pool.replicas().all()) {
+      ReplicaStore store = pool.replicas().store(machine.meta().volume()).orElseThrow();
+      Entry entry = entries(pool).get(machine.meta().volume());
+      // One that was created since the sample comes with a later version.
+      boolean sampled =
+          entry != null && entry.sample.condition.incarnation == store.meta().incarnation();
+      if (sampled && (!reply.getChangesOnly() || entry.version > request.getChangedSince())) {
+        // Read again, so that the promised epoch is of the same moment as the view.
+        ReplicaInfo.Builder info =
+            info(machine, store, sample(machine, store, entry.sample.space))
+                .setPool(pool.diskClass());
         if (request.getDetailed()) {
-          info.addAllSnapshots(MembershipMapping.messages(store(machine).snapshots()));
+          info.addAllSnapshots(MembershipMapping.messages(store.snapshots()));
         }
         if (request.getSnapshotSpace()) {
           entry.sample.space.numbers.forEach(info::addMeasuredSnapshots);
@@ -154,11 +199,10 @@ final class ReplicaInventory {
         reply.addReplicas(info);
       }
     }
-    return reply;
   }
 
-  private ReplicaInfo.Builder info(ReplicaMachine machine, Sample sample) {
-    ReplicaMeta meta = store(machine).meta(); // what is durable: a source that is not needed may go
+  private ReplicaInfo.Builder info(ReplicaMachine machine, ReplicaStore store, Sample sample) {
+    ReplicaMeta meta = store.meta(); // what is durable: a source that is not needed may go
     Condition condition = sample.condition;
     return ReplicaInfo.newBuilder()
         .setVolumeId(meta.volume().value())
@@ -178,9 +222,5 @@ final class ReplicaInventory {
         .setNeedsSource(condition.needsSource)
         .setCorruptBlocks(condition.corrupt.size())
         .addAllCorruptAddresses(condition.corrupt.stream().limit(CORRUPT_ADDRESSES_MAX).toList());
-  }
-
-  private ReplicaStore store(ReplicaMachine machine) {
-    return replicas.store(machine.meta().volume()).orElseThrow();
   }
 }

@@ -2,8 +2,10 @@ package io.ashlar.node.internal.rpc;
 
 import static io.ashlar.model.Invariants.require;
 import static io.ashlar.node.internal.rpc.Calls.onLoop;
+import static io.ashlar.node.internal.rpc.Calls.onPoolLoop;
 import static io.ashlar.node.internal.rpc.Calls.onVolumeLoop;
 import static io.ashlar.node.internal.rpc.Calls.respond;
+import static io.ashlar.node.internal.rpc.Calls.validating;
 
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.control.v1.CreateReplicaReply;
@@ -20,9 +22,12 @@ import io.ashlar.control.v1.ResizeReply;
 import io.ashlar.control.v1.ResizeRequest;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.ReplicaMeta;
+import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.DiskClass;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.loop.PerLoop;
+import io.ashlar.node.loop.internal.LocalReplicas;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.wire.Message;
@@ -31,38 +36,46 @@ import io.ashlar.wire.Message.Pending;
 import io.ashlar.wire.Message.Sealed;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
-/** Creates, deletes, lists, fences and resizes replicas, on the store loop. */
+/** Creates, deletes, lists, fences and resizes replicas, on their store loops. */
 final class ReplicaRequests {
   /** Block addresses have 40 bits. */
   private static final long SIZE_BYTES_MAX = (1L << 40) * Blocks.BLOCK_BYTES;
 
-  private final Executor loop;
-  private final ReplicaHost replicas;
+  private final LocalReplicas pools;
   private final ReplicaInventory inventory;
   private final PerLoop<Coordinators> loops;
   private final BiConsumer<VolumeId, Long> resized;
 
   ReplicaRequests(
-      Executor loop,
-      ReplicaHost replicas,
+      LocalReplicas pools,
       ReplicaInventory inventory,
       PerLoop<Coordinators> loops,
       BiConsumer<VolumeId, Long> resized) {
-    this.loop = loop;
-    this.replicas = replicas;
+    this.pools = pools;
     this.inventory = inventory;
     this.loops = loops;
     this.resized = resized;
   }
 
   void createReplica(CreateReplicaRequest request, StreamObserver<CreateReplicaReply> observer) {
+    Optional<LocalReplicas.Pool> pool = pools.of(DiskClass.orDefault(request.getPool()));
+    if (pool.isEmpty()) {
+      finish(
+          observer,
+          Optional.of("no disk of class " + request.getPool() + " is here"),
+          CreateReplicaReply.getDefaultInstance());
+      return;
+    }
+    ReplicaHost replicas = pool.get().replicas();
     onLoop(
-        loop,
+        pool.get().loop(),
         observer,
         () -> {
           ReplicaMeta meta =
@@ -82,10 +95,11 @@ final class ReplicaRequests {
   }
 
   void hydrate(HydrateRequest request, StreamObserver<HydrateReply> observer) {
-    onLoop(
-        loop,
+    onPoolLoop(
+        pools,
+        request.getVolumeId(),
         observer,
-        () -> {
+        replicas -> {
           VolumeId volume = new VolumeId(request.getVolumeId());
           if (request.getStart()) {
             replicas.startHydration(volume);
@@ -97,37 +111,67 @@ final class ReplicaRequests {
   }
 
   void deleteReplica(DeleteReplicaRequest request, StreamObserver<DeleteReplicaReply> observer) {
-    onLoop(
-        loop,
+    validating(
         observer,
-        () ->
-            replicas.delete(
-                new VolumeId(request.getVolumeId()),
-                request.getIncarnation(),
-                error -> finish(observer, error, DeleteReplicaReply.getDefaultInstance())));
+        () -> {
+          VolumeId volume = new VolumeId(request.getVolumeId());
+          long incarnation = request.getIncarnation();
+          // One that no pool lists may be in the middle of its creation or deletion.
+          inTurn(
+              pools.withReplica(volume, incarnation).map(List::of).orElseGet(pools::all),
+              (pool, done) -> delete(pool, volume, incarnation, done),
+              error -> finish(observer, error, DeleteReplicaReply.getDefaultInstance()));
+        });
+  }
+
+  /** Refusing keeps the tombstone, so that the replica is deleted if its disks return. */
+  private static void delete(
+      LocalReplicas.Pool pool, VolumeId volume, long incarnation, Consumer<Optional<String>> done) {
+    if (pool.awaitsDisks().getAsBoolean()) {
+      done.accept(Optional.of("the disks of class " + pool.diskClass() + " are missing"));
+    } else {
+      pool.replicas().delete(volume, incarnation, done);
+    }
+  }
+
+  /** Runs a change on the loop of one pool after the other, until one fails. */
+  private static void inTurn(
+      List<LocalReplicas.Pool> left,
+      BiConsumer<LocalReplicas.Pool, Consumer<Optional<String>>> change,
+      Consumer<Optional<String>> done) {
+    Consumer<Optional<String>> next =
+        error -> {
+          if (error.isPresent() || left.size() == 1) {
+            done.accept(error);
+          } else {
+            inTurn(left.subList(1, left.size()), change, done);
+          }
+        };
+    left.getFirst().loop().execute(() -> change.accept(left.getFirst(), next));
   }
 
   void listReplicas(ListReplicasRequest request, StreamObserver<ListReplicasReply> observer) {
-    onLoop(
-        loop,
-        observer,
-        () -> {
-          ListReplicasReply.Builder reply = inventory.list(request);
-          if (request.getDetailed()) {
-            var _ =
-                Coordinators.visitAll(loops, each -> addCoordinator(each, reply))
-                    .whenComplete(
-                        (_, failure) -> {
-                          if (failure == null) {
-                            respond(observer, reply.build());
-                          } else {
-                            observer.onError(failure);
-                          }
-                        });
-          } else {
-            respond(observer, reply.build());
-          }
-        });
+    var _ =
+        inventory
+            .list(request)
+            .thenCompose(
+                reply ->
+                    request.getDetailed()
+                        ? withCoordinators(reply)
+                        : CompletableFuture.completedFuture(reply))
+            .whenComplete(
+                (reply, failure) -> {
+                  if (failure == null) {
+                    respond(observer, reply.build());
+                  } else {
+                    observer.onError(failure);
+                  }
+                });
+  }
+
+  private CompletableFuture<ListReplicasReply.Builder> withCoordinators(
+      ListReplicasReply.Builder reply) {
+    return Coordinators.visitAll(loops, each -> addCoordinator(each, reply)).thenApply(_ -> reply);
   }
 
   /** Skips a coordinator that its record does not name. */
@@ -144,16 +188,25 @@ final class ReplicaRequests {
   }
 
   void fence(FenceRequest request, StreamObserver<FenceReply> observer) {
-    onLoop(
-        loop,
+    validating(
         observer,
-        () ->
-            replicas.fence(
-                new VolumeId(request.getVolumeId()),
-                request.getReplica(),
-                request.getIncarnation(),
-                MembershipMapping.view(request.getView()),
-                message -> fenced(message, observer)));
+        () -> {
+          VolumeId volume = new VolumeId(request.getVolumeId());
+          View view = MembershipMapping.view(request.getView());
+          LocalReplicas.Pool pool =
+              pools.withReplica(volume, request.getIncarnation()).orElse(pools.all().getFirst());
+          onLoop(
+              pool.loop(),
+              observer,
+              () ->
+                  pool.replicas()
+                      .fence(
+                          volume,
+                          request.getReplica(),
+                          request.getIncarnation(),
+                          view,
+                          message -> fenced(message, observer)));
+        });
   }
 
   private static void fenced(Message message, StreamObserver<FenceReply> observer) {
@@ -179,15 +232,14 @@ final class ReplicaRequests {
   }
 
   void resize(ResizeRequest request, StreamObserver<ResizeReply> observer) {
-    onLoop(
-        loop,
+    validating(
         observer,
         () -> {
           VolumeId volume = new VolumeId(request.getVolumeId());
           long sizeBytes = size(request.getSizeBytes());
-          replicas.resize(
-              volume,
-              sizeBytes,
+          inTurn(
+              pools.all(),
+              (pool, done) -> pool.replicas().resize(volume, sizeBytes, done),
               error -> {
                 if (error.isEmpty()) {
                   growAttachment(volume, sizeBytes, observer);

@@ -13,18 +13,21 @@ import io.ashlar.node.http.NodeMetrics;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.store.ReplicaStore;
-import io.ashlar.store.pool.DiskPool;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Reports this node's disks, space usage, I/O counters and resyncs when an operator asks. */
 public final class StatsService extends NodeStatsGrpc.NodeStatsImplBase {
-  private final Executor loop;
-  private final DiskPool pool;
+  /** Visits the replicas of all pools, each on its loop, one at a time. */
+  @FunctionalInterface
+  public interface Replicas {
+    CompletableFuture<Void> visit(Consumer<ReplicaStore> visitor);
+  }
+
+  private final Replicas replicas;
   private final DisksService disks;
   private final PerLoop<Coordinators> coordinators;
   private final NodeMetrics metrics;
@@ -36,8 +39,7 @@ public final class StatsService extends NodeStatsGrpc.NodeStatsImplBase {
    * @param otherReports adds to each reply; may block
    */
   public StatsService(
-      Executor loop,
-      DiskPool pool,
+      Replicas replicas,
       DisksService disks,
       PerLoop<Coordinators> coordinators,
       NodeMetrics metrics,
@@ -45,8 +47,7 @@ public final class StatsService extends NodeStatsGrpc.NodeStatsImplBase {
       Supplier<FrontEndChoice> frontEnd,
       Consumer<NodeStatsReply.Builder> otherReports) {
     this.otherReports = otherReports;
-    this.loop = loop;
-    this.pool = pool;
+    this.replicas = replicas;
     this.disks = disks;
     this.coordinators = coordinators;
     this.metrics = metrics;
@@ -57,7 +58,9 @@ public final class StatsService extends NodeStatsGrpc.NodeStatsImplBase {
   @Override
   public void get(NodeStatsRequest request, StreamObserver<NodeStatsReply> observer) {
     try {
-      NodeStatsReply.Builder reply = CompletableFuture.supplyAsync(this::sample, loop).join();
+      NodeStatsReply.Builder reply = NodeStatsReply.newBuilder();
+      replicas.visit(each -> add(each, reply)).join();
+      reply.setSampledNanos(nanos.getAsLong());
       Coordinators.visitAll(
               coordinators,
               each -> each.machine().view().ifPresent(view -> add(view.volume(), each, reply)))
@@ -75,20 +78,18 @@ public final class StatsService extends NodeStatsGrpc.NodeStatsImplBase {
     }
   }
 
-  /** Loop thread only. */
-  private NodeStatsReply.Builder sample() {
-    NodeStatsReply.Builder reply = NodeStatsReply.newBuilder().setSampledNanos(nanos.getAsLong());
-    for (ReplicaStore replica : pool.replicas()) {
-      reply.putReplicas(
-          replica.meta().volume().value(),
-          ReplicaUsage.newBuilder()
-              .setUsedBytes(replica.mappedBlocks() * Blocks.BLOCK_BYTES)
-              .setStoredBytes(replica.storedBytes())
-              .setSnapshotBytes(replica.snapshotBlocks() * Blocks.BLOCK_BYTES)
-              .build());
+  /** Of two during a change of class, the larger is the complete one. */
+  private static void add(ReplicaStore replica, NodeStatsReply.Builder reply) {
+    String volume = replica.meta().volume().value();
+    ReplicaUsage usage =
+        ReplicaUsage.newBuilder()
+            .setUsedBytes(replica.mappedBlocks() * Blocks.BLOCK_BYTES)
+            .setStoredBytes(replica.storedBytes())
+            .setSnapshotBytes(replica.snapshotBlocks() * Blocks.BLOCK_BYTES)
+            .build();
+    if (usage.getUsedBytes() >= reply.getReplicasOrDefault(volume, usage).getUsedBytes()) {
+      reply.putReplicas(volume, usage);
     }
-
-    return reply;
   }
 
   private void add(VolumeId volume, VolumeCoordinator coordinator, NodeStatsReply.Builder reply) {

@@ -5,9 +5,16 @@ import java.util.List;
 
 /** Disks as text. */
 public final class DiskView implements View<Disk> {
+  static final String DEFAULT_CLASS = "default";
+
+  /** Follows a state. Empty for the default class, which most clusters never leave. */
+  static String classNote(String diskClass) {
+    return diskClass.isEmpty() || diskClass.equals(DEFAULT_CLASS) ? "" : ", class " + diskClass;
+  }
+
   @Override
   public List<String> columns() {
-    return List.of("NODE", "ID", "STATE", "SIZE", "FREE", "SHARDS", "PATH", "DETAIL");
+    return List.of("NODE", "ID", "STATE", "SIZE", "FREE", "SHARDS", "CLASS", "PATH", "DETAIL");
   }
 
   @Override
@@ -19,6 +26,7 @@ public final class DiskView implements View<Disk> {
         Sizes.text(disk.totalBytes()),
         Sizes.text(disk.freeBytes()),
         Long.toString(disk.shards()),
+        Tables.orDash(disk.diskClass().orElse("")),
         disk.path(),
         disk.detail());
   }

@@ -63,7 +63,16 @@ public final class NodeView implements View<Node> {
     }
     lines.add(
         "Copies", node.copies() + ", " + Sizes.text(node.provisionedBytes()) + " provisioned");
-    node.disks().orElse(List.of()).forEach(it -> lines.add("Disk", it.path() + " " + it.state()));
+    node.disks()
+        .orElse(List.of())
+        .forEach(
+            it ->
+                lines.add(
+                    "Disk",
+                    it.path()
+                        + " "
+                        + it.state()
+                        + it.diskClass().map(DiskView::classNote).orElse("")));
     lines.add("Attached", node.attached());
     node.topology().forEach((key, value) -> lines.add("Topology", key + "=" + value));
     return lines.add("Replication", node.replicationAddress()).text();

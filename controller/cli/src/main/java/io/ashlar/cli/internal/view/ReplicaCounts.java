@@ -16,6 +16,8 @@ public record ReplicaCounts(long desired, long inSync) {
         volume.replicas() + 1,
         volume.copies().stream()
             .filter(it -> it.state().is(CopyState.IN_SYNC) && isReachable(it))
+            .map(Copy::node)
+            .distinct() // a node has two during a change of disk class
             .count());
   }
 

@@ -2,6 +2,7 @@ package io.ashlar.cli.internal.view;
 
 import io.ashlar.cli.internal.Program;
 import io.ashlar.cli.internal.client.generated.Capacity;
+import io.ashlar.cli.internal.client.generated.ClassCapacity;
 import io.ashlar.cli.internal.client.generated.Finding;
 import io.ashlar.cli.internal.client.generated.FindingVolume;
 import io.ashlar.cli.internal.client.generated.NodeCounts;
@@ -46,6 +47,20 @@ public final class StatusView {
                         Sizes.text(capacity.freeBytes()),
                         Sizes.text(capacity.totalBytes()),
                         Sizes.text(capacity.provisionedBytes())));
+    List<ClassCapacity> classes = capacity.classes().orElse(List.of());
+    if (classes.stream().anyMatch(it -> !it.name().equals(DiskView.DEFAULT_CLASS))) {
+      for (ClassCapacity each : classes) {
+        details.add(
+            "Class " + each.name(),
+            "%s free of %s, %s provisioned, on %d of %d nodes"
+                .formatted(
+                    Sizes.text(each.freeBytes()),
+                    Sizes.text(each.totalBytes()),
+                    Sizes.text(each.provisionedBytes()),
+                    each.nodes(),
+                    nodes.total()));
+      }
+    }
     status
         .oldestProvenRestoreAt()
         .ifPresent(it -> details.add("Drills", "oldest proven restore " + DrillView.ago(it)));

@@ -93,6 +93,7 @@ public final class VolumeView implements View<Volume> {
 
   private static String state(Copy replica) {
     return replica.state()
+        + replica.diskClass().map(DiskView::classNote).orElse("")
         + (ReplicaCounts.isReachable(replica) ? "" : ", unreachable")
         + replica.problem().map(problem -> ", " + problem).orElse("")
         + (replica.leaving().orElse(false) ? ", leaving" : "")

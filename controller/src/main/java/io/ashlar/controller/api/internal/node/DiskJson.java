@@ -3,6 +3,7 @@ package io.ashlar.controller.api.internal.node;
 import io.ashlar.control.v1.Disk;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.DiskClass;
 import java.util.List;
 import java.util.Locale;
 
@@ -15,7 +16,8 @@ record DiskJson(
     long totalBytes,
     long freeBytes,
     int shards,
-    String detail) {
+    String detail,
+    String diskClass) {
   static DiskJson of(NodeId node, Disk disk) {
     return new DiskJson(
         node.value(),
@@ -25,7 +27,8 @@ record DiskJson(
         disk.getTotalBytes(),
         disk.getFreeBytes(),
         disk.getShards(),
-        disk.getDetail());
+        disk.getDetail(),
+        disk.getDiskId().isEmpty() ? "" : DiskClass.orDefault(disk.getPool()));
   }
 
   static List<DiskJson> allOf(NodeId node, NodeStatsReply stats) {

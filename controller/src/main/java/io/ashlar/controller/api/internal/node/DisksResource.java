@@ -12,12 +12,15 @@ import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.internal.node.NodeOperations;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.nodes.RemoteDisks;
+import io.ashlar.controller.state.RefusedException;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.DiskClass;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The data disks of all nodes. */
@@ -47,7 +50,7 @@ public record DisksResource(ApiServices context) implements Resource {
 
   private record Page(List<DiskJson> items, List<String> missingNodes) {}
 
-  private record NewDisk(String path, long sizeBytes, boolean erase) {}
+  private record NewDisk(String path, long sizeBytes, boolean erase, String diskClass) {}
 
   private record DiskChange(Boolean draining) {}
 
@@ -69,6 +72,20 @@ public record DisksResource(ApiServices context) implements Resource {
     NewDisk wanted = Json.read(exchange, NewDisk.class);
     require(wanted.path() != null, "path is required");
     require(wanted.sizeBytes() >= 0, "sizeBytes must not be negative");
+    String diskClass =
+        Optional.ofNullable(wanted.diskClass())
+            .filter(it -> !it.isEmpty())
+            .map(DiskClass::parse)
+            .orElse("");
+    // A node of an earlier release would ignore the class.
+    if (!DiskClass.orDefault(diskClass).equals(DiskClass.DEFAULT)
+        && !context.cluster().volumes().allowsLevel(DiskClass.LEVEL)) {
+      throw new RefusedException(
+          RefusedException.Kind.WRONG_STATE,
+          "disk classes need feature level %d: finish the upgrade ('ashlar cluster get' shows what"
+              + " it waits for)",
+          DiskClass.LEVEL);
+    }
     RemoteDisks disks = disks(exchange);
     respond(
         exchange,
@@ -78,6 +95,7 @@ public record DisksResource(ApiServices context) implements Resource {
                 .setPath(wanted.path())
                 .setFileBytes(wanted.sizeBytes())
                 .setErase(wanted.erase())
+                .setPool(diskClass)
                 .build()));
   }
 

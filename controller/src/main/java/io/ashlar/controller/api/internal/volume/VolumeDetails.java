@@ -55,7 +55,7 @@ final class VolumeDetails {
   Optional<String> replicaProblem(VolumeRecord volume, Member member) {
     Observations observations = context.cluster().nodes().observations();
     Presence presence = observations.presence(member);
-    long corrupt = observations.corruption(member.node(), volume.id()).count();
+    long corrupt = observations.corruption(member, volume.id()).count();
     return presence.isDefect()
         ? Optional.of(presence.text())
         : Optional.of("corrupt blocks: " + corrupt).filter(_ -> corrupt > 0);

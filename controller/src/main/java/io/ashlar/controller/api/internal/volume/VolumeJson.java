@@ -74,7 +74,8 @@ public record VolumeJson(
       boolean reachable,
       Boolean leaving,
       Progress resync,
-      String problem) {}
+      String problem,
+      String diskClass) {}
 
   record ShareJson(List<String> clients, boolean serving) {
     private static ShareJson of(VolumeRecord record) {
@@ -172,6 +173,7 @@ public record VolumeJson(
             .findFirst()
             .map(Progress::of)
             .orElse(null),
-        details.replicaProblem(record, member).orElse(null));
+        details.replicaProblem(record, member).orElse(null),
+        member.pool());
   }
 }

@@ -78,7 +78,7 @@ public final class DiskCommands {
   @Command(
       name = "add",
       mixinStandardHelpOptions = true,
-      description = "Adds a blank device or file to the pool.")
+      description = "Adds a blank device or file to the pool of its class.")
   static final class Add extends Change {
     @Parameters(index = "0", paramLabel = "PATH", description = "An absolute path on the node.")
     private String path;
@@ -92,6 +92,12 @@ public final class DiskCommands {
     @Option(names = "--erase", description = "Destroy any existing content.")
     private boolean erase;
 
+    @Option(
+        names = "--class",
+        paramLabel = "CLASS",
+        description = "Its disk class. Default: by the node's rules, or default.")
+    private String diskClass = "";
+
     @Option(names = "--yes", description = "Do not ask for confirmation of --erase.")
     private boolean yes;
 
@@ -101,16 +107,19 @@ public final class DiskCommands {
       if (erase && !yes) {
         Confirmation.ask("Erase %s on node %s?".formatted(path, node), "the disk was not added");
       }
-      NewDisk request =
-          NewDisk.builder().path(path).sizeBytes(ByteSizes.parse(size)).erase(erase).build();
-      print(api.call(Operations.addDisk(node, request)), VIEW);
+      NewDisk.Builder request =
+          NewDisk.builder().path(path).sizeBytes(ByteSizes.parse(size)).erase(erase);
+      if (!diskClass.isEmpty()) { // controllers up to 0.2.0 refuse the field
+        request.diskClass(diskClass);
+      }
+      print(api.call(Operations.addDisk(node, request.build())), VIEW);
     }
   }
 
   @Command(
       name = "drain",
       mixinStandardHelpOptions = true,
-      description = "Moves a disk's data to the node's other disks.")
+      description = "Moves a disk's data to the node's other disks of its class.")
   static final class Drain extends Change {
     @Parameters(index = "0", paramLabel = "ID", description = "From 'disk list'.")
     private String id;

@@ -1,0 +1,47 @@
+package io.ashlar.node.pool.internal;
+
+import io.ashlar.model.internal.DiskClass;
+import io.ashlar.node.pool.DiskChanges;
+import io.ashlar.node.pool.DiskRefusal;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The pools of a node, as operators change them. Blocking; any thread but a loop. */
+public interface DiskClasses {
+  /** The open pools by class. The default class is always among them. */
+  SortedMap<String, DiskChanges> pools();
+
+  /** The pool of a class, which is created if the node has none. */
+  DiskChanges pool(String diskClass) throws DiskRefusal, InterruptedException;
+
+  /** The class that the rules give a blank disk. */
+  default String classByRules(Path disk, long newFileBytes) throws IOException {
+    return DiskClass.DEFAULT;
+  }
+
+  /** The blank disks whose class waits for the feature level, with that class. */
+  default Map<Path, String> postponed() {
+    return Map.of();
+  }
+
+  /** For a node that can have no other class. */
+  static DiskClasses only(DiskChanges pool) {
+    return new DiskClasses() {
+      @Override
+      public SortedMap<String, DiskChanges> pools() {
+        return new TreeMap<>(Map.of(DiskClass.DEFAULT, pool));
+      }
+
+      @Override
+      public DiskChanges pool(String diskClass) throws DiskRefusal {
+        if (!diskClass.equals(DiskClass.DEFAULT)) {
+          throw new DiskRefusal(DiskRefusal.Kind.INVALID, "this node has only the default class");
+        }
+        return pool;
+      }
+    };
+  }
+}

@@ -1,0 +1,2 @@
+/** Values that the daemons share, and that are no supported interface. */
+package io.ashlar.model.internal;

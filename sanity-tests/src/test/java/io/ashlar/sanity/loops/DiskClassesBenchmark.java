@@ -1,0 +1,157 @@
+package io.ashlar.sanity.loops;
+
+import static io.ashlar.sanity.cluster.Report.line;
+import static io.ashlar.sanity.cluster.Report.say;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.sanity.cluster.Commands;
+import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.cluster.DevCluster;
+import io.ashlar.testing.Eventually;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * QD1 reads on a fast disk class, alone and beside a saturated slow one on the same node. The slow
+ * disk is a file of nbdfuse that serves one request at a time, after a hard disk's delay. It is the
+ * default class, as on a node that got its fast disks later.
+ */
+@Tag("server")
+final class DiskClassesBenchmark {
+  private static final Path TOP = Path.of(System.getProperty("ashlar.top", ".."));
+  private static final int SECONDS = Integer.getInteger("bench.seconds", 5);
+  private static final int ROUNDS = Integer.getInteger("bench.rounds", 5);
+  private static final String NODE = "node1";
+  private static final String DELAY = "8ms";
+  private static final String VERIFIED =
+      "--rw=write --bs=1M --iodepth=4 --verify=crc32c --verify_state_save=0";
+  private static final String READS = " --rw=randread --iodepth=1";
+
+  @TempDir Path work;
+  private Process slowDisk;
+  private DevCluster cluster;
+
+  @BeforeEach
+  void start() throws Exception {
+    Path slow = Files.createFile(work.resolve("slow"));
+    Path data = Files.createDirectory(work.resolve("backing")).resolve("data");
+    Commands.run(60, List.of("truncate", "-s", "2G", data.toString()));
+    slowDisk =
+        new ProcessBuilder(
+                "nbdfuse",
+                slow.toString(),
+                "--command",
+                "nbdkit",
+                "-s",
+                "--filter=noparallel",
+                "--filter=delay",
+                "file",
+                data.toString(),
+                "rdelay=" + DELAY,
+                "wdelay=" + DELAY)
+            .redirectErrorStream(true)
+            .redirectOutput(work.resolve("slow.log").toFile())
+            .start();
+    Eventually.await(() -> Files.size(slow) > 0);
+    cluster =
+        DevCluster.up(
+            TOP,
+            work.resolve("c"),
+            1,
+            "--node-flag",
+            "--disk=" + slow,
+            "--node-flag",
+            "--disk-class=fast:path=.*/node1/disk");
+    Eventually.await(() -> cluster.metric(NODE, "ashlar_pool_bytes", "fast").orElse(0) > 0);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    try {
+      if (cluster != null) {
+        cluster.keepLogs(TOP.resolve("target/disk-classes-bench-logs"));
+        cluster.close();
+      }
+    } finally {
+      if (slowDisk != null) {
+        slowDisk.destroy(); // which unmounts it
+        slowDisk.waitFor();
+      }
+    }
+  }
+
+  @Test
+  void fastReadsBesideASaturatedSlowClass() throws Exception {
+    String fast = job("fast");
+    String slow = job("default");
+    fio(VERIFIED + fast + slow);
+    fio(timed(3 * SECONDS) + fast + READS); // warm-up
+    List<Double> ratios = new ArrayList<>();
+    for (int round = 0; round < ROUNDS; round++) {
+      JsonNode alone = fio(timed(SECONDS) + fast + READS);
+      JsonNode beside = fio(timed(SECONDS) + fast + READS + slow + " --rw=randrw --iodepth=32");
+      ratios.add(iops(beside, 0) / iops(alone, 0));
+      say(
+          line(
+              "classes: QD1 reads %.0f IOPS (p99 %.0f us) alone, %.0f IOPS (p99 %.0f us) beside"
+                  + " QD32 at %.0f IOPS on the slow class",
+              iops(alone, 0), p99(alone), iops(beside, 0), p99(beside), iops(beside, 1)));
+    }
+    Collections.sort(ratios);
+    say(
+        line(
+            "classes: median ratio %.2f (%.2f to %.2f), target 0.80",
+            ratios.get(ROUNDS / 2), ratios.getFirst(), ratios.getLast()));
+    fio(VERIFIED + " --verify_only" + fast);
+  }
+
+  /** Creates and mounts a volume of this class, and returns its fio job. */
+  private String job(String diskClass) throws Exception {
+    CsiVolume volume =
+        CsiVolume.create(
+            cluster,
+            diskClass,
+            64 << 20,
+            0,
+            CsiVolume.BLOCK,
+            Map.of("ashlar.io/disk-class", diskClass));
+    volume.attach(NODE);
+    volume.mount(NODE);
+    return " --name=" + diskClass + " --filename=" + volume.target(NODE);
+  }
+
+  private static String timed(int seconds) {
+    return "--time_based --ramp_time=1 --runtime=" + seconds;
+  }
+
+  private static double iops(JsonNode jobs, int job) {
+    return jobs.at("/" + job + "/read/iops").asDouble()
+        + jobs.at("/" + job + "/write/iops").asDouble();
+  }
+
+  private static double p99(JsonNode jobs) {
+    return jobs.at("/0/read/clat_ns/percentile/99.000000").asDouble() / 1e3;
+  }
+
+  private JsonNode fio(String arguments) throws Exception {
+    Path output = work.resolve("fio.json");
+    String command =
+        "fio --output-format=json --output=%s --ioengine=libaio --direct=1 %s"
+            .formatted(output, arguments);
+    Commands.run(300, cluster.execCommand(NODE, List.of(command.split(" "))));
+    JsonNode jobs = new ObjectMapper().readTree(output.toFile()).path("jobs");
+    assertThat(jobs).isNotEmpty().allMatch(job -> job.path("error").asInt() == 0);
+    return jobs;
+  }
+}
