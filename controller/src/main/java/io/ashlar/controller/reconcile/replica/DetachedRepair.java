@@ -41,7 +41,14 @@ public final class DetachedRepair {
   /** The coordinator that each volume's node was last asked to close. */
   private final Map<String, Closing> closing = new ConcurrentHashMap<>();
 
-  private record Closing(CoordinatorRef coordinator, long sinceNanos) {}
+  private record Closing(CoordinatorRef coordinator, long sinceNanos, boolean opening) {
+    /** Closing and opening take turns, in case it is there after all. A late step skips no turn. */
+    Closing at(long nowNanos) {
+      return nowNanos - sinceNanos < CLOSE_TIMEOUT.toNanos()
+          ? this
+          : new Closing(coordinator, nowNanos, !opening);
+    }
+  }
 
   /**
    * @deprecated the scanner is not used
@@ -131,11 +138,9 @@ public final class DetachedRepair {
             key(record.id()),
             (_, old) ->
                 old != null && old.coordinator.equals(recorded.get())
-                    ? old
-                    : new Closing(recorded.get(), clock.nanos()));
-    // Closing and opening take turns, in case it is there after all.
-    boolean opening = (clock.nanos() - asked.sinceNanos) / CLOSE_TIMEOUT.toNanos() % 2 == 1;
-    return opening
+                    ? old.at(clock.nanos())
+                    : new Closing(recorded.get(), clock.nanos(), false));
+    return asked.opening
         && record.membership().members().stream()
             .filter(Member::inSync)
             .allMatch(cluster.health()::isIntact);
