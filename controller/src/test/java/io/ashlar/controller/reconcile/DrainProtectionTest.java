@@ -14,6 +14,7 @@ import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.Member;
+import io.ashlar.model.MembershipRules;
 import io.ashlar.model.ReplicaState;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,6 +91,20 @@ final class DrainProtectionTest {
     bench.setState(3, ReplicaState.IN_SYNC);
     protection.step();
     assertThat(bench.kube.guards).containsOnly(node(3));
+  }
+
+  @Test
+  void twoDrainsThatHaveEachBegunAMoveDoNotBlockEachOther() {
+    bench.change(it -> it.withSpec(it.spec().withCopies(1, FailureMode.HARD)));
+    cordon(1);
+    bench.setState(3, ReplicaState.SYNCING);
+    bench.setState(3, ReplicaState.IN_SYNC);
+    bench.change(it -> it.withMembership(MembershipRules.leaving(it.membership(), 2, true)));
+
+    cordon(2);
+
+    assertThat(bench.volume().value().copiesMissing()).isZero();
+    assertThat(bench.kube.guards).contains(node(3)).hasSize(2);
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -41,6 +42,24 @@ public final class DrainPolicy {
         .filter(member -> !member.leaving() && member.state() != ReplicaState.FAILED)
         .filter(member -> nodes.isReachable(member.node()))
         .filter(it -> !nodes.isCordoned(it.node()) || awaitsTurn(nodes, drains, it.node()));
+  }
+
+  /**
+   * Of several leaving replicas, one whose node awaits its turn. Two drains that have each begun to
+   * move a replica would otherwise block each other, since neither counts the other's.
+   */
+  static Optional<Member> nextToPostpone(NodeDirectory nodes, VolumeRecord record) {
+    List<Member> leaving =
+        record.membership().members().stream().filter(it -> it.leaving() && it.inSync()).toList();
+    return leaving.stream()
+        .filter(_ -> leaving.size() > 1 && record.copiesMissing() == 1)
+        .filter(
+            it ->
+                nodes.isReachable(it.node())
+                    && nodes.isActive(it.node())
+                    && record.successorOnNode(it).isEmpty())
+        .filter(it -> awaitsTurn(nodes, nodes.drains(), it.node()))
+        .findFirst();
   }
 
   /** The next replica to move off a node that is being drained; a stale one first. */

@@ -11,6 +11,7 @@ import io.ashlar.model.MembershipRules;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +72,12 @@ public final class ReplicaEviction {
                     && record.successorOnNode(member).isEmpty());
     if (record.copiesMissing() > 0 && reinstatable.isPresent()) {
       return Optional.of(mark(volume, reinstatable.get(), false));
+    }
+    Optional<Member> postponed =
+        DrainPolicy.nextToPostpone(cluster.nodes(), record)
+            .filter(_ -> ReplicaAddition.plan(cluster, record, Set.of()).chosen().isEmpty());
+    if (postponed.isPresent()) {
+      return Optional.of(mark(volume, postponed.get(), false));
     }
     if (record.copiesMissing() < 0) {
       return Optional.of(mark(volume, surplus(record), true));
