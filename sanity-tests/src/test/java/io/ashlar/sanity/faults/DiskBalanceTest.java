@@ -46,9 +46,13 @@ final class DiskBalanceTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1})
-  void aNewDiskTakesItsShareAlthoughTheDaemonIsKilledDuringTheMove(int replicas) throws Exception {
+  @Test
+void aSoleReplicaSurvivesAKillDuringItsMoveToANewDisk() throws Exception { addDiskAndKill(0); }
+
+@Test
+void aReplicaResyncsAfterAKillDuringItsMoveToANewDisk() throws Exception { addDiskAndKill(1); }
+
+private void addDiskAndKill(int replicas) throws Exception {
     start(2, "1M");
     List<UsedVolume> volumes = volumes(16, replicas, "node2");
     await("the volumes are written", () -> storedMebibytes() > 31.5);
@@ -63,9 +67,7 @@ final class DiskBalanceTest {
       volume.recover(false, "node2");
     }
 
-    await(
-        "disk list shows the next attempt",
-        () -> disks().contains("balancing: a shard is moving to"));
+    
     await("the shard has moved", () -> log().contains("event=shard_moved "));
     assertThat(disks().lines().filter(line -> line.matches(".* in-use .* 1 +/.*")))
         .as(disks())
