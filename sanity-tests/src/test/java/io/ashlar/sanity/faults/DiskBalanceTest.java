@@ -16,8 +16,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node balances its disks under verified I/O. Each volume here is one shard. */
 @Tag("server")
@@ -47,12 +45,16 @@ final class DiskBalanceTest {
   }
 
   @Test
-void aSoleReplicaSurvivesAKillDuringItsMoveToANewDisk() throws Exception { addDiskAndKill(0); }
+  void aSoleReplicaSurvivesAKillDuringItsMoveToANewDisk() throws Exception {
+    addDiskAndKill(0);
+  }
 
-@Test
-void aReplicaResyncsAfterAKillDuringItsMoveToANewDisk() throws Exception { addDiskAndKill(1); }
+  @Test
+  void aReplicaResyncsAfterAKillDuringItsMoveToANewDisk() throws Exception {
+    addDiskAndKill(1);
+  }
 
-private void addDiskAndKill(int replicas) throws Exception {
+  private void addDiskAndKill(int replicas) throws Exception {
     start(2, "1M");
     List<UsedVolume> volumes = volumes(16, replicas, "node2");
     await("the volumes are written", () -> storedMebibytes() > 31.5);
@@ -67,7 +69,6 @@ private void addDiskAndKill(int replicas) throws Exception {
       volume.recover(false, "node2");
     }
 
-    
     await("the shard has moved", () -> log().contains("event=shard_moved "));
     assertThat(disks().lines().filter(line -> line.matches(".* in-use .* 1 +/.*")))
         .as(disks())

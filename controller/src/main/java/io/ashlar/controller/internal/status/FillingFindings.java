@@ -5,7 +5,9 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Disks and file systems that fill up although balancing or auto-expand should prevent it. Pure.
@@ -15,17 +17,19 @@ final class FillingFindings {
 
   private FillingFindings() {}
 
-  /** If all disks are filling, the pool has its own finding. */
+  /** A pool whose disks are all filling has its own finding. */
   static List<Finding> ofDisks(NodeId node, List<Disk> disks) {
     List<Disk> inUse =
         disks.stream()
             .filter(it -> it.getState() == Disk.State.IN_USE && it.getTotalBytes() > 0)
             .toList();
-    if (inUse.stream().allMatch(it -> percent(it) >= 80)) {
-      return List.of();
-    }
+    Set<String> poolsWithSpace =
+        inUse.stream()
+            .filter(it -> percent(it) < 80)
+            .map(Disk::getPool)
+            .collect(Collectors.toSet());
     return inUse.stream()
-        .filter(it -> percent(it) >= DISK_FULL_PERCENT)
+        .filter(it -> percent(it) >= DISK_FULL_PERCENT && poolsWithSpace.contains(it.getPool()))
         .map(
             it ->
                 new Finding(

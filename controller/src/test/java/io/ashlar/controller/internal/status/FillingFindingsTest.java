@@ -34,5 +34,12 @@ final class FillingFindingsTest {
     assertThat(of(94, 40)).isEmpty();
     assertThat(of(96, 85)).isEmpty();
     assertThat(of(99)).isEmpty();
+    Disk.Builder disk = Disk.newBuilder().setState(Disk.State.IN_USE).setTotalBytes(100);
+    assertThat(
+            FillingFindings.ofDisks(
+                new NodeId("n1"),
+                List.of(
+                    disk.setPool("fast").build(), disk.setPool("slow").setFreeBytes(100).build())))
+        .isEmpty();
   }
 }
