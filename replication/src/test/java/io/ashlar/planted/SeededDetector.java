@@ -18,6 +18,7 @@ record SeededDetector(Workload workload, long seed) implements Detector {
     POOLS("StoreMain", "onePool", 4),
     SNAPSHOTS("StoreMain", "oneWithSnapshots", 10),
     CIPHER("CipherRun", "run", 10),
+    EXPAND("AutoExpandRun", "runSeed", 50),
     CLUSTER("ClusterSimMain", "runSeed", 5);
 
     private final String className;

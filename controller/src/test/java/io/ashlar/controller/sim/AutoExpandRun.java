@@ -50,6 +50,12 @@ final class AutoExpandRun implements Claims, Events.Sink {
     faults = new Faults(world, timeline);
   }
 
+  /** The entry point for planted bugs. */
+  static void runSeed(long seed) {
+    ClusterSimMain.captureLog(false);
+    new AutoExpandRun(seed).run();
+  }
+
   void run() {
     install();
     write();
