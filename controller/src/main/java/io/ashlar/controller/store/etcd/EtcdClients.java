@@ -63,6 +63,9 @@ public final class EtcdClients {
             .keepaliveTimeout(PING)
             .connectTimeout(PING)
             .maxInboundMessageSize(Integer.MAX_VALUE);
+    // The library puts the endpoints into the path of a URI, where the brackets of IPv6 are
+    // illegal.
+    builder.target(builder.target().replace("[", "%5B").replace("]", "%5D"));
     if (identity.isPresent()) {
       Identity self = identity.get();
       builder.sslContext(
