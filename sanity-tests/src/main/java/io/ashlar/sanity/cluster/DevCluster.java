@@ -109,6 +109,11 @@ public final class DevCluster implements AutoCloseable {
     var _ = script(COMMAND_SECONDS, words.toArray(String[]::new));
   }
 
+  /** Starts one more node and waits until it serves. */
+  public void addNode() throws IOException, InterruptedException {
+    var _ = script(UP_SECONDS, "add");
+  }
+
   /** Replaces a machine's daemon by that of a built source tree and waits until it serves. */
   public void upgrade(String machine, Path tree, String... flags)
       throws IOException, InterruptedException {
@@ -155,7 +160,11 @@ public final class DevCluster implements AutoCloseable {
   /** The sum of the first groups of all that matches. */
   private OptionalDouble metric(String node, Pattern line) throws InterruptedException {
     try {
-      String url = "http://" + address(node) + ":7435/metrics";
+      String host =
+          Files.exists(folder.resolve("ipv6"))
+              ? "[fd77::" + node.replace("node", "") + "]"
+              : address(node);
+      String url = "http://" + host + ":7435/metrics";
       String all = exec(node, "curl", "-s", "-m", "5", url);
       List<Double> found =
           line.matcher(all).results().map(match -> Double.parseDouble(match.group(1))).toList();
