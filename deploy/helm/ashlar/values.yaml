@@ -83,7 +83,12 @@ node:
   runDir: /run/ashlar
   # Where volumes appear as block devices.
   deviceDir: /dev/ashlar
-  # Ports on the node's own address.
+  # The network for replication and NFS: a CIDR range or an interface, such as 10.20.0.0/24 or eth1; of several, separated by
+  # commas, the first that matches. Empty: the node's own address. See docs/guides/storage-network.md.
+  storageNetwork: ""
+  # Names of nodes that get no pool, such as a witness. No effect on a node that has one already.
+  computeOnly: []
+  # Ports on the node's own address; replicationPort is on that in the storage network, if there is one.
   agentPort: 7433
   replicationPort: 7434
   httpPort: 7435

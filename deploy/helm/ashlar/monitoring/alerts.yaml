@@ -162,6 +162,15 @@ groups:
           description: >-
             No controller receives heartbeats from {{ $labels.node }}.
           runbook_url: docs/guides/troubleshooting.md#a-node-is-unreachable
+      - alert: AshlarStorageNetworkDown
+        expr: max by (node) (ashlar_node_unreachable_peers) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The storage network fails
+          description: >-
+            {{ $labels.node }} cannot reach the replication port of nodes that send heartbeats.
+          runbook_url: docs/guides/troubleshooting.md#the-storage-network-fails
   - name: ashlar-controllers
     rules:
       - alert: AshlarNoLeader

@@ -89,6 +89,12 @@ spec:
             - {name: ASHLAR_DATA_LOOPS, value: {{ .Values.node.dataLoops | default "auto" | quote }}}
             - {name: ASHLAR_FAIR_SCHEDULING, value: {{ ne (toString .Values.node.fairScheduling) "false" | quote }}}
             - {name: ASHLAR_BUSY_POLLING, value: {{ ne (toString .Values.node.busyPolling) "false" | quote }}}
+            {{- with .Values.node.storageNetwork }}
+            - {name: ASHLAR_STORAGE_NETWORK, value: {{ quote . }}}
+            {{- end }}
+            {{- with .Values.node.computeOnly }}
+            - {name: ASHLAR_COMPUTE_ONLY_NODES, value: {{ join "," . | quote }}}
+            {{- end }}
             - name: NODE_NAME
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             - name: HOST_IP

@@ -8,6 +8,7 @@ tests:
       - {series: 'ashlar_leader{instance="follower"}', values: '0x120'}
       - {series: 'ashlar_volume_problem{volume="v", namespace="shop", claim="db", problem="Degraded"}', values: '1x3 stale'}
       - {series: 'ashlar_node_reachable{node="a"}', values: '0x3 1x116'}
+      - {series: 'ashlar_node_unreachable_peers{node="a"}', values: '1x3 0x116'}
       - {series: 'ashlar_pool_bytes{instance="a"}', values: '0x120'}
       - {series: 'ashlar_pool_free_bytes{instance="a"}', values: '0x120'}
       - {series: 'ashlar_backup_overdue_seconds{volume="v", namespace="shop", claim="db"}', values: '0x120'}
@@ -127,6 +128,7 @@ tests:
     input_series:
       - {series: 'ashlar_leader', values: '0x20'}
       - {series: 'ashlar_node_reachable{node="a"}', values: '0x20'}
+      - {series: 'ashlar_node_unreachable_peers{node="b"}', values: '1x20'}
       - {series: 'ashlar_records_unreadable', values: '1x20'}
       - {series: 'ashlar_backup_overdue_seconds{volume="v", namespace="shop", claim="db", schedule="daily"}', values: '0+60x20'}
       - {series: 'ashlar_backup_target_available{target="s3"}', values: '0x20'}
@@ -139,6 +141,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="AshlarNoLeader"}', value: 1}
           - {labels: '{alertname="AshlarNodeUnreachable"}', value: 1}
+          - {labels: '{alertname="AshlarStorageNetworkDown"}', value: 1}
           - {labels: '{alertname="AshlarRecordUnreadable"}', value: 1}
           - {labels: '{alertname="AshlarBackupOverdue"}', value: 1}
           - {labels: '{alertname="AshlarBackupTargetUnavailable"}', value: 1}

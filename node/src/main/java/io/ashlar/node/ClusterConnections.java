@@ -1,13 +1,18 @@
 package io.ashlar.node;
 
 import io.ashlar.control.HostPort;
+import io.ashlar.control.v1.NodeAddress;
 import io.ashlar.net.NettyTransport;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.agent.Enrolment;
 import io.ashlar.node.agent.SeenStoreAge;
+import io.ashlar.node.gateway.GatewayFiles;
+import io.ashlar.node.internal.network.StorageNetwork;
 import io.ashlar.tls.Tls;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The node's certificate, and its clients for controllers and peers. Starts the heartbeats. */
 final class ClusterConnections implements AutoCloseable {
@@ -15,6 +20,7 @@ final class ClusterConnections implements AutoCloseable {
   final Optional<Tls> tls;
   final NettyTransport transport;
   final ControllerClient controller;
+  final StorageNetwork network;
   private final Optional<Enrolment> enrolment;
 
   ClusterConnections(NodeResources node, Telemetry telemetry, String version)
@@ -23,20 +29,28 @@ final class ClusterConnections implements AutoCloseable {
     this.enrolment = setup.enrolment();
     this.tls = enrolment.map(Enrolment::tls);
     this.transport = new NettyTransport(node.storeLoop, node.payloads, tls);
+    this.network =
+        new StorageNetwork(
+            node.config.node(),
+            node.config.storageNetwork(),
+            node.config.replicationListen(),
+            new GatewayFiles(node.config.holderSocket().toAbsolutePath().resolveSibling("nfs")));
+    Consumer<List<NodeAddress>> peers = new PeerAddresses(transport)::update;
     this.controller =
         new ControllerClient(
             node.config.controllers().stream().map(HostPort::toString).toList(),
             address -> ControlPlaneSetup.channel(address, tls),
-            setup.registration(node.rng.nextLong(), version),
+            setup.registration(node.rng.nextLong(), version, network.address()),
             telemetry.sampler::pools,
-            new PeerAddresses(transport)::update,
+            peers.andThen(network::learn),
             new SeenStoreAge(node.stateDir.path().resolve("store-age")),
-            telemetry.status.and(telemetry.claims));
+            telemetry.status.and(telemetry.claims).and(network));
     controller.start();
   }
 
   @Override
   public void close() {
+    network.close();
     controller.close();
     enrolment.ifPresent(Enrolment::close);
   }

@@ -55,7 +55,8 @@ record ControlPlaneSetup(NodeConfig config, StateDir stateDir) {
         .orElseGet(() -> GuardedServers.on(address, agentLoops));
   }
 
-  RegisterRequest registration(long instance, String version) throws IOException {
+  RegisterRequest registration(long instance, String version, HostPort replication)
+      throws IOException {
     return RegisterRequest.newBuilder()
         .setNodeId(config.node().value())
         .setStateDirId(stateDir.id())
@@ -64,7 +65,7 @@ record ControlPlaneSetup(NodeConfig config, StateDir stateDir) {
         .putAllTopology(config.topology())
         .putTopology(CsiNodeOptions.NODE_KEY, config.node().value())
         .setAgentAddress(config.agentListen().toString())
-        .setReplicationAddress(config.replicationListen().toString())
+        .setReplicationAddress(replication.toString())
         .setMaxVolumes(config.maxVolumes())
         .setVersion(version)
         .setFeatureLevel(FeatureLevel.SUPPORTED)

@@ -1,5 +1,6 @@
 package io.ashlar.node;
 
+import io.ashlar.control.HostPort;
 import io.ashlar.net.DataLoop;
 import io.ashlar.net.NettyTransport;
 import io.ashlar.node.agent.ControllerClient;
@@ -11,7 +12,9 @@ import io.ashlar.node.attach.VolumeLoop;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.loop.PooledLoop;
 import io.ashlar.runtime.NodePorts;
+import io.netty.channel.Channel;
 import java.io.IOException;
+import java.util.List;
 
 /**
  * Runs the replicas on the store loops and the coordinators on the volume loops. Owns the disks.
@@ -44,13 +47,14 @@ final class Engine implements AutoCloseable {
     this.coordinators = volumeLoops.map(VolumeLoop::coordinators);
   }
 
-  /** Accepts replication connections. */
-  void listen() throws IOException {
-    var _ =
-        transport.listen(
-            node.config.replicationListen().address(),
-            node.loops.volumes().map(it -> transport.on(it.loop(), it.pool())).all(),
-            pools.first().replicas()::incoming);
+  /** Accepts replication connections, until the result is run. */
+  Runnable listen(HostPort address) throws IOException {
+    List<NettyTransport> workers =
+        node.loops.volumes().map(it -> transport.on(it.loop(), it.pool())).all();
+    Channel listener = transport.listen(address.address(), workers, pools.first().replicas()::incoming);
+    return () -> {
+      var _ = listener.close().addListener(_ -> workers.forEach(NettyTransport::closeAccepted));
+    };
   }
 
   private NodePorts ports(

@@ -4,6 +4,7 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.control.HostPort;
 import io.ashlar.csi.server.CsiEndpoint;
+import io.ashlar.internal.network.NetworkSelector;
 import io.ashlar.model.NodeId;
 import io.ashlar.node.frontend.FrontEndKind;
 import io.ashlar.node.kubelet.RegistrationOptions;
@@ -31,6 +32,7 @@ import java.util.Optional;
  * @param keyFile wrapping keys of encrypted volumes, for calls that bring no secrets
  * @param vaultLoginDir settings and token for Vault's Kubernetes auth method
  * @param frontEnd for new devices; empty selects it automatically
+ * @param storageNetwork replaces the host of {@code replicationListen}
  */
 public record NodeConfig(
     NodeId node,
@@ -56,7 +58,8 @@ public record NodeConfig(
     Optional<Path> keyFile,
     Optional<Path> vaultLoginDir,
     Optional<FrontEndKind> frontEnd,
-    Scheduling scheduling) {
+    Scheduling scheduling,
+    Optional<NetworkSelector> storageNetwork) {
 
   /** Without Vault login. */
   public NodeConfig(
@@ -105,7 +108,8 @@ public record NodeConfig(
         keyFile,
         Optional.empty(),
         Optional.empty(),
-        Scheduling.SINGLE_LOOP);
+        Scheduling.SINGLE_LOOP,
+        Optional.empty());
   }
 
   /**

@@ -46,7 +46,7 @@ final class NodeDaemon implements AutoCloseable {
     this.engine =
         new Engine(node, cluster, pendingDisks.await(cluster.controller), telemetry.problems);
     this.devices = new VolumeDevices(node, cluster.controller, engine, telemetry.metrics);
-    engine.listen();
+    cluster.network.start(engine::listen, cluster.controller::advertise);
     LOG.info("event=codecs_loaded {}", codecs.result());
     devices.attachments.resume(RESUME_TIMEOUT);
 

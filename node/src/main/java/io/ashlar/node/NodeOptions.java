@@ -4,6 +4,7 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.control.HostPort;
 import io.ashlar.csi.server.CsiEndpoint;
+import io.ashlar.internal.network.NetworkSelector;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.ByteSizes;
 import io.ashlar.model.NodeId;
@@ -142,6 +143,25 @@ final class NodeOptions {
       defaultValue = "127.0.0.1:7434",
       description = "Replication protocol, for other nodes.")
   private String replicationListen;
+
+  @Option(
+      names = "--storage-network",
+      paramLabel = "CIDR|INTERFACE",
+      defaultValue = "${env:ASHLAR_STORAGE_NETWORK:-}",
+      description =
+          "Network for replication and NFS, such as 10.20.0.0/24 or eth1; of several, separated by"
+              + " commas, the first that matches. The node's address there replaces the host of"
+              + " --replication-listen. Default: ASHLAR_STORAGE_NETWORK.")
+  private String storageNetwork = "";
+
+  @Option(
+      names = "--compute-only-nodes",
+      paramLabel = "NAME,...",
+      defaultValue = "${env:ASHLAR_COMPUTE_ONLY_NODES:-}",
+      description =
+          "If --node-id is among them, create no disk file and format no device. No effect on a"
+              + " node that has disks already. Default: ASHLAR_COMPUTE_ONLY_NODES.")
+  private String computeOnlyNodes = "";
 
   @Option(
       names = "--http-listen",
@@ -298,7 +318,7 @@ final class NodeOptions {
     return new NodeConfig(
         new NodeId(nodeId),
         stateDir,
-        disks(),
+        ComputeOnlyNodes.apply(computeOnlyNodes, new NodeId(nodeId), disks()),
         controllers.stream().map(HostPort::parse).toList(),
         tls(),
         HostPort.parse(agentListen),
@@ -322,7 +342,8 @@ final class NodeOptions {
         new Scheduling(
             Scheduling.parseLoops(dataLoops, Runtime.getRuntime().availableProcessors()),
             fairScheduling,
-            busyPolling));
+            busyPolling),
+        NetworkSelector.parse(storageNetwork));
   }
 
   private Timing timing() {

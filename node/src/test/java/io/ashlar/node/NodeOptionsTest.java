@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.protocol.Timing;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 final class NodeOptionsTest {
@@ -50,5 +53,28 @@ final class NodeOptionsTest {
     assertThatThrownBy(() -> parse("--plain-text", "--timing=faster"))
         .hasMessageContaining("faster");
     assertThatThrownBy(() -> parse("--plain-text", "--resync-rate=-5")).hasMessageContaining("-5");
+  }
+
+  @Test
+  void aStorageNetworkIsOptionalAndValidated() {
+    assertThat(parse("--plain-text").storageNetwork()).isEmpty();
+    assertThat(parse("--plain-text", "--storage-network=").storageNetwork()).isEmpty();
+    assertThat(parse("--plain-text", "--storage-network=fd00::/64,eth1").storageNetwork())
+        .isPresent();
+    assertThatThrownBy(() -> parse("--plain-text", "--storage-network=10.0.0/24"))
+        .hasMessageContaining("want a CIDR range");
+  }
+
+  @Test
+  void aComputeOnlyNodeGetsNoDiskButKeepsOneThatItHas(@TempDir Path folder) throws Exception {
+    Path file = folder.resolve("disk");
+    String disk = "--disk=" + file;
+    assertThat(parse("--plain-text", disk, "--compute-only-nodes=n10").disks().paths())
+        .containsExactly(file);
+    assertThat(parse("--plain-text", disk, "--compute-only-nodes=n0,n1").disks().paths()).isEmpty();
+
+    Files.createFile(file);
+    assertThat(parse("--plain-text", disk, "--compute-only-nodes=n1").disks().paths())
+        .containsExactly(file);
   }
 }

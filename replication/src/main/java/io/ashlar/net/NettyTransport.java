@@ -174,6 +174,17 @@ public final class NettyTransport implements Connector<Message> {
     }
   }
 
+  /** Closes the connections that this worker has accepted. Any thread. */
+  public void closeAccepted() {
+    loop.execute(
+        () ->
+            List.copyOf(accepted.keySet())
+                .forEach(
+                    channel -> {
+                      var _ = channel.close();
+                    }));
+  }
+
   /** Takes connections ahead of the bootstrap's acceptor, which cannot choose their loop. */
   private static final class Distributor extends ChannelInboundHandlerAdapter {
     private final List<NettyTransport> workers;

@@ -16,6 +16,7 @@ public record ReplicaLocations(Records<VolumeRecord> volumes, NodeDirectory node
         .filter(found -> found.value().id().equals(volume))
         .flatMap(found -> found.value().membership().members().stream())
         .filter(member -> member.inSync() && !member.leaving() && nodes.isReachable(member.node()))
+        .filter(member -> !nodes.connectivity().isCutOff(member.node()))
         .map(member -> NodeLabel.of(member.node().value()))
         .sorted()
         .toList();

@@ -7,6 +7,7 @@ import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.nodes.VolumeHealthView;
 import io.ashlar.controller.state.ClaimState;
+import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.csi.server.CallObserver;
 import io.ashlar.http.VolumeLabels;
@@ -19,6 +20,7 @@ import io.micrometer.core.instrument.Timer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,10 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
   private final MultiGauge nodeReachable =
       MultiGauge.builder("ashlar.node.reachable")
           .description("1 if this controller has a recent heartbeat of the node")
+          .register(registry);
+  private final MultiGauge unreachablePeers =
+      MultiGauge.builder("ashlar.node.unreachable.peers")
+          .description("Live nodes that this one needs and cannot reach over the storage network")
           .register(registry);
   private final NodeDirectory nodes;
   private final VolumeGauges volumeGauges;
@@ -103,6 +109,23 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
     return Row.of(Tags.of("node", node.id().value()), node.reachable() ? 1 : 0);
   }
 
+  /** A compute-only node needs its peers only while it uses a volume. */
+  private Row<?> unreachablePeers(NodeStatus node, List<VolumeRecord> current) {
+    int count =
+        nodes
+            .connectivity()
+            .brokenLinks()
+            .getOrDefault(node.id(), Collections.emptySortedSet())
+            .size();
+    boolean idle =
+        count > 0
+            && node.computeOnly()
+            && current.stream()
+                .noneMatch(
+                    it -> it.attachedTo(node.id()) || Share.of(it).client(node.id()).isPresent());
+    return Row.of(Tags.of("node", node.id().value()), idle ? 0 : count);
+  }
+
   /** In Prometheus' text format. */
   public synchronized String scrape() {
     List<VolumeRecord> current = volumes;
@@ -110,6 +133,8 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
     spaceGauges.ifPresent(SpaceGauges::update);
     nodeReachable.register(
         nodes.all().stream().map(ControllerMetrics::reachability).toList(), true);
+    unreachablePeers.register(
+        nodes.all().stream().map(it -> unreachablePeers(it, current)).toList(), true);
     Map<String, ClaimState> claims = new HashMap<>();
     current.forEach(it -> it.spec().claim().ifPresent(claim -> claims.put(it.id().value(), claim)));
     return VolumeLabels.add(

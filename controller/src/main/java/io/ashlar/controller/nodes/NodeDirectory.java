@@ -1,6 +1,7 @@
 package io.ashlar.controller.nodes;
 
 import io.ashlar.controller.internal.drain.Drains;
+import io.ashlar.controller.internal.health.Connectivity;
 import io.ashlar.controller.internal.health.NodeLiveness;
 import io.ashlar.controller.internal.health.Observations;
 import io.ashlar.controller.orchestrator.Machine;
@@ -49,6 +50,7 @@ public final class NodeDirectory implements NodeLiveness {
   private final Optional<Machines> machines;
   private final ReportedFaults faults = new ReportedFaults();
   private final Observations observations;
+  private final Connectivity connectivity;
   private volatile Drains drains = Drains.NONE;
   private final Map<NodeId, Heard> heard = new ConcurrentSkipListMap<>();
 
@@ -100,6 +102,7 @@ public final class NodeDirectory implements NodeLiveness {
     this.clock = clock;
     this.silence = silence;
     this.observations = new Observations(clock);
+    this.connectivity = new Connectivity(clock, this::isReachable);
     this.findUsNanos = clock.nanos() + TIME_TO_FIND_US.toNanos();
     this.heardAllAtNanos = clock.nanos() + TIME_TO_BE_HEARD.toNanos();
     records.list().forEach(node -> add(node.value(), findUsNanos));
@@ -142,6 +145,9 @@ public final class NodeDirectory implements NodeLiveness {
                   node.stateDirId());
             });
     NodeRecord kept = store(node);
+    if (!isReachable(node.id())) {
+      connectivity.forget(node.id());
+    }
     observations.registered(node.id(), node.instance());
     add(kept, clock.nanos());
     log.info(
@@ -224,6 +230,7 @@ public final class NodeDirectory implements NodeLiveness {
     deleted.forEach(this::remove);
     deleted.forEach(this::heardOut);
     deleted.forEach(observations::forget);
+    deleted.forEach(connectivity::forget);
     deleted.forEach(id -> faults.report(id, List.of()));
     for (Versioned<NodeRecord> node : all) {
       heard.computeIfPresent(
@@ -288,6 +295,7 @@ public final class NodeDirectory implements NodeLiveness {
     }
     if (back) {
       log.info("node is back node={}", id);
+      connectivity.forget(id);
       onReturn.accept(id);
     }
     return true;
@@ -427,13 +435,19 @@ public final class NodeDirectory implements NodeLiveness {
     return observations;
   }
 
+  /** What the nodes have reported of the storage network. */
+  public Connectivity connectivity() {
+    return connectivity;
+  }
+
   private NodeStatus status(Heard known) {
     NodeRecord node = known.node();
     boolean cordoned = node.scheduling() == Scheduling.ACTIVE && isCordoned(node.id());
     return new NodeStatus(
         cordoned ? node.withScheduling(Scheduling.CORDONED) : node,
         isReachable(known),
-        machine(node.id()).map(Machine::labels).orElse(Map.of()));
+        machine(node.id()).map(Machine::labels).orElse(Map.of()),
+        connectivity.isCutOff(node.id()));
   }
 
   private boolean isReachable(Heard known) {

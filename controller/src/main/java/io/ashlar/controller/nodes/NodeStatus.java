@@ -14,10 +14,20 @@ import java.util.Optional;
  * A node as it registered, with its latest pools, and whether it was heard of lately.
  *
  * @param labels from the orchestrator
+ * @param cutOff it sends heartbeats, but is cut off from the storage network
  */
-public record NodeStatus(NodeRecord record, boolean reachable, Map<String, String> labels) {
+public record NodeStatus(
+    NodeRecord record, boolean reachable, Map<String, String> labels, boolean cutOff) {
+  public NodeStatus(NodeRecord record, boolean reachable, Map<String, String> labels) {
+    this(record, reachable, labels, false);
+  }
+
   public NodeStatus(NodeRecord record, boolean reachable) {
     this(record, reachable, Map.of());
+  }
+
+  public NodeStatus withRecord(NodeRecord other) {
+    return new NodeStatus(other, reachable, labels, cutOff);
   }
 
   public NodeId id() {
@@ -61,11 +71,11 @@ public record NodeStatus(NodeRecord record, boolean reachable, Map<String, Strin
       return this;
     }
     PoolState only = pool(diskClass).orElseGet(() -> new PoolState(diskClass, 0, 0, true));
-    return new NodeStatus(record.withPools(List.of(only)), reachable, labels);
+    return withRecord(record.withPools(List.of(only)));
   }
 
-  /** Reachable, and neither cordoned nor draining. */
+  /** Reachable, and neither cut off, cordoned nor draining. */
   public boolean inService() {
-    return reachable && record.scheduling() == Scheduling.ACTIVE;
+    return reachable && !cutOff && record.scheduling() == Scheduling.ACTIVE;
   }
 }

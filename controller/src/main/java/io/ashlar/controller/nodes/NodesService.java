@@ -3,9 +3,11 @@ package io.ashlar.controller.nodes;
 import io.ashlar.control.v1.ClaimName;
 import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
+import io.ashlar.control.v1.NetworkReport;
 import io.ashlar.control.v1.NodesGrpc;
 import io.ashlar.control.v1.RegisterReply;
 import io.ashlar.control.v1.RegisterRequest;
+import io.ashlar.controller.internal.health.Connectivity;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
@@ -19,9 +21,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** control/v1 Nodes. Refusals are thrown; the server's interceptor answers them. */
 public final class NodesService extends NodesGrpc.NodesImplBase {
+  private static final int UNREACHABLE_PEERS_MAX = 256;
+  private static final int NETWORK_LENGTH_MAX = 256;
+
   private final NodeDirectory nodes;
   private final StoreClock clock;
   private final ClusterIdentity cluster;
@@ -97,6 +103,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
             caller, request.getInstance(), ControlMapping.pools(request.getPoolsList()));
     if (known) {
       nodes.faults().report(caller, request.getProblemsList());
+      reportNetwork(caller, request);
       nodes
           .observations()
           .heartbeat(
@@ -125,6 +132,28 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
                 : OptionalLong.empty());
     observer.onNext(reply.build());
     observer.onCompleted();
+  }
+
+  private void reportNetwork(NodeId caller, HeartbeatRequest request) {
+    if (!request.hasNetwork()) {
+      nodes.connectivity().forget(caller);
+      return;
+    }
+    NetworkReport network = request.getNetwork();
+    String missing = network.getMissingNetwork();
+    nodes
+        .connectivity()
+        .report(
+            caller,
+            new Connectivity.Report(
+                request.getInstance(),
+                request.getPoolsCount() > 0,
+                network.getUnreachablePeersList().stream()
+                    .limit(UNREACHABLE_PEERS_MAX)
+                    .map(NodeId::new)
+                    .collect(Collectors.toSet()),
+                network.getReachesPeer(),
+                missing.substring(0, Math.min(missing.length(), NETWORK_LENGTH_MAX))));
   }
 
   private Optional<ClaimName> claimOf(String volumeId) {

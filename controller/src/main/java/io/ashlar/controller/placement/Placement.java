@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
 /** Chooses distinct nodes for copies. Immutable. */
 public final class Placement {
   private static final String UNREACHABLE = "unreachable";
+  private static final String CUT_OFF = "cut off from the storage network";
 
   private final SpacePolicy space;
   private final List<PlacementFilter> filters;
@@ -30,7 +32,7 @@ public final class Placement {
   public record Plan(List<Chosen> chosen, SortedMap<NodeId, String> rejected) {
     /** How many might take a copy once they are heard of again. */
     public long unreachable() {
-      return rejected.values().stream().filter(UNREACHABLE::equals).count();
+      return rejected.values().stream().filter(Set.of(UNREACHABLE, CUT_OFF)::contains).count();
     }
 
     /** For messages: {@code n1: unreachable; n2: ...}. */
@@ -98,7 +100,8 @@ public final class Placement {
   }
 
   private static Optional<String> unreachable(PlacementRequest request, Candidate candidate) {
-    return reject(!candidate.node().reachable(), UNREACHABLE);
+    return reject(!candidate.node().reachable(), UNREACHABLE)
+        .or(() -> reject(candidate.node().cutOff(), CUT_OFF));
   }
 
   private static Optional<String> cordoned(PlacementRequest request, Candidate candidate) {

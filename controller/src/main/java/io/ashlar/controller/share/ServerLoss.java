@@ -9,6 +9,7 @@ import io.ashlar.model.NodeId;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Tells a lost server from one whose node daemon is restarting. A wrong verdict costs only a
@@ -30,7 +31,22 @@ public record ServerLoss(Cluster cluster, Predicate<String> gatewayResponds) {
         && !cluster.nodes().mostAreUnreachable()
         && (address.isEmpty()
             || (new AbandonedAttachment(cluster).hasLostLease(record)
-                && !gatewayResponds.test(address)));
+                && addresses(node, address).noneMatch(gatewayResponds)));
+  }
+
+  /**
+   * The gateway also listens on the node's own address, in case the storage network is not routed.
+   */
+  private Stream<String> addresses(NodeId node, String advertised) {
+    int port = HostPort.parse(advertised).port();
+    return Stream.concat(
+            cluster.nodes().find(node).stream()
+                .map(
+                    it ->
+                        new HostPort(HostPort.parse(it.record().agentAddress()).host(), port)
+                            .toString()),
+            Stream.of(advertised))
+        .distinct();
   }
 
   private static boolean acceptsConnection(String address) {

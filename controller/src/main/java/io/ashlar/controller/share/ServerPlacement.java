@@ -15,7 +15,8 @@ record ServerPlacement(Cluster cluster) {
   Optional<NodeId> choose(VolumeRecord record, Optional<NodeId> avoided) {
     return candidates(record)
         .min(
-            Comparator.comparing((NodeId node) -> avoided.equals(Optional.of(node)))
+            Comparator.comparing(cluster.nodes().connectivity()::isCutOff)
+                .thenComparing(node -> avoided.equals(Optional.of(node)))
                 .thenComparing(node -> isLeaving(record, node))
                 .thenComparing(node -> Share.of(record).client(node).isEmpty())
                 .thenComparingLong(this::attachments));
@@ -29,7 +30,12 @@ record ServerPlacement(Cluster cluster) {
   }
 
   boolean hasAlternative(VolumeRecord record, NodeId node) {
-    return candidates(record).anyMatch(other -> !other.equals(node) && !isLeaving(record, other));
+    return candidates(record)
+        .anyMatch(
+            other ->
+                !other.equals(node)
+                    && !isLeaving(record, other)
+                    && !cluster.nodes().connectivity().isCutOff(other));
   }
 
   private Stream<NodeId> candidates(VolumeRecord record) {

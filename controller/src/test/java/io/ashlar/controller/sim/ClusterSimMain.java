@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code FIRST_SEED COUNT [drills|clones|classes] [trace] [threads=N]}; run by {@code
+ * {@code FIRST_SEED COUNT [drills|clones|classes|network] [trace] [threads=N]}; run by {@code
  * deploy/dev/cluster-sim}.
  */
 public final class ClusterSimMain {
@@ -45,12 +45,9 @@ public final class ClusterSimMain {
         () -> {
           for (long seed = next.getAndIncrement(); seed < end; seed = next.getAndIncrement()) {
             try {
-              (words.contains("drills")
-                      ? runDrills(seed)
-                      : words.contains("clones")
-                          ? runClones(seed)
-                          : words.contains("classes") ? runClasses(seed) : run(seed))
-                  .counters.forEach((name, count) -> totals.merge(name, count, Long::sum));
+              run(seed, words)
+                  .counters
+                  .forEach((name, count) -> totals.merge(name, count, Long::sum));
               if (passed.incrementAndGet() % 100 == 0) {
                 System.out.println("... " + passed.get() + " seeds have passed");
               }
@@ -87,6 +84,24 @@ public final class ClusterSimMain {
 
   static World runClasses(long seed) {
     ClusterRun run = new ClusterRun(seed, /* withClasses= */ true);
+    return run(run.world, run::run);
+  }
+
+  private static World run(long seed, List<String> words) {
+    if (words.contains("network")) {
+      return runNetwork(seed);
+    }
+    if (words.contains("classes")) {
+      return runClasses(seed);
+    }
+    if (words.contains("clones")) {
+      return runClones(seed);
+    }
+    return words.contains("drills") ? runDrills(seed) : run(seed);
+  }
+
+  static World runNetwork(long seed) {
+    NetworkRun run = new NetworkRun(seed);
     return run(run.world, run::run);
   }
 

@@ -146,7 +146,7 @@ final class ModelCoordinator {
 
   private Optional<ModelReplica> reach(Member member) {
     return Optional.ofNullable(world.nodes.get(member.node()))
-        .filter(it -> it.up)
+        .filter(node::reaches)
         .flatMap(it -> it.find(volume.id, member));
   }
 

@@ -3,6 +3,7 @@ package io.ashlar.controller.sim;
 import io.ashlar.control.v1.CatalogEntry;
 import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
+import io.ashlar.control.v1.NetworkReport;
 import io.ashlar.control.v1.Pool;
 import io.ashlar.control.v1.RegisterReply;
 import io.ashlar.control.v1.RegisterRequest;
@@ -40,6 +41,10 @@ final class ModelNode {
   final SortedMap<VolumeId, ModelCoordinator> coordinators = new TreeMap<>();
   final Map<String, CatalogEntry> catalog = new TreeMap<>();
   boolean up;
+
+  /** Its link to the storage network; heartbeats and the controllers' requests do not need it. */
+  boolean linkUp = true;
+
   long stateDirId;
   String bootId = "";
 
@@ -193,6 +198,7 @@ final class ModelNode {
               .addAllPools(reports)
               .setStoreAge(storeAge)
               .setInventoryVersion(version)
+              .setNetwork(probePeers())
               .setPeersVersion(peersVersions.getOrDefault(controller, 0L))
               .build();
       HeartbeatReply reply =
@@ -209,6 +215,23 @@ final class ModelNode {
     } catch (RefusedException | ClusterStore.StoreException failed) {
       registeredWith.remove(controller);
     }
+  }
+
+  boolean reaches(ModelNode other) {
+    return other.up && (other == this || (linkUp && other.linkUp));
+  }
+
+  /** A real node lists a dead peer only after the controllers have noticed, and they ignore it. */
+  private NetworkReport probePeers() {
+    NetworkReport.Builder report = NetworkReport.newBuilder();
+    for (ModelNode peer : world.nodes.values()) {
+      if (peer.up && !reaches(peer)) {
+        report.addUnreachablePeers(peer.id.value());
+      } else if (peer.up && peer != this) {
+        report.setReachesPeer(true);
+      }
+    }
+    return report.build();
   }
 
   private RegisterRequest registration(List<Pool> reports) {

@@ -24,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** The requests of users and of Kubernetes, as calls of one controller's services. */
 public final class SimClient {
@@ -170,6 +171,10 @@ public final class SimClient {
 
   private ClusterRecovery recovery() {
     return new ClusterRecovery(services.cluster(), Optional.empty());
+  }
+
+  Set<String> findingCodes() {
+    return status.report().findings().stream().map(Finding::code).collect(Collectors.toSet());
   }
 
   /** The codes of the status findings that name each volume, by its id. */

@@ -1,6 +1,7 @@
 package io.ashlar.node.agent;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.ashlar.control.HostPort;
 import io.ashlar.control.v1.GetDataKeyReply;
 import io.ashlar.control.v1.GetDataKeyRequest;
 import io.ashlar.control.v1.GetShareRequest;
@@ -105,7 +106,7 @@ public final class ControllerClient implements AutoCloseable {
   }
 
   private final class Reports implements ControllerConnection.Reports {
-    private final RegisterRequest registration;
+    private volatile RegisterRequest registration;
     private final Supplier<List<Pool>> pools;
     private final Consumer<List<NodeAddress>> peers;
     private final UnaryOperator<StoreAge> ages;
@@ -158,6 +159,12 @@ public final class ControllerClient implements AutoCloseable {
     public void unanswered() {
       tryGiven();
     }
+  }
+
+  /** Registers a new replication address, with the next heartbeats. One thread only. */
+  public void advertise(HostPort replication) {
+    reports.registration =
+        reports.registration().toBuilder().setReplicationAddress(replication.toString()).build();
   }
 
   /** Begins to register and to beat. */

@@ -57,6 +57,7 @@ final class ControllerConnection implements AutoCloseable {
           task -> Thread.ofPlatform().name("heartbeat").daemon().unstarted(task));
   private final KnownPeers peers = new KnownPeers();
   private boolean registered;
+  private String registeredAddress = "";
   private boolean silent;
 
   /** It did not even say that it is not there. */
@@ -107,7 +108,8 @@ final class ControllerConnection implements AutoCloseable {
       channel.resetConnectBackoff();
     }
     try {
-      if (!registered) {
+      if (!registered
+          || !registeredAddress.equals(reports.registration().getReplicationAddress())) {
         register();
       }
       HeartbeatRequest.Builder request =
@@ -149,6 +151,7 @@ final class ControllerConnection implements AutoCloseable {
         reports.registration().toBuilder().clearPools().addAllPools(reports.pools()).build();
     String cluster = nodes().register(request).getClusterId();
     registered = true;
+    registeredAddress = request.getReplicationAddress();
     reports.registered(cluster);
     LOG.info("event=registered address={} cluster={}", address, cluster);
   }

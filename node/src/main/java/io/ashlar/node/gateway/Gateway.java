@@ -38,7 +38,13 @@ final class Gateway implements AutoCloseable {
   /** Unauthenticated connections. Under overload the oldest close first. */
   private final Queue<Channel> handshakes = new LinkedBlockingQueue<>();
 
+  /** Where other gateways are to connect: {@link #address}, or the second listener. */
+  private HostPort advertised;
+
+  private Optional<Channel> storageListener = Optional.empty();
+
   Gateway(String node, HostPort address, GatewayFiles files, Optional<Tls> tls) {
+    this.advertised = address;
     this.node = node;
     this.address = address;
     this.files = files;
@@ -51,6 +57,7 @@ final class Gateway implements AutoCloseable {
 
   /** Applies every plan. Does no I/O on a volume. */
   void step() throws IOException {
+    followStorageNetwork();
     for (VolumeId id : files.volumes()) {
       volumes.computeIfAbsent(
           id.value(),
@@ -72,8 +79,30 @@ final class Gateway implements AutoCloseable {
     }
   }
 
+  /**
+   * The node daemon selects the address, because an upgrade does not restart gateways. The first
+   * listener stays, for controllers, which need not reach the storage network.
+   */
+  private void followStorageNetwork() {
+    try {
+      HostPort wanted =
+          files.storageHost().map(host -> new HostPort(host, address.port())).orElse(address);
+      if (!wanted.equals(advertised)) {
+        Optional<Channel> next =
+            wanted.address().equals(address.address())
+                ? Optional.empty()
+                : Optional.of(Sockets.listen(loops, wanted.address(), this::accept));
+        storageListener.ifPresent(Sockets::close);
+        storageListener = next;
+        advertised = wanted;
+      }
+    } catch (IOException failed) {
+      rare.warn("storage", "event=storage_network_not_used reason=\"{}\"", failed.getMessage());
+    }
+  }
+
   private void apply(Volume volume, GatewayPlan plan) throws IOException {
-    GatewayStatus.Builder status = volume.export().apply(plan).setAddress(address.toString());
+    GatewayStatus.Builder status = volume.export().apply(plan).setAddress(advertised.toString());
     try {
       volume.endpoint().apply(plan);
     } catch (IOException portTaken) {

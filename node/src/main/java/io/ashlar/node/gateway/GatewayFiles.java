@@ -6,11 +6,13 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.node.disk.SmallFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -76,6 +78,26 @@ public final class GatewayFiles {
 
   Path pidFile(VolumeId volume) {
     return file(volume, ".pid");
+  }
+
+  /** The node's address in the storage network, if it uses one. */
+  Optional<String> storageHost() throws IOException {
+    return Optional.of(new String(read(storageHostFile()), StandardCharsets.US_ASCII))
+        .filter(it -> !it.isEmpty());
+  }
+
+  public void setStorageHost(Optional<String> host) throws IOException {
+    if (host.isEmpty()) {
+      Files.deleteIfExists(storageHostFile());
+    } else if (!host.equals(storageHost())) {
+      Files.createDirectories(storageHostFile().getParent());
+      SmallFile.replace(storageHostFile(), host.get().getBytes(StandardCharsets.US_ASCII));
+    }
+  }
+
+  /** Beside the directory, whose existence makes the launcher start the gateway. */
+  private Path storageHostFile() {
+    return directory.toAbsolutePath().resolveSibling("storage-address");
   }
 
   /** The gateway locks this file for as long as it lives. */

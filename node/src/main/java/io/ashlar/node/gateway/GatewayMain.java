@@ -36,7 +36,9 @@ public final class GatewayMain implements Callable<Integer> {
       names = "--listen",
       required = true,
       paramLabel = "HOST:PORT",
-      description = "The address at which other nodes and the controllers reach this gateway.")
+      description =
+          "The address at which the controllers reach this gateway, and other nodes unless the node"
+              + " daemon has --storage-network.")
   private HostPort listen;
 
   @Option(

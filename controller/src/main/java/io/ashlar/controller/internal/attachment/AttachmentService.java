@@ -9,6 +9,7 @@ import io.ashlar.controller.internal.request.VolumeUses;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.replica.DetachedRepair;
+import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.Operations.Fencing;
 import io.ashlar.controller.state.Publication;
 import io.ashlar.controller.state.RecoveredRollback;
@@ -19,8 +20,10 @@ import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Attachment;
+import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import org.slf4j.Logger;
@@ -112,6 +115,7 @@ public final class AttachmentService {
     Optional<Attachment> attachment = record.membership().attachment();
     if (attachment.isEmpty()) {
       requireNotAbandoned(node.id());
+      requireReachableReplicas(record, node.id());
       DetachedRepair.yieldTo(cluster, record, node.id());
       return attachDetached(volume, node, request);
     }
@@ -154,6 +158,31 @@ public final class AttachmentService {
           "node %s has been unreachable for %d s: start it, or use the volume on another node",
           node,
           cluster.nodes().unreachableFor(node).toSeconds());
+    }
+  }
+
+  /**
+   * A coordinator there would evict the replicas that it cannot reach and still not accept writes.
+   * The volume would then be unusable on the other nodes too.
+   */
+  private void requireReachableReplicas(VolumeRecord record, NodeId node) {
+    List<NodeId> inSync =
+        record.membership().members().stream()
+            .filter(Member::inSync)
+            .map(Member::node)
+            .filter(cluster.nodes()::isReachable)
+            .toList();
+    List<NodeId> beyond =
+        inSync.stream().filter(it -> cluster.nodes().connectivity().isBroken(node, it)).toList();
+    boolean ownFault = beyond.stream().anyMatch(it -> !cluster.nodes().connectivity().isCutOff(it));
+    if (ownFault && inSync.size() - beyond.size() < record.spec().copiesToWrite()) {
+      throw new RefusedException(
+          Kind.UNREACHABLE,
+          "node %s cannot reach the replicas of volume %s on %s over the storage network: repair"
+              + " the network, or use the volume on another node",
+          node,
+          record.id(),
+          HealthReport.names(beyond));
     }
   }
 

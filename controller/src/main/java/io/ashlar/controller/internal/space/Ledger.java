@@ -311,8 +311,7 @@ public final class Ledger {
         new PoolState(
             account.pool().name(), account.pool().totalBytes(), Math.max(0, freeBytes), false);
     return new Candidate(
-        new NodeStatus(
-            status.record().withPools(List.of(pool)), status.reachable(), status.labels()),
+        status.withRecord(status.record().withPools(List.of(pool))),
         node.provisionedBytes(),
         node.copies());
   }

@@ -179,8 +179,7 @@ public final class SpaceAdmission {
   private static Candidate uncordoned(Candidate candidate) {
     NodeStatus node = candidate.node();
     return new Candidate(
-        new NodeStatus(
-            node.record().withScheduling(Scheduling.ACTIVE), node.reachable(), node.labels()),
+        node.withRecord(node.record().withScheduling(Scheduling.ACTIVE)),
         candidate.provisionedBytes(),
         candidate.copies());
   }

@@ -186,9 +186,7 @@ public final class SpaceView {
   }
 
   private static List<NodeStatus> withoutPools(List<NodeStatus> nodes) {
-    return nodes.stream()
-        .map(it -> new NodeStatus(it.record().withPools(List.of()), it.reachable(), it.labels()))
-        .toList();
+    return nodes.stream().map(it -> it.withRecord(it.record().withPools(List.of()))).toList();
   }
 
   private Inputs inputs() {

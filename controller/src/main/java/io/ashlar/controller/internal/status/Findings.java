@@ -6,6 +6,7 @@ import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.controller.internal.status.Finding.Severity;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.state.PoolState;
+import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.store.UnreadableRecordException;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.DiskClass;
@@ -93,7 +94,7 @@ final class Findings {
     }
     List<Finding> findings = new ArrayList<>();
     node.record().pools().forEach(pool -> ofPool(id, pool).ifPresent(findings::add));
-    if (!node.inService()) {
+    if (node.record().scheduling() != Scheduling.ACTIVE) {
       findings.add(
           new Finding(
               Severity.INFO,

@@ -9,6 +9,7 @@ import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.PoolState;
+import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.telemetry.NodeStats;
@@ -65,9 +66,19 @@ public final class StatusService {
     List<NodeStatus> nodes = cluster.nodes().all();
     Function<VolumeRecord, String> name = lookups.get()::displayName;
     SpaceFindings space = new SpaceFindings(cluster.space().view(), nodes, name);
+    NetworkFindings network =
+        new NetworkFindings(
+            cluster.nodes().connectivity(),
+            nodes,
+            node ->
+                !cluster.volumesOn(node).isEmpty()
+                    || records.stream().anyMatch(it -> Share.of(it).client(node).isPresent()));
     List<VolumeFindings.Volume> volumes =
-        records.stream().filter(it -> !it.trashed()).map(it -> assess(it, name, space)).toList();
-    List<Finding> findings = findings(records, volumes, nodes, space, name);
+        records.stream()
+            .filter(it -> !it.trashed())
+            .map(it -> assess(it, name, space, network))
+            .toList();
+    List<Finding> findings = findings(records, volumes, nodes, space, network, name);
     Severity worst = findings.isEmpty() ? Severity.INFO : findings.getFirst().severity();
     Map<String, Long> byState =
         volumes.stream()
@@ -88,12 +99,16 @@ public final class StatusService {
   }
 
   private VolumeFindings.Volume assess(
-      VolumeRecord volume, Function<VolumeRecord, String> name, SpaceFindings space) {
+      VolumeRecord volume,
+      Function<VolumeRecord, String> name,
+      SpaceFindings space,
+      NetworkFindings network) {
     return new VolumeFindings.Volume(
         new Finding.Subject(volume.id().value(), name.apply(volume)),
         cluster.health().assess(volume),
         !cluster.nodes().haveSpoken() || cluster.isSure(volume),
-        space.isStalled(volume.id()));
+        space.isStalled(volume.id()),
+        network.on(volume));
   }
 
   private List<Finding> findings(
@@ -101,6 +116,7 @@ public final class StatusService {
       List<VolumeFindings.Volume> volumes,
       List<NodeStatus> nodes,
       SpaceFindings space,
+      NetworkFindings network,
       Function<VolumeRecord, String> name) {
     long now = cluster.platform().epochMillis();
     Map<NodeId, NodeStatsReply> samples = stats.of(nodes.stream().map(NodeStatus::id).toList());
@@ -114,6 +130,7 @@ public final class StatusService {
     RecoveredSnapshotFindings.of(records, name, samples.values()).ifPresent(all::add);
     nodes.forEach(
         node -> all.addAll(Findings.ofNode(node, !cluster.volumesOn(node.id()).isEmpty())));
+    all.addAll(network.all());
     all.addAll(NodePoolFindings.of(nodes, unguarded.get(), this::holdsReplicas));
     samples.forEach(
         (node, sample) -> {
@@ -122,7 +139,8 @@ public final class StatusService {
           Findings.ofFrontEnd(node, sample.getFrontEndWarning()).ifPresent(all::add);
           Findings.ofMapCache(node, sample.getMapCacheAdvice()).ifPresent(all::add);
         });
-    all.addAll(VolumeFindings.of(volumes));
+    all.addAll(
+        VolumeFindings.of(volumes, nodes.stream().filter(it -> !it.computeOnly()).count() == 1));
     FillingFindings.ofFileSystems(filling.get(), name).ifPresent(all::add);
     all.addAll(
         TrashFindings.of(

@@ -21,7 +21,16 @@ final class VolumeFindings {
    * @param verified false while the record may predate a restore of the metadata store
    * @param stalled it lacks the space or the node to regain its redundancy
    */
-  record Volume(Finding.Subject subject, VolumeHealth assessed, boolean verified, boolean stalled) {
+  record Volume(
+      Finding.Subject subject,
+      VolumeHealth assessed,
+      boolean verified,
+      boolean stalled,
+      NetworkFindings.Impact network) {
+    Volume(Finding.Subject subject, VolumeHealth assessed, boolean verified, boolean stalled) {
+      this(subject, assessed, verified, stalled, NetworkFindings.Impact.NONE);
+    }
+
     Volume(Finding.Subject subject, VolumeHealth assessed, boolean verified) {
       this(subject, assessed, verified, false);
     }
@@ -91,6 +100,22 @@ final class VolumeFindings {
               INSPECT),
           new Rule(
               Severity.CRITICAL,
+              "VolumeCutOff",
+              it -> it.network() == NetworkFindings.Impact.STALLED,
+              "I/O that waits for the storage network",
+              "No data is lost, and I/O continues when the network is repaired.",
+              INSPECT),
+          new Rule(
+              Severity.CRITICAL,
+              "VolumeBlocked",
+              it ->
+                  it.health().state() == State.BLOCKED
+                      && it.network() == NetworkFindings.Impact.DEGRADED,
+              "too few in-sync replicas to accept writes, because the storage network fails",
+              "Repair the network. To write with less redundancy until then:",
+              "ashlar volume set VOLUME failure-mode=alwayson"),
+          new Rule(
+              Severity.CRITICAL,
               "VolumeBlocked",
               it -> it.health().state() == State.BLOCKED,
               "too few in-sync replicas to accept writes",
@@ -116,6 +141,13 @@ final class VolumeFindings {
               it -> it.health().state() == State.FENCING,
               "a fence in progress",
               "This ends when the previous node's lease expires.",
+              INSPECT),
+          new Rule(
+              Severity.WARNING,
+              "VolumeDegraded",
+              it -> it.health().impaired() && it.network() == NetworkFindings.Impact.DEGRADED,
+              "a replica that cannot resync, because the storage network fails",
+              "Repair the network. The replica then receives only what it has missed.",
               INSPECT),
           new Rule(
               Severity.WARNING,
@@ -191,10 +223,31 @@ final class VolumeFindings {
               "Unreplicated",
               it -> it.health().copies() == 1 && it.health().state() == State.HEALTHY,
               "a single copy, which is lost if its disk fails",
-              "Unless the application replicates its own data, add a replica.",
+              "Unless the application replicates its own data, add a replica. 'ashlar volume"
+                  + " replicate --all' does that for every volume.",
               "ashlar volume set VOLUME replicas=1"));
 
   private VolumeFindings() {}
+
+  /**
+   * @param oneStorageNode a replica that is added now could not be placed
+   */
+  static List<Finding> of(List<Volume> volumes, boolean oneStorageNode) {
+    return of(volumes).stream()
+        .map(
+            it ->
+                oneStorageNode && it.code().equals("Unreplicated")
+                    ? new Finding(
+                        it.severity(),
+                        it.code(),
+                        it.message(),
+                        "The cluster has one storage node, so keep backups. Once it has a second:",
+                        "ashlar volume replicate --all",
+                        it.volumes(),
+                        it.volumeCount())
+                    : it)
+        .toList();
+  }
 
   static List<Finding> of(List<Volume> volumes) {
     Map<Optional<Rule>, List<Volume>> groups =

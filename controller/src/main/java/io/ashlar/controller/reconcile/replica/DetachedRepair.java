@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile.replica;
 
+import io.ashlar.controller.internal.health.Connectivity;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
@@ -165,7 +166,17 @@ public final class DetachedRepair {
             .filter(member -> member.inSync() && !cluster.health().isDefective(member))
             .map(Member::node)
             .filter(cluster.nodes()::isReachable)
+            .filter(node -> !wouldEvict(node, membership))
             .findFirst();
+  }
+
+  /** A coordinator evicts the replicas that it cannot reach, although the fault may be its own. */
+  private boolean wouldEvict(NodeId coordinator, Membership membership) {
+    Connectivity network = cluster.nodes().connectivity();
+    return membership.members().stream()
+        .filter(Member::inSync)
+        .map(Member::node)
+        .anyMatch(node -> network.isBroken(coordinator, node) && !network.isCutOff(node));
   }
 
   private void close(VolumeRecord record) throws AgentException {

@@ -132,7 +132,9 @@ public final class ReplicaEviction {
                 .isPresent()
             || !member.pool().equals(record.spec().diskClass());
     return (member.inSync() && !cluster.health().isDefective(member) ? 8 : 0)
-        + (cluster.nodes().isReachable(member.node()) && !cluster.nodes().isCordoned(member.node())
+        + (cluster.nodes().isReachable(member.node())
+                && !cluster.nodes().isCordoned(member.node())
+                && !cluster.nodes().connectivity().isCutOff(member.node())
             ? 4
             : 0)
         + (misplaced ? 0 : 2)

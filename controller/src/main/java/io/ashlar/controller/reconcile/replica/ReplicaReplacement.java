@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Rebuilds replicas whose node has been unreachable for a grace period; a returning node only needs
  * a delta resync. There is no grace period when writes are blocked or all disks of its pool have
- * failed.
+ * failed. An out-of-sync replica on a node that is cut off from the storage network is treated
+ * alike.
  *
  * <p>The lost replica is marked as leaving and kept until its replacement is in sync. If its node
  * returns first, it is reinstated and gets one more grace period to resync. Runs on the volume's
@@ -71,7 +72,10 @@ public final class ReplicaReplacement {
     }
     return broken
         || cannotResync(member)
-        || silent.compareTo(blocksWrites(record) ? Duration.ZERO : grace) > 0;
+        || silent
+                .plus(cluster.nodes().connectivity().cutOffFor(member.node()))
+                .compareTo(blocksWrites(record) ? Duration.ZERO : grace)
+            > 0;
   }
 
   private boolean cannotResync(Member member) {
@@ -98,6 +102,7 @@ public final class ReplicaReplacement {
   /** Whether a leaving replica can be reinstated. */
   public boolean mayStay(Member member) {
     return cluster.nodes().isReachable(member.node())
+        && !cluster.nodes().connectivity().isCutOff(member.node())
         && !cluster.nodes().isDraining(member.node())
         && !DrainPolicy.isEvacuating(cluster.nodes(), member.node())
         && !cluster.nodes().hasFailedPool(member)

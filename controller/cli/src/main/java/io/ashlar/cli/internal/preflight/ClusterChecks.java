@@ -67,15 +67,23 @@ public record ClusterChecks(Kubernetes kubernetes, String namespace, List<JsonNo
             Check.isAtLeast(version, 1, 32),
             version,
             "Upgrade to Kubernetes 1.32 or newer."),
-        Check.advised(
-            CLUSTER,
-            "nodes",
-            ready >= 3 && ready == nodes.size(),
-            "%d of %d ready".formatted(ready, nodes.size()),
-            "Have all nodes ready, and at least three, so that a lost replica can be rebuilt."),
+        nodeCount(ready, nodes.size()),
         storageNodes(nodes),
         podSecurity(),
         defaultClass());
+  }
+
+  static Check nodeCount(int ready, int total) {
+    String detail = "%d of %d ready".formatted(ready, total);
+    return Check.advised(
+        CLUSTER,
+        "nodes",
+        ready == total && total != 0 && total != 2,
+        total == 1 ? detail + "; install with the values of single-node.yaml" : detail,
+        ready == total && total == 2
+            ? "Add a third node, so that Kubernetes survives the loss of either. A witness without"
+                + " disks is enough: see docs/guides/small-clusters.md."
+            : "Have all nodes ready.");
   }
 
   static Check storageNodes(List<JsonNode> nodes) {

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /** Checks whether this machine can run a node daemon. Writes nothing. */
 public final class HostChecks {
-  private static final String HOST = "this machine";
+  static final String HOST = "this machine";
+  static final String PORTS = "ports";
   private static final List<String> TOOLS =
       List.of(
           "mount",
@@ -105,7 +106,7 @@ public final class HostChecks {
     List<Integer> taken = ports.stream().filter(port -> !isFree(port)).toList();
     return Check.advised(
         HOST,
-        "ports",
+        PORTS,
         taken.isEmpty(),
         taken.isEmpty() ? "free: " + ports : "in use: " + taken,
         "Unless Ashlar already runs there, free the ports or configure others.");

@@ -5,50 +5,137 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Kubernetes;
+import io.ashlar.internal.network.NetworkSelector;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Runs {@link HostChecks} in a short-lived pod on each Kubernetes node. */
+/**
+ * Runs {@link HostChecks} in a short-lived pod on each Kubernetes node, then {@link NetworkChecks}
+ * in another.
+ */
 public final class NodeProbes {
   private static final Set<String> PULL_ERRORS =
       Set.of("ErrImagePull", "ImagePullBackOff", "InvalidImageName");
 
+  /** For the network check, if Ashlar or something else has the node daemon's ports. */
+  private static final int SPARE_PORT = 7438;
+
+  /** In a large cluster, a node tests only this many on either side of it, by name. */
+  private static final int NEIGHBOURS = 8;
+
+  /** What a pod has found, and its node's primary address. */
+  record Result(List<Check> checks, String hostIp) {
+    /** Empty if the pod did not run, or the node lacks the storage network. */
+    Optional<String> replicationHost() {
+      Optional<Check> selected = named(NetworkChecks.ADDRESS);
+      return selected.isPresent()
+          ? selected
+              .filter(it -> it.result() == Check.Result.ok)
+              .map(it -> it.detail().split(" ", 2)[0])
+          : named(HostChecks.PORTS).map(_ -> hostIp).filter(it -> !it.isEmpty());
+    }
+
+    boolean hasPortsInUse() {
+      return named(HostChecks.PORTS).filter(it -> it.result() != Check.Result.ok).isPresent();
+    }
+
+    private Optional<Check> named(String name) {
+      return checks.stream().filter(it -> it.name().equals(name)).findFirst();
+    }
+  }
+
+  private final int replicationPort;
   private final Kubernetes kubernetes;
   private final String pods;
   private final ObjectNode template = Kubernetes.template("preflight-pod");
 
   public NodeProbes(ClusterChecks cluster, String image, Path dataDir, List<Integer> ports) {
     kubernetes = cluster.kubernetes();
+    replicationPort = ports.size() > 1 ? ports.get(1) : Peer.REPLICATION_PORT;
     pods = Kubernetes.inNamespace(cluster.namespace(), "/pods");
     template.withObject("/spec/containers/0").put("image", image);
     ports.forEach(port -> template.withArray("/spec/containers/0/args").add("--ports=" + port));
     template.withObject("/spec/volumes/0/hostPath").put("path", dataDir.toString());
   }
 
-  public List<Check> run(List<String> nodes, Duration timeout)
+  public List<Check> run(
+      List<String> nodes, Optional<NetworkSelector> storageNetwork, Duration timeout)
+      throws Failure, InterruptedException {
+    List<String> arguments = storageNetwork.stream().map(it -> "--storage-network=" + it).toList();
+    SortedMap<String, List<String>> everyNode = new TreeMap<>();
+    nodes.forEach(node -> everyNode.put(node, arguments));
+    SortedMap<String, Result> hosts = runPods(everyNode, timeout);
+    SortedMap<String, Result> links = runPods(networkArguments(hosts, replicationPort), timeout);
+    return nodes.stream()
+        .flatMap(node -> Stream.of(hosts, links).flatMap(it -> Stream.ofNullable(it.get(node))))
+        .flatMap(it -> it.checks().stream())
+        .toList();
+  }
+
+  /** Whom each node tests. The relation is symmetric, as {@link NetworkChecks} needs it. */
+  static SortedMap<String, List<String>> networkArguments(
+      SortedMap<String, Result> hosts, int replicationPort) {
+    int port =
+        hosts.values().stream().anyMatch(Result::hasPortsInUse) ? SPARE_PORT : replicationPort;
+    List<String> names = new ArrayList<>();
+    List<String> peers = new ArrayList<>();
+    hosts.forEach(
+        (node, result) ->
+            result
+                .replicationHost()
+                .ifPresent(
+                    host -> {
+                      names.add(node);
+                      peers.add(
+                          "%s=%s:%d"
+                              .formatted(node, host.contains(":") ? "[" + host + "]" : host, port));
+                    }));
+    SortedMap<String, List<String>> arguments = new TreeMap<>();
+    for (int index = 0; index < peers.size() && peers.size() > 1; index++) {
+      arguments.put(
+          names.get(index),
+          List.of(
+              IntStream.rangeClosed(index - NEIGHBOURS, index + NEIGHBOURS)
+                  .map(it -> Math.floorMod(it, peers.size()))
+                  .distinct()
+                  .sorted()
+                  .mapToObj(peers::get)
+                  .collect(Collectors.joining(",", "--peers=", ""))));
+    }
+    return arguments;
+  }
+
+  /** One pod for each node, with these further arguments. */
+  private SortedMap<String, Result> runPods(
+      SortedMap<String, List<String>> arguments, Duration timeout)
       throws Failure, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
-    Map<String, String> started = new HashMap<>();
+    SortedMap<String, String> started = new TreeMap<>();
     try {
-      for (String node : nodes) {
-        template.withObject("/spec").put("nodeName", node);
+      for (Map.Entry<String, List<String>> node : arguments.entrySet()) {
+        ObjectNode pod = template.deepCopy();
+        pod.withObject("/spec").put("nodeName", node.getKey());
+        node.getValue().forEach(pod.withArray("/spec/containers/0/args")::add);
         started.put(
-            node,
-            pods + "/" + kubernetes.request("POST", pods, template).at("/metadata/name").asText());
+            node.getKey(),
+            pods + "/" + kubernetes.request("POST", pods, pod).at("/metadata/name").asText());
       }
-      List<Check> checks = new ArrayList<>();
-      for (String node : nodes) {
-        checks.addAll(await(node, started.get(node), deadline));
+      SortedMap<String, Result> results = new TreeMap<>();
+      for (Map.Entry<String, String> node : started.entrySet()) {
+        results.put(node.getKey(), await(node.getKey(), node.getValue(), deadline));
       }
-      return checks;
+      return results;
     } finally {
       for (String pod : started.values()) {
         var _ = kubernetes.send("DELETE", pod, _ -> {});
@@ -56,20 +143,21 @@ public final class NodeProbes {
     }
   }
 
-  private List<Check> await(String node, String pod, long deadline)
+  private Result await(String node, String pod, long deadline)
       throws Failure, InterruptedException {
     while (true) {
       JsonNode status = kubernetes.get(pod).path("status");
       JsonNode state = status.at("/containerStatuses/0/state");
       if (state.has("terminated")) {
-        return parse(node, kubernetes.text(pod + "/log"));
+        return new Result(
+            parse(node, kubernetes.text(pod + "/log")), status.path("hostIP").asText());
       }
       String reason =
           state.at("/waiting/reason").asText(status.path("message").asText("timed out"));
       if (PULL_ERRORS.contains(reason)
           || status.path("phase").asText().equals("Failed")
           || System.nanoTime() - deadline > 0) {
-        return notRun(node, reason);
+        return new Result(notRun(node, reason), "");
       }
       Thread.sleep(Duration.ofSeconds(1));
     }

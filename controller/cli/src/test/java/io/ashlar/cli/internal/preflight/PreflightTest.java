@@ -7,7 +7,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.cli.internal.client.binding.Document;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class PreflightTest {
@@ -52,5 +58,73 @@ final class PreflightTest {
         .isEqualTo(Check.Result.warning);
     assertThat(ClusterChecks.storageNodes(List.of(regular, regular, regular, spot)).result())
         .isEqualTo(Check.Result.ok);
+  }
+
+  @Test
+  void oneNodeIsAChoiceButTwoNeedAWitness() {
+    assertThat(ClusterChecks.nodeCount(1, 1).result()).isEqualTo(Check.Result.ok);
+    assertThat(ClusterChecks.nodeCount(2, 2).remedy()).contains("witness");
+    assertThat(ClusterChecks.nodeCount(3, 3).result()).isEqualTo(Check.Result.ok);
+    assertThat(ClusterChecks.nodeCount(2, 3).result()).isEqualTo(Check.Result.warning);
+  }
+
+  private static NodeProbes.Result host(String hostIp, boolean portsFree, Check... more) {
+    return new NodeProbes.Result(
+        Stream.concat(
+                Stream.of(Check.advised("", HostChecks.PORTS, portsFree, "", "")), Stream.of(more))
+            .toList(),
+        hostIp);
+  }
+
+  @Test
+  void nodesTestTheAddressesThatTheirDaemonsWouldUse() {
+    SortedMap<String, NodeProbes.Result> hosts = new TreeMap<>();
+    hosts.put(
+        "a",
+        host(
+            "10.0.0.1",
+            true,
+            Check.required("", NetworkChecks.ADDRESS, true, "fd00::1 on eth1, MTU 9000", "")));
+    hosts.put(
+        "b",
+        host(
+            "10.0.0.2",
+            true,
+            Check.required("", NetworkChecks.ADDRESS, false, "no address matches eth1", "")));
+    hosts.put("c", new NodeProbes.Result(NodeProbes.parse("c", "exec format error"), "10.0.0.3"));
+    assertThat(NodeProbes.networkArguments(hosts, 7434)).isEmpty();
+
+    hosts.put("d", host("10.0.0.4", true));
+    assertThat(NodeProbes.networkArguments(hosts, 7434))
+        .containsOnlyKeys("a", "d")
+        .containsEntry("d", List.of("--peers=a=[fd00::1]:7434,d=10.0.0.4:7434"));
+
+    hosts.put("d", host("10.0.0.4", false));
+    assertThat(NodeProbes.networkArguments(hosts, 7434))
+        .containsEntry("a", List.of("--peers=a=[fd00::1]:7438,d=10.0.0.4:7438"));
+  }
+
+  @Test
+  void inALargeClusterNeighboursTestEachOther() {
+    SortedMap<String, NodeProbes.Result> hosts = new TreeMap<>();
+    IntStream.range(0, 50).forEach(it -> hosts.put("n" + it, host("10.0.0." + it, true)));
+    Map<String, List<String>> tested = new HashMap<>();
+    NodeProbes.networkArguments(hosts, 7434)
+        .forEach(
+            (node, arguments) ->
+                tested.put(
+                    node,
+                    Stream.of(arguments.getFirst().replace("--peers=", "").split(","))
+                        .map(it -> Peer.parse(it).name())
+                        .toList()));
+
+    assertThat(tested)
+        .hasSize(50)
+        .allSatisfy(
+            (node, peers) ->
+                assertThat(peers)
+                    .hasSize(17)
+                    .contains(node)
+                    .allMatch(peer -> tested.get(peer).contains(node)));
   }
 }

@@ -12,7 +12,9 @@ import io.ashlar.cli.internal.preflight.Check;
 import io.ashlar.cli.internal.preflight.CheckReport;
 import io.ashlar.cli.internal.preflight.ClusterChecks;
 import io.ashlar.cli.internal.preflight.HostChecks;
+import io.ashlar.cli.internal.preflight.NetworkChecks;
 import io.ashlar.cli.internal.preflight.NodeProbes;
+import io.ashlar.internal.network.NetworkSelector;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +36,8 @@ public final class PreflightCommand extends Verb {
       names = "--image",
       paramLabel = "IMAGE",
       description =
-          "Ashlar's image. With it, a privileged pod checks each node's devices, ports and space.")
+          "Ashlar's image. With it, a privileged pod checks each node's devices, ports and space,"
+              + " and the network between the nodes.")
   private String image = "";
 
   @Option(
@@ -48,17 +51,45 @@ public final class PreflightCommand extends Verb {
       paramLabel = "PORT",
       split = ",",
       defaultValue = "7433,7434,7435",
-      description = "The node daemon's ports. Default: ${DEFAULT-VALUE}.")
+      description = "The node daemon's ports: agent, replication, HTTP. Default: ${DEFAULT-VALUE}.")
   private List<Integer> ports;
+
+  @Option(
+      names = "--storage-network",
+      paramLabel = "CIDR|INTERFACE",
+      description = "The network for replication, as the node daemon would be given it.")
+  private String storageNetwork = "";
+
+  @Option(
+      names = "--peers",
+      paramLabel = "ADDRESS[:PORT]",
+      split = ",",
+      description =
+          "Without Kubernetes: test only reachability and MTU between these machines. Run the same"
+              + " command on all of them.")
+  private List<String> peers = new ArrayList<>();
+
+  @Option(
+      names = "--peer-wait",
+      paramLabel = "TIME",
+      description = "How long to wait for the other machines. Default: ${DEFAULT-VALUE}.")
+  private String peerWait = "60s";
 
   @Override
   protected void run(Api api) throws Failure, InterruptedException {
     Optional<Kubernetes> kubernetes = api.kubernetes();
     require(kubernetes.isPresent() || image.isEmpty(), "--image needs 'kubectl ashlar'");
+    require(
+        kubernetes.isEmpty() || peers.isEmpty(),
+        "'kubectl ashlar' finds the peers itself: give --image instead of --peers");
+    Optional<NetworkSelector> network = NetworkSelector.parse(storageNetwork);
+    require(
+        kubernetes.isEmpty() || network.isEmpty() || !image.isEmpty(),
+        "--storage-network is checked on the nodes, which needs --image");
     List<Check> checks =
         kubernetes.isPresent()
-            ? check(ClusterChecks.of(kubernetes.get()))
-            : HostChecks.run(dataDir, ports);
+            ? check(ClusterChecks.of(kubernetes.get()), network)
+            : checkThisMachine(network);
     print(Document.listOfRecords(checks), CheckReport.text(checks));
     if (anyFailed(checks)) {
       throw new Failure(
@@ -68,7 +99,19 @@ public final class PreflightCommand extends Verb {
     }
   }
 
-  private List<Check> check(ClusterChecks cluster) throws Failure, InterruptedException {
+  private List<Check> checkThisMachine(Optional<NetworkSelector> network)
+      throws InterruptedException {
+    List<Check> checks =
+        new ArrayList<>(peers.isEmpty() ? HostChecks.run(dataDir, ports) : List.of());
+    network.map(NetworkChecks::address).ifPresent(checks::add);
+    if (!peers.isEmpty()) {
+      checks.addAll(NetworkChecks.between(peers, duration(peerWait)));
+    }
+    return checks;
+  }
+
+  private List<Check> check(ClusterChecks cluster, Optional<NetworkSelector> network)
+      throws Failure, InterruptedException {
     List<Check> checks = new ArrayList<>(cluster.run());
     if (image.isEmpty() || anyFailed(checks)) {
       checks.addAll(cluster.kernels());
@@ -78,12 +121,13 @@ public final class PreflightCommand extends Verb {
               "devices",
               false,
               "not checked",
-              "The nodes' devices, ports and space are checked with --image, once the other checks"
-                  + " pass."));
+              "The nodes' devices, ports, space and network are checked with --image, once the"
+                  + " other checks pass."));
     } else {
       notes().println("Starting a pod on each node...");
       checks.addAll(
-          new NodeProbes(cluster, image, dataDir, ports).run(cluster.readyNodes(), timeout()));
+          new NodeProbes(cluster, image, dataDir, ports)
+              .run(cluster.readyNodes(), network, timeout()));
     }
     return checks;
   }

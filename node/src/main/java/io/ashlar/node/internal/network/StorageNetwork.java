@@ -1,0 +1,139 @@
+package io.ashlar.node.internal.network;
+
+import io.ashlar.control.HostPort;
+import io.ashlar.control.v1.HeartbeatReply;
+import io.ashlar.control.v1.HeartbeatRequest;
+import io.ashlar.control.v1.NetworkReport;
+import io.ashlar.control.v1.NodeAddress;
+import io.ashlar.guard.RareLog;
+import io.ashlar.internal.network.LocalAddress;
+import io.ashlar.internal.network.NetworkSelector;
+import io.ashlar.model.NodeId;
+import io.ashlar.node.agent.HeartbeatListener;
+import io.ashlar.node.gateway.GatewayFiles;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the replication server and the NFS gateway on the node's address in the storage network,
+ * and reports in heartbeats which peers cannot be reached. Runs on a thread of its own.
+ */
+public final class StorageNetwork implements HeartbeatListener, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(StorageNetwork.class);
+  private static final RareLog RARE = new RareLog(LOG);
+  private static final Duration ROUND = Duration.ofSeconds(2);
+
+  /** Listing the interfaces of a node with many pods is slow. */
+  private static final int ROUNDS_PER_REFRESH = 5;
+
+  /** The replication server. */
+  @FunctionalInterface
+  public interface Server {
+    /** Returns what closes the listener and its connections. */
+    Runnable listen(HostPort address) throws IOException;
+  }
+
+  private final ReplicationAddress address;
+  private final PeerProbes probes;
+  private final GatewayFiles gateway;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("storage-network").daemon().factory());
+  private volatile List<NodeAddress> peers = List.of();
+  private volatile Optional<NetworkReport> report = Optional.empty();
+  private volatile HostPort listening;
+  private Runnable stopListening = () -> {};
+  private long rounds;
+
+  /**
+   * @param configured applies without a selector, and always gives the port
+   */
+  public StorageNetwork(
+      NodeId node, Optional<NetworkSelector> selector, HostPort configured, GatewayFiles gateway)
+      throws IOException {
+    this.address = new ReplicationAddress(selector, configured, LocalAddress::all);
+    this.probes = new PeerProbes(node, PeerProbes::connect);
+    this.gateway = gateway;
+    address.refresh();
+    this.listening = address.current();
+  }
+
+  /** The address to register. */
+  public HostPort address() {
+    return listening;
+  }
+
+  public void learn(List<NodeAddress> nodes) {
+    peers = nodes;
+  }
+
+  /**
+   * Blocks until the server listens.
+   *
+   * @param advertise told of every later address
+   */
+  public void start(Server server, Consumer<HostPort> advertise) throws IOException {
+    stopListening = server.listen(listening);
+    LOG.info("event=replication_listening address={}", listening);
+    var _ =
+        thread.scheduleWithFixedDelay(
+            () -> round(server, advertise), 0, ROUND.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void round(Server server, Consumer<HostPort> advertise) {
+    try {
+      if (rounds++ % ROUNDS_PER_REFRESH == 0) {
+        follow(server, advertise);
+      }
+      publish(probes.round(peers).setMissingNetwork(address.missingNetwork()).build());
+    } catch (IOException | RuntimeException failed) {
+      RARE.warn("round", "event=network_check_failed reason=\"{}\"", failed.toString());
+    }
+  }
+
+  private void follow(Server server, Consumer<HostPort> advertise) throws IOException {
+    address.refresh();
+    HostPort next = address.current();
+    if (!next.equals(listening)) {
+      Runnable stopOld = stopListening;
+      stopListening = server.listen(next);
+      LOG.info("event=replication_moved from={} to={}", listening, next);
+      listening = next;
+      advertise.accept(next);
+      // By then the peers know where to reconnect.
+      var _ = thread.schedule(stopOld, 3 * ROUND.toMillis(), TimeUnit.MILLISECONDS);
+    }
+    gateway.setStorageHost(address.storageHost());
+  }
+
+  private void publish(NetworkReport next) {
+    NetworkReport before = report.orElse(NetworkReport.getDefaultInstance());
+    if (!next.getMissingNetwork().isEmpty() && before.getMissingNetwork().isEmpty()) {
+      LOG.warn(
+          "event=no_storage_address network={} address={}", next.getMissingNetwork(), listening);
+    }
+    if (!next.getUnreachablePeersList().equals(before.getUnreachablePeersList())) {
+      LOG.info("event=unreachable_peers peers={}", next.getUnreachablePeersList());
+    }
+    report = Optional.of(next);
+  }
+
+  @Override
+  public Consumer<HeartbeatReply> sending(HeartbeatRequest.Builder request) {
+    report.ifPresent(request::setNetwork);
+    return _ -> {};
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}
