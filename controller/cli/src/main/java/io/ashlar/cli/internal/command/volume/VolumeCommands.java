@@ -29,6 +29,7 @@ import picocli.CommandLine.Option;
       VolumeCreate.class,
       VolumeResize.class,
       VolumeSet.class,
+      VolumeReplicate.class,
       VolumeRewind.class,
       VolumeRollback.class,
       VolumeCancelRollback.class,

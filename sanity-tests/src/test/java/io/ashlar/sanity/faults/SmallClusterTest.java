@@ -1,0 +1,160 @@
+package io.ashlar.sanity.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.cluster.DevCluster;
+import io.ashlar.sanity.cluster.Load;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The clusters of deploy/examples/values, with the replicas that those files choose. */
+@Tag("server")
+final class SmallClusterTest {
+
+  private static final Path TOP = Path.of(System.getProperty("ashlar.top"));
+
+  @TempDir Path folder;
+  private DevCluster cluster;
+  private ClusterView view;
+
+  private void start(int nodes, String... options) throws Exception {
+    cluster = DevCluster.up(TOP, folder.resolve("c"), nodes, options);
+    view = new ClusterView(cluster);
+  }
+
+  @AfterEach
+  void stop(TestInfo test) throws Exception {
+    try (DevCluster ending = cluster) {
+      if (ending != null) {
+        ending.keepLogs(
+            TOP.resolve(
+                "target/small-cluster-logs/" + test.getTestMethod().orElseThrow().getName()));
+      }
+    }
+  }
+
+  private String ashlar(String... arguments) throws Exception {
+    String output = cluster.cli(TOP, arguments);
+    System.out.println("$ ashlar " + String.join(" ", arguments) + "\n" + output);
+    return output;
+  }
+
+  private static int replicasIn(String valuesFile) throws IOException {
+    return Integer.parseInt(
+        new YAMLMapper()
+            .readTree(TOP.resolve("deploy/examples/values/" + valuesFile).toFile())
+            .requiredAt("/storageClass/replicas")
+            .asText());
+  }
+
+  @Test
+  void aSingleNodeHasNoWarningAndReplicatesEveryVolumeOnceItHasASecond() throws Exception {
+    start(1, "--tls");
+    int replicas = replicasIn("single-node.yaml");
+    CsiVolume files = CsiVolume.create(cluster, "files", 64 << 20, replicas, CsiVolume.EXT4);
+    Path file = files.target("node1").resolve("records");
+    UsedVolume strict =
+        new UsedVolume(
+            cluster,
+            new SplittableRandom(1),
+            "strict",
+            16,
+            replicas,
+            Map.of("ashlar.io/failure-mode", "hard"));
+    strict.use("node1");
+    assertThat(strict.fails()).isFalse();
+    cluster.act("poweroff", "node1");
+    strict.powerLost();
+    cluster.act("start", "node1");
+    cluster.exports("node1");
+    strict.recover(true, "node1");
+    strict.compare(List.of("node1"));
+    ashlar("volume", "create", "detached", "--size", "16M", "replicas=" + replicas);
+    files.attach("node1");
+    files.mount("node1");
+    long acknowledged;
+    try (Load load = Load.start(cluster, "node1", file, 0)) {
+      load.await(20, 60);
+      view.awaitNoWarning();
+      assertThat(ashlar("status", "--check"))
+          .contains("one storage node", "ashlar volume replicate --all");
+      assertThatThrownBy(() -> ashlar("volume", "replicate", "--all"))
+          .hasMessageContaining("needs 2 storage nodes");
+
+      cluster.addNode();
+      assertThatThrownBy(() -> ashlar("volume", "replicate", "--all"))
+          .hasMessageContainingAll("strict", "nothing was changed", "--yes");
+      ashlar("volume", "replicate", "--all", "--yes");
+      cluster.act("kill", "node2");
+
+      for (String volume : List.of("files", "strict", "detached")) {
+        view.awaitReplicas(volume, "node1", "node2");
+      }
+      assertThat(ashlar("volume", "replicate", "--all", "--wait")).contains("2/2");
+      assertThat(view.awaitNoWarning().findValuesAsText("code")).doesNotContain("Unreplicated");
+      assertThat(strict.fails()).isFalse();
+      strict.putAway();
+      load.await(20, 60);
+      assertThat(load.errors()).as(load.lastError()).isZero();
+      cluster.act("poweroff", "node1");
+      acknowledged = load.last();
+    }
+
+    files.detach("node1");
+    files.attach("node2");
+    files.mount("node2");
+    assertThat(Load.check(cluster, "node2", files.target("node2").resolve("records")))
+        .isGreaterThanOrEqualTo(acknowledged);
+    files.unmount("node2");
+  }
+
+  @Test
+  void twoNodesAndAWitnessHaveNoWarningAndSurviveTheLossOfEach() throws Exception {
+    start(3, "--tls", "--compute-only", "node3", "--storage-network", "eth1");
+    List<String> storage = List.of("node1", "node2");
+    UsedVolume data =
+        new UsedVolume(
+            cluster,
+            new SplittableRandom(1),
+            "data",
+            16,
+            replicasIn("two-nodes-and-witness.yaml"),
+            Map.of());
+    data.use("node1");
+    view.awaitReplicas("data", "node1", "node2");
+    assertThat(cluster.folder("node3").resolve("disk")).doesNotExist();
+    assertThat(ashlar("node", "list")).containsPattern("node3 +reachable, compute-only");
+    view.awaitNoWarning();
+
+    // Its pod moves to the other storage node, then to the witness, and back.
+    for (List<String> move :
+        List.of(List.of("node1", "node2"), List.of("node2", "node3"), List.of("node3", "node1"))) {
+      assertThat(data.fails()).isFalse();
+      cluster.act("poweroff", move.getFirst());
+      data.takeAway(move.getLast());
+      assertThat(data.fails()).isFalse();
+      cluster.act("start", move.getFirst());
+      cluster.exports(move.getFirst());
+      data.recover(false, move.getLast());
+      view.awaitNoWarning();
+    }
+
+    // A witness needs no link to the storage network.
+    cluster.act("cut", "node3", "eth1");
+    view.awaitFindings("ComputeNodeCutOff");
+    ashlar("status", "--check");
+    data.compare(storage);
+    data.putAway();
+  }
+}
