@@ -38,7 +38,14 @@ final class ComputeOnlyNodes {
       return configured;
     }
     return new DiskSettings(
-        List.of(), Optional.of(NO_DEVICE), configured.fileBytes(), configured.store());
+        List.of(),
+        Optional.of(NO_DEVICE),
+        configured.fileBytes(),
+        configured.store(),
+        /* growFiles= */ false,
+        /* adoptNewDevices= */ false,
+        configured.balanceRate(),
+        configured.classRules());
   }
 
   private static boolean hasDisks(NodeId node, DiskSettings settings) {

@@ -51,7 +51,8 @@ final class Engine implements AutoCloseable {
   Runnable listen(HostPort address) throws IOException {
     List<NettyTransport> workers =
         node.loops.volumes().map(it -> transport.on(it.loop(), it.pool())).all();
-    Channel listener = transport.listen(address.address(), workers, pools.first().replicas()::incoming);
+    Channel listener =
+        transport.listen(address.address(), workers, pools.first().replicas()::incoming);
     return () -> {
       var _ = listener.close().addListener(_ -> workers.forEach(NettyTransport::closeAccepted));
     };
