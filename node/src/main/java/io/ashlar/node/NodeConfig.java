@@ -61,6 +61,60 @@ public record NodeConfig(
     Scheduling scheduling,
     Optional<NetworkSelector> storageNetwork) {
 
+  /** Without a storage network. */
+  public NodeConfig(
+      NodeId node,
+      Path stateDir,
+      DiskSettings disks,
+      List<HostPort> controllers,
+      Optional<TlsFiles> tls,
+      HostPort agentListen,
+      HostPort replicationListen,
+      HostPort httpListen,
+      CsiEndpoint csiEndpoint,
+      Path deviceDir,
+      Path holderSocket,
+      Path writeBackMemory,
+      CsiEndpoint adminSocket,
+      Path nbdSocket,
+      Optional<HostPort> nbdListen,
+      String tag,
+      Map<String, String> topology,
+      int maxVolumes,
+      Timing timing,
+      Optional<RegistrationOptions> kubelet,
+      Optional<Path> keyFile,
+      Optional<Path> vaultLoginDir,
+      Optional<FrontEndKind> frontEnd,
+      Scheduling scheduling) {
+    this(
+        node,
+        stateDir,
+        disks,
+        controllers,
+        tls,
+        agentListen,
+        replicationListen,
+        httpListen,
+        csiEndpoint,
+        deviceDir,
+        holderSocket,
+        writeBackMemory,
+        adminSocket,
+        nbdSocket,
+        nbdListen,
+        tag,
+        topology,
+        maxVolumes,
+        timing,
+        kubelet,
+        keyFile,
+        vaultLoginDir,
+        frontEnd,
+        scheduling,
+        Optional.empty());
+  }
+
   /** Without Vault login. */
   public NodeConfig(
       NodeId node,
