@@ -30,7 +30,7 @@ public enum ParameterType {
   THRESHOLD("a percentage from 10 to 99, true or false"),
   STEP("a size from 1Mi, or a percentage such as 25% (25pct in a label)"),
   SIZE("a size from 1Mi, or 0 for no limit"),
-  KEYS("parameter names such as encryption,replicas, or all, or none");
+  KEYS("parameter names such as iops-limit,replicas, or all, or none");
 
   private static final String PERCENT = " ?(%|pct|percent)";
 
