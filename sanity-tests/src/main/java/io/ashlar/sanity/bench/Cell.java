@@ -47,6 +47,11 @@ enum Cell {
     };
   }
 
+  /** Whether it runs on the cluster of {@link LargeTrials}. */
+  boolean isLarge() {
+    return this == WIDE_READ || this == WIDE_WRITE || this == AGED_SCAN || this == REBUILD;
+  }
+
   /** Whether one client commits, and waits for each commit. */
   boolean isSerialCommit() {
     return this == SYNC_1 || this == DSYNC_1 || this == APPEND || this == PGBENCH_1;

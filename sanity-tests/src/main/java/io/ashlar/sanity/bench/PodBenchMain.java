@@ -307,7 +307,13 @@ public final class PodBenchMain implements Callable<Integer> {
         Path report = out.resolve(line("profile-%s-%s.txt", entry.subject, entry.cell));
         progress("writing " + report);
         Profiler.profile(
-            testbed.cluster(entry.subject).daemon(Testbed.CLIENT), entry.trial, seconds, report);
+            (entry.cell.isLarge()
+                    ? testbed.largeCluster(entry.subject)
+                    : testbed.cluster(entry.subject))
+                .daemon(Testbed.CLIENT),
+            entry.trial,
+            seconds,
+            report);
       }
     }
   }
