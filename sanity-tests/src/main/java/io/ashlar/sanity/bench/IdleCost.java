@@ -13,8 +13,10 @@ import java.util.Map;
 /** The CPU time of node daemons with many attached volumes and no I/O. */
 final class IdleCost {
   private static final long VOLUME_BYTES = 16L << 20;
+
   /** The JIT compiler takes this long to get to code that runs once a second. */
-private static final int SETTLING_SECONDS = 120;
+  private static final int SETTLING_SECONDS = 120;
+
   private static final int SECONDS = 30;
 
   private IdleCost() {}
