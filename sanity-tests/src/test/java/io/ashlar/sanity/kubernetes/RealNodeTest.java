@@ -124,9 +124,9 @@ final class RealNodeTest extends RealNodeScenario {
     kube.kubectl("label", "pvc/leaving", "ashlar.io/bandwidth-write-limit=1Mi");
     awaitEvent("leaving", "LabelsApplied");
     // The page cache holds the data until the unmount, which then outlasts the daemon's own
-    // timeouts.
+    // timeouts. Periodic writeback would apply this slow device's small share of the ratio.
     guest.run(
-        "sysctl vm.dirty_expire_centisecs=60000 vm.dirty_background_ratio=40 vm.dirty_ratio=60");
+        "sysctl vm.dirty_writeback_centisecs=0 vm.dirty_background_ratio=40 vm.dirty_ratio=60");
     String staging = guest.run("findmnt -nfo TARGET /dev/ashlar/" + id);
 
     guest.run("pkill -STOP -f '^/bin/writer.*/acks/leaving'"); // its syncs would write the data too
