@@ -24,7 +24,9 @@ final class NetworkRun {
   /** Well beyond the grace period of a rebuild. */
   private static final Duration LONG = Duration.ofMinutes(15);
 
-  /** After a longer round the nodes seem to have been silent, and their probes count anew. */
+  /**
+   * A longer round looks like a heartbeat timeout, which restarts the settle time of the probes.
+   */
   private static final Duration ROUND_MAX = Duration.ofSeconds(4);
 
   final World world;

@@ -49,7 +49,7 @@ record PoolFiles(
   }
 
   /**
-   * For a pool that starts empty because its disks cannot be opened. The file goes on listing them
+   * For a pool that starts empty because its disks cannot be opened. The file still lists them
    * until a new disk is in use, so that they are current if they return.
    */
   Roster untouchedRoster() {

@@ -96,13 +96,13 @@ public final class AutoExpander {
           .ifPresent(claim -> settled.put(each, claim));
     }
     if (!settled.isEmpty()) {
-      GrowthRoom room = new GrowthRoom(cluster);
+      GrowthBudget budget = new GrowthBudget(cluster);
       due.forEach(
           it ->
-              room.promise(
+              budget.reserve(
                   it.volume(), progressOf(it).requestedBytes - it.volume().spec().sizeBytes()));
       settled.forEach(
-          (each, claim) -> survey.confirm(each).ifPresent(now -> expand(now, claim, room)));
+          (each, claim) -> survey.confirm(each).ifPresent(now -> expand(now, claim, budget)));
     }
   }
 
@@ -139,7 +139,7 @@ public final class AutoExpander {
     return false;
   }
 
-  private void expand(Due due, ClaimSize claim, GrowthRoom pools) {
+  private void expand(Due due, ClaimSize claim, GrowthBudget pools) {
     // A volume can be larger than its claim says, after "ashlar volume resize".
     long size = Math.max(claim.capacityBytes(), due.volume().spec().sizeBytes());
     long max = ExpandRule.wholeMebibytes(due.rule().maxBytes());
@@ -151,26 +151,26 @@ public final class AutoExpander {
               .formatted(ByteText.of(max), VolumeParameter.AUTO_EXPAND_MAX.key()));
       return;
     }
-    Optional<GrowthRoom.Room> room = pools.of(due.volume(), due.use().availableBytes());
-    if (room.isEmpty()) {
+    Optional<GrowthBudget.Headroom> headroom = pools.of(due.volume(), due.use().availableBytes());
+    if (headroom.isEmpty()) {
       return;
     }
     long wanted = Math.min(max, due.rule().wantedBytes(size, due.use()));
-    long bytes = Math.min(wanted, ExpandRule.wholeMebibytes(size + room.get().bytes()));
+    long bytes = Math.min(wanted, ExpandRule.wholeMebibytes(size + headroom.get().bytes()));
     if (bytes < wanted && bytes - size < ExpandRule.growthBytesMin(size)) {
       blocked(
           due,
           Obstacle.POOL,
           "its pool on node %s has no space for more. Add or grow a disk there."
-              .formatted(room.get().node()));
+              .formatted(headroom.get().node()));
       return;
     }
     String limit =
         bytes < wanted
-            ? "the pool on node " + room.get().node()
+            ? "the pool on node " + headroom.get().node()
             : bytes == max ? VolumeParameter.AUTO_EXPAND_MAX.key() : "";
     request(due, claim, size, bytes, limit)
-        .ifPresent(granted -> pools.promise(due.volume(), granted - size));
+        .ifPresent(granted -> pools.reserve(due.volume(), granted - size));
   }
 
   /**

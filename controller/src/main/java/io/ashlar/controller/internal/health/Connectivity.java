@@ -72,7 +72,7 @@ public final class Connectivity {
                     : clock.nanos()));
   }
 
-  /** The node was silent or deleted, or does not probe. */
+  /** The node has timed out, was deleted, or does not probe. */
   public void forget(NodeId node) {
     reports.remove(node);
   }

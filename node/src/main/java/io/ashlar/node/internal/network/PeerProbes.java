@@ -43,7 +43,9 @@ final class PeerProbes {
   private final Dialer dialer;
   private final Map<NodeAddress, Integer> failures = new HashMap<>();
 
-  /** The rotation goes on after this node. Each starts behind itself, which spreads the probes. */
+  /**
+   * The rotation continues after this node. Each starts behind itself, which spreads the probes.
+   */
   private String last;
 
   PeerProbes(NodeId self, Dialer dialer) {

@@ -18,23 +18,23 @@ import java.util.Optional;
  * By how much volumes may grow in their pools. A volume is thin, but growth that its pool cannot
  * hold would only turn a full file system into a full pool, which stops other volumes too.
  */
-final class GrowthRoom {
+final class GrowthBudget {
   /** The tightest of a volume's pools. */
-  record Room(long bytes, NodeId node) {}
+  record Headroom(long bytes, NodeId node) {}
 
   private final SpacePolicy policy;
   private final SpaceView space;
   private final Map<String, List<Candidate>> nodesByClass = new HashMap<>();
-  private final Map<PoolId, Long> promisedBytes = new HashMap<>();
+  private final Map<PoolId, Long> reservedBytes = new HashMap<>();
 
-  GrowthRoom(Cluster cluster) {
+  GrowthBudget(Cluster cluster) {
     this.policy = cluster.placement().space();
     this.space = cluster.space().view();
   }
 
   /** Counts growth that was requested and is not in the volume's record yet. */
-  void promise(VolumeRecord volume, long bytes) {
-    holders(volume).forEach(pool -> promisedBytes.merge(pool, Math.max(0, bytes), Long::sum));
+  void reserve(VolumeRecord volume, long bytes) {
+    holders(volume).forEach(pool -> reservedBytes.merge(pool, Math.max(0, bytes), Long::sum));
   }
 
   /**
@@ -42,7 +42,7 @@ final class GrowthRoom {
    *
    * @param unusedBytes what the file system may still write without growing
    */
-  Optional<Room> of(VolumeRecord volume, long unusedBytes) {
+  Optional<Headroom> of(VolumeRecord volume, long unusedBytes) {
     return holders(volume).stream()
         .flatMap(
             held ->
@@ -53,17 +53,17 @@ final class GrowthRoom {
                 node
                     .pool()
                     .filter(pool -> pool.totalBytes() > 0)
-                    .map(pool -> room(node, pool, unusedBytes))
+                    .map(pool -> headroom(node, pool, unusedBytes))
                     .stream())
-        .min(Comparator.comparingLong(Room::bytes));
+        .min(Comparator.comparingLong(Headroom::bytes));
   }
 
-  private Room room(Candidate node, PoolState pool, long unusedBytes) {
+  private Headroom headroom(Candidate node, PoolState pool, long unusedBytes) {
     long free = pool.freeBytes() - policy.floorBytes(pool) - unusedBytes;
     long bytes =
         Math.min(free, policy.headroomBytes(node))
-            - promisedBytes.getOrDefault(new PoolId(node.id(), pool.name()), 0L);
-    return new Room(Math.max(0, bytes), node.id());
+            - reservedBytes.getOrDefault(new PoolId(node.id(), pool.name()), 0L);
+    return new Headroom(Math.max(0, bytes), node.id());
   }
 
   private static List<PoolId> holders(VolumeRecord volume) {
