@@ -100,7 +100,7 @@ node:
   # Limit on all resyncs into a node, in bytes a second, such as 50M; "0" is no limit. Resyncs also yield to application I/O.
   resyncRate: "0"
   # Bytes a second at which shards move to a node's emptier disks, unless a disk is about to fill; "0" turns balancing off.
-  balanceRate: "0"
+  balanceRate: 64M
   # Marks the loop devices of an installation; $(NODE_NAME) may be part of it. Nodes that share a kernel need different ones.
   tag: ashlar
   # Kernel interface of new volume devices: auto, ublk, nbd or fuse. See docs/reference/kernels.md.

@@ -85,7 +85,7 @@ spec:
             - {name: ASHLAR_HEAP, value: {{ .Values.node.heap }}}
             - {name: ASHLAR_MAP_CACHE, value: {{ .Values.node.mapCache | default "auto" }}}
             - {name: ASHLAR_FRONT_END, value: {{ .Values.node.frontEnd | default "auto" }}}
-            - {name: ASHLAR_BALANCE_RATE, value: {{ hasKey .Values.node "balanceRate" | ternary .Values.node.balanceRate "0" | quote }}}
+            - {name: ASHLAR_BALANCE_RATE, value: {{ hasKey .Values.node "balanceRate" | ternary .Values.node.balanceRate "64M" | quote }}}
             - {name: ASHLAR_DATA_LOOPS, value: {{ .Values.node.dataLoops | default "auto" | quote }}}
             - {name: ASHLAR_FAIR_SCHEDULING, value: {{ ne (toString .Values.node.fairScheduling) "false" | quote }}}
             - {name: ASHLAR_BUSY_POLLING, value: {{ ne (toString .Values.node.busyPolling) "false" | quote }}}

@@ -104,10 +104,10 @@ final class NodeOptions {
   @Option(
       names = "--balance-rate",
       paramLabel = "SIZE",
-      defaultValue = "${env:ASHLAR_BALANCE_RATE:-0}",
+      defaultValue = "${env:ASHLAR_BALANCE_RATE:-64M}",
       description =
           "Bytes per second at which shards move to emptier disks, unless a disk is about to fill;"
-              + " 0 turns balancing off. Default: ASHLAR_BALANCE_RATE, or 0.")
+              + " 0 turns balancing off. Default: ASHLAR_BALANCE_RATE, or 64M.")
   private String balanceRate;
 
   @Option(
