@@ -43,6 +43,12 @@ final class NodeOptionsTest {
   }
 
   @Test
+  void disksAreBalancedUnlessThatIsTurnedOff() {
+    assertThat(parse("--plain-text").disks().balanceRate()).isEqualTo(64 << 20);
+    assertThat(parse("--plain-text", "--balance-rate=0").disks().balanceRate()).isZero();
+  }
+
+  @Test
   void busyPollingCanBeDisabled() {
     assertThat(parse("--plain-text").scheduling().busyPolling()).isTrue();
     assertThat(parse("--plain-text", "--busy-polling=false").scheduling().busyPolling()).isFalse();
