@@ -14,10 +14,9 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Gives each connection the next response, repeating the last one, and records the requests. */
+/** Gives each request the next response, repeating the last one, and records the requests. */
 public final class CannedServer implements AutoCloseable {
   private final ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
   private final List<String> requests = new CopyOnWriteArrayList<>();
@@ -33,18 +32,36 @@ public final class CannedServer implements AutoCloseable {
 
   private void serve(String... responses) {
     try {
-      for (int i = 0; ; i++) {
-        try (SocketChannel client = socket.accept()) {
-          respond(client, responses[Math.min(i, responses.length - 1)]);
-        }
+      while (true) {
+        SocketChannel client = socket.accept();
+        Thread.ofVirtual().start(() -> serve(client, responses));
       }
     } catch (IOException closed) {
       // The test is over.
     }
   }
 
-  private void respond(SocketChannel client, String response) throws IOException {
-    read(new BufferedReader(Channels.newReader(client, ISO_8859_1)));
+  /** The HTTP client may open a spare connection and never use it, which must cost no response. */
+  private void serve(SocketChannel client, String... responses) {
+    try (client) {
+      BufferedReader request = new BufferedReader(Channels.newReader(client, ISO_8859_1));
+      String first = request.readLine();
+      if (first != null) {
+        int index = record(first, readBody(request));
+        respond(client, responses[Math.min(index, responses.length - 1)]);
+      }
+    } catch (IOException closed) {
+      // The client has given up.
+    }
+  }
+
+  private synchronized int record(String first, String body) {
+    requests.add(first);
+    bodies.add(body);
+    return requests.size() - 1;
+  }
+
+  private static void respond(SocketChannel client, String response) throws IOException {
     byte[] body = response.substring(4).getBytes(UTF_8);
     String head =
         "HTTP/1.1 %s X\r\nConnection: close\r\nContent-Length: %d\r\n\r\n"
@@ -53,10 +70,11 @@ public final class CannedServer implements AutoCloseable {
     client.write(ByteBuffer.wrap(body));
   }
 
-  private void read(BufferedReader request) throws IOException {
-    String first = request.readLine();
+  private static String readBody(BufferedReader request) throws IOException {
     int length = 0;
-    for (String line = first; line != null && !line.isEmpty(); line = request.readLine()) {
+    for (String line = request.readLine();
+        line != null && !line.isEmpty();
+        line = request.readLine()) {
       if (line.startsWith("Content-Length: ")) {
         length = Integer.parseInt(line.substring(line.indexOf(' ') + 1));
       }
@@ -65,8 +83,7 @@ public final class CannedServer implements AutoCloseable {
     while (body.length() < length) {
       body.append((char) request.read());
     }
-    requests.add(Objects.requireNonNullElse(first, ""));
-    bodies.add(body.toString());
+    return body.toString();
   }
 
   public List<String> bodies() {
