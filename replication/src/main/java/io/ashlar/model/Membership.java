@@ -1,5 +1,6 @@
 package io.ashlar.model;
 
+import io.ashlar.model.internal.MultiAttachment;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.function.UnaryOperator;
  * @param rollback number of the snapshot whose content the volume gets again before it is used; 0:
  *     none
  * @param rollbackUnstarted see {@link #canCancelRollback}; false is stored as empty
+ * @param multiAttachments the nodes that use it at once; empty if it is attached to a single node
  */
 public record Membership(
     @StoredAs("lineage") long lineage,
@@ -33,7 +35,12 @@ public record Membership(
     @StoredAs("snapshots") List<Snapshot> snapshots,
     @StoredAs("rollback") Integer rollback,
     @StoredAs(value = "rollbackUnstarted", since = Membership.CANCEL_ROLLBACK_LEVEL)
-        Optional<Boolean> rollbackUnstarted) {
+        Optional<Boolean> rollbackUnstarted,
+    @StoredAs(value = "multiAttachments", since = MultiAttachment.LEVEL)
+        List<MultiAttachment> multiAttachments) {
+
+  /** See {@link #generationOf}. */
+  public static final long NOT_ATTACHED = -1;
 
   /** The feature level from which coordinators record that a rollback starts to write. */
   public static final int CANCEL_ROLLBACK_LEVEL = 2;
@@ -44,6 +51,33 @@ public record Membership(
     rollback = rollback == null ? 0 : rollback; // the same
     boolean unstarted = rollback != 0 && Optional.of(true).equals(rollbackUnstarted);
     rollbackUnstarted = unstarted ? rollbackUnstarted : Optional.empty();
+    multiAttachments = multiAttachments == null ? List.of() : List.copyOf(multiAttachments);
+  }
+
+  /** Attached to at most one node. */
+  public Membership(
+      long lineage,
+      int epoch,
+      Optional<CoordinatorRef> coordinator,
+      Optional<Attachment> attachment,
+      long generation,
+      long settled,
+      List<Member> members,
+      List<Snapshot> snapshots,
+      Integer rollback,
+      Optional<Boolean> rollbackUnstarted) {
+    this(
+        lineage,
+        epoch,
+        coordinator,
+        attachment,
+        generation,
+        settled,
+        members,
+        snapshots,
+        rollback,
+        rollbackUnstarted,
+        List.of());
   }
 
   /** With a rollback, if any, that may have started. */
@@ -136,6 +170,55 @@ public record Membership(
     return coordinator.isPresent() && coordinator.get().instance() == instance;
   }
 
+  public boolean isMultiAttached() {
+    return !multiAttachments.isEmpty();
+  }
+
+  /** Also one that is revoked. */
+  public Optional<MultiAttachment> multiAttachment(NodeId node) {
+    return multiAttachments.stream().filter(it -> it.node().equals(node)).findFirst();
+  }
+
+  /** The nodes that may have a working device. */
+  public List<NodeId> attachedNodes() {
+    return isMultiAttached()
+        ? multiAttachments.stream().filter(it -> !it.leaving()).map(MultiAttachment::node).toList()
+        : attachment.stream().map(Attachment::node).toList();
+  }
+
+  /** Whether any node is attached. With several, none may be coordinating at the moment. */
+  public boolean inUse() {
+    return !attachedNodes().isEmpty();
+  }
+
+  /** The generation of the node's attachment, or {@link #NOT_ATTACHED}. Allocates nothing. */
+  public long generationOf(NodeId node) {
+    for (int i = 0; i < multiAttachments.size(); i++) {
+      MultiAttachment each = multiAttachments.get(i);
+      if (each.node().equals(node)) {
+        return each.leaving() ? NOT_ATTACHED : each.generation();
+      }
+    }
+    boolean here =
+        !isMultiAttached() && attachment.isPresent() && attachment.get().node().equals(node);
+    return here ? generation : NOT_ATTACHED;
+  }
+
+  public Membership withMultiAttachments(List<MultiAttachment> next) {
+    return new Membership(
+        lineage,
+        epoch,
+        coordinator,
+        attachment,
+        generation,
+        settled,
+        members,
+        snapshots,
+        rollback,
+        rollbackUnstarted,
+        next);
+  }
+
   public Membership withEpoch(int next) {
     return new Membership(
         lineage,
@@ -147,7 +230,8 @@ public record Membership(
         members,
         snapshots,
         rollback,
-        rollbackUnstarted);
+        rollbackUnstarted,
+        multiAttachments);
   }
 
   public Membership withCoordinator(Optional<CoordinatorRef> next) {
@@ -161,7 +245,8 @@ public record Membership(
         members,
         snapshots,
         rollback,
-        rollbackUnstarted);
+        rollbackUnstarted,
+        multiAttachments);
   }
 
   public Membership withAttachment(Optional<Attachment> next, long nextGeneration) {
@@ -175,7 +260,8 @@ public record Membership(
         members,
         snapshots,
         rollback,
-        rollbackUnstarted);
+        rollbackUnstarted,
+        multiAttachments);
   }
 
   /** Settled only grows. */
@@ -190,7 +276,8 @@ public record Membership(
         members,
         snapshots,
         rollback,
-        rollbackUnstarted);
+        rollbackUnstarted,
+        multiAttachments);
   }
 
   public Membership withMembers(List<Member> next) {
@@ -204,7 +291,8 @@ public record Membership(
         next,
         snapshots,
         rollback,
-        rollbackUnstarted);
+        rollbackUnstarted,
+        multiAttachments);
   }
 
   public Membership withSnapshots(List<Snapshot> next) {
@@ -218,7 +306,8 @@ public record Membership(
         members,
         next,
         rollback,
-        rollbackUnstarted);
+        rollbackUnstarted,
+        multiAttachments);
   }
 
   /** The same with one more, which is newer than all others. */
@@ -239,7 +328,8 @@ public record Membership(
         members,
         snapshots,
         number,
-        rollbackUnstarted);
+        rollbackUnstarted,
+        multiAttachments);
   }
 
   /** Whether a rollback is pending that has certainly not changed any block yet. */
@@ -258,7 +348,8 @@ public record Membership(
         members,
         snapshots,
         rollback,
-        Optional.of(unstarted));
+        Optional.of(unstarted),
+        multiAttachments);
   }
 
   public Optional<Snapshot> snapshot(int number) {

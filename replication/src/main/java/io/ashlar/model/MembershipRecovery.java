@@ -128,7 +128,7 @@ public final class MembershipRecovery {
    */
   private static Membership withPendingRollback(
       Membership next, Membership recorded, List<Copy> copies) {
-    long firstAttachment = recorded.generation() + (recorded.attachment().isPresent() ? 0 : 1);
+    long firstAttachment = recorded.generation() + (recorded.inUse() ? 0 : 1);
     boolean untouched =
         copies.stream()
             .allMatch(

@@ -1,5 +1,6 @@
 package io.ashlar.model;
 
+import io.ashlar.model.internal.MultiAttachRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,17 +30,19 @@ public final class MembershipRules {
       if (!before.coordinator().get().equals(caller)) {
         return refused("instance %x is recorded as another node's", caller.instance());
       }
-      return first(common(before, after), byRecorded(caller, before, after));
+      return first(common(caller, before, after), byRecorded(caller, before, after));
     }
-    return first(common(before, after), opening(caller, before, after));
+    return first(common(caller, before, after), opening(caller, before, after));
   }
 
-  private static Optional<String> common(Membership before, Membership after) {
+  private static Optional<String> common(
+      CoordinatorRef caller, Membership before, Membership after) {
     if (after.lineage() != before.lineage()) {
       return refused("lineage %x is not the record's %x", after.lineage(), before.lineage());
     }
-    if (!after.attachment().equals(before.attachment())) {
-      return refused("the attachment is the controller's");
+    Optional<String> attachments = MultiAttachRules.refusal(caller, before, after);
+    if (attachments.isPresent()) {
+      return attachments;
     }
     if (after.epoch() < before.epoch() || after.epoch() >= Version.EPOCH_MAX) {
       return refused("epoch cannot go from %s to %s", before.epoch(), after.epoch());
@@ -274,7 +277,7 @@ public final class MembershipRules {
    * coordinator that was there for upkeep ends.
    */
   public static Membership rollingBack(Membership before, int snapshot) {
-    Invariants.check(before.attachment().isEmpty(), "the volume is attached");
+    Invariants.check(!before.inUse(), "the volume is attached");
     Invariants.check(before.snapshot(snapshot).isPresent(), "snapshot %s is not there", snapshot);
     return before
         .withCoordinator(Optional.empty())
@@ -284,7 +287,7 @@ public final class MembershipRules {
 
   /** Drops the pending rollback of a detached volume. The new epoch ends any coordinator. */
   public static Membership rollbackCancelled(Membership before) {
-    Invariants.check(before.attachment().isEmpty(), "the volume is attached");
+    Invariants.check(!before.inUse(), "the volume is attached");
     return before.withCoordinator(Optional.empty()).withEpoch(before.epoch() + 1).withRollback(0);
   }
 
@@ -311,7 +314,7 @@ public final class MembershipRules {
                     snapshot.version() <= chosen.lastInSync() || complete.contains(snapshot))
             .toList();
     boolean rollsBack = left.stream().anyMatch(each -> each.number() == before.rollback());
-    return following(fenced(before), replica, chosen.lastInSync())
+    return following(fenced(before).withMultiAttachments(List.of()), replica, chosen.lastInSync())
         .withMember(replica, member -> member.withState(ReplicaState.IN_SYNC))
         .withSnapshots(left)
         .withRollback(rollsBack ? before.rollback() : 0);
@@ -342,7 +345,8 @@ public final class MembershipRules {
         members,
         before.snapshots(),
         before.rollback(),
-        before.rollbackUnstarted());
+        before.rollbackUnstarted(),
+        before.multiAttachments());
   }
 
   /** What a replica is told with a promise. */

@@ -40,6 +40,9 @@ public interface CoordinatorEffects {
   /** Logs one line. */
   void log(VolumeId volume, String event);
 
+  /** A record operation has ended, and the record is known. The callee may call the machine. */
+  default void recordChanged() {}
+
   /** The coordinator has work again after {@link CoordinatorMachine#suspendTicks}. */
   default void resumeTicks() {}
 

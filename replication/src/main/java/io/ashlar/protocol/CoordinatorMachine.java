@@ -10,6 +10,7 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.internal.MultiAttachRules;
 import io.ashlar.protocol.internal.PowerLossWait;
 import io.ashlar.protocol.io.BlockStatusPath;
 import io.ashlar.protocol.io.FlushPath;
@@ -129,7 +130,13 @@ public final class CoordinatorMachine {
     this.eviction = new EvictionPolicy(context, timing);
     this.reconfiguration =
         new Reconfiguration(context, rounds, resyncs, eviction, writes, timing, counters);
-    PowerLossRecovery powerLoss = new PowerLossRecovery(context, rounds, opening.inUse());
+    PowerLossRecovery powerLoss =
+        new PowerLossRecovery(
+            context,
+            rounds,
+            opening.inUse(),
+            Optional.of(self.node())
+                .filter(_ -> opening.generation().isPresent() && !opening.inUse()));
     this.takeover =
         new Takeover(
             self,
@@ -341,6 +348,9 @@ public final class CoordinatorMachine {
       flushes.clearSlots(freed);
     }
     advance();
+    if (record.current() != null && !status.isEnded()) {
+      effects.recordChanged();
+    }
   }
 
   /** Runs to a fixed point. A reentrant call only requests another pass. */
@@ -434,8 +444,7 @@ public final class CoordinatorMachine {
     Membership membership = record.membership();
     boolean otherAttachment =
         opening.generation().isPresent()
-            && (membership.attachment().isEmpty()
-                || membership.generation() != opening.generation().getAsLong());
+            && membership.generationOf(self.node()) != opening.generation().getAsLong();
     return !membership.names(self.instance()) || otherAttachment;
   }
 
@@ -503,7 +512,9 @@ public final class CoordinatorMachine {
       status.transitionTo(CoordinatorState.CLOSING, "close requested");
     } else {
       resyncs.finishJoins();
-      if (resyncs.advance(!closeRequested, () -> rounds.forEpoch(false))) {
+      // A close waits for the writes in flight, which may be waiting for a resync.
+      boolean mayResync = !closeRequested || context.policy().writesBlocked();
+      if (resyncs.advance(mayResync, () -> rounds.forEpoch(false))) {
         status.transitionTo(CoordinatorState.RECONFIGURING, "replica joining");
       }
     }
@@ -547,8 +558,7 @@ public final class CoordinatorMachine {
       status.transitionTo(CoordinatorState.RECONFIGURING, "view change needed while closing");
     } else if (shutdown.orElseThrow().pump(flushes)) {
       record.compareAndSet(
-          record
-              .membership()
+          MultiAttachRules.vacated(record.membership())
               .withCoordinator(Optional.empty())
               .withEpoch(record.membership().epoch() + 1)
               .withSettled(reconfiguration.settled()),

@@ -4,6 +4,7 @@ import io.ashlar.block.BlockRun;
 import io.ashlar.env.Link;
 import io.ashlar.env.Timers;
 import io.ashlar.wire.Message;
+import io.ashlar.wire.internal.Forwarded;
 
 /**
  * Relays a link on one loop (near) to a handler on another (far). To the protocol this is only more
@@ -65,6 +66,8 @@ final class CrossLoopLink implements Link.Handler<Message> {
       case Message.ExtentData it ->
           new Message.ExtentData(
               it.request(), it.attempt(), it.startId(), it.extentVersion(), lend(it.run(), back));
+      case Forwarded.Request it -> it.withPayload(Mailbox.lend(it.payload(), back));
+      case Forwarded.Response it -> it.withPayload(Mailbox.lend(it.payload(), back));
       default -> message;
     };
   }

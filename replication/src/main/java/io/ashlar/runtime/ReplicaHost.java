@@ -14,6 +14,7 @@ import io.ashlar.protocol.ReplicaMachine;
 import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.protocol.ResyncBudget;
 import io.ashlar.runtime.ClonedStore.SourceState;
+import io.ashlar.runtime.internal.ForwardingServers;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.StoreEngine;
 import io.ashlar.wire.Message;
@@ -21,6 +22,7 @@ import io.ashlar.wire.Message.Hello;
 import io.ashlar.wire.Message.PullHello;
 import io.ashlar.wire.Message.Refused;
 import io.ashlar.wire.Message.Seal;
+import io.ashlar.wire.internal.Forwarded;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -53,6 +55,8 @@ public final class ReplicaHost {
   /** The hosts of all pools of the node, this one included. */
   private final List<ReplicaHost> hosts;
 
+  private final ForwardingServers forwarding;
+
   private boolean stopped;
 
   public ReplicaHost(NodePorts ports, StoreEngine engine) {
@@ -69,6 +73,7 @@ public final class ReplicaHost {
 
   private ReplicaHost(NodePorts ports, StoreEngine engine, List<ReplicaHost> hosts) {
     this.hosts = hosts;
+    this.forwarding = hosts.isEmpty() ? new ForwardingServers() : hosts.getFirst().forwarding;
     this.ports = ports;
     this.engine = engine;
     this.startId = ports.rng().nextLong() | 1;
@@ -292,9 +297,27 @@ public final class ReplicaHost {
 
   /** The same for a link that lives on {@code loop}, and for all pools; called there. */
   public Link.Handler<Message> incoming(Timers loop) {
-    return hosts.size() == 1
-        ? incomingHere(loop)
-        : new RoutedLink(first -> hostFor(first).incomingHere(loop));
+    return new RoutedLink(
+        first ->
+            first instanceof Forwarded.Open open
+                ? forwarded(open.volume(), loop)
+                : hostFor(first).incomingHere(loop));
+  }
+
+  /** The node's coordinators that accept other nodes' requests. Any thread. */
+  public ForwardingServers forwarding() {
+    return forwarding;
+  }
+
+  private Link.Handler<Message> forwarded(VolumeId volume, Timers loop) {
+    return forwarding
+        .find(volume)
+        .map(
+            server ->
+                loop.equals(server.loop())
+                    ? server.accept()
+                    : new CrossLoopLink(loop, server.loop(), server.accept()))
+        .orElseGet(ForwardingServers::refusing);
   }
 
   private Link.Handler<Message> incomingHere(Timers loop) {

@@ -3,6 +3,7 @@ package io.ashlar.runtime;
 import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.block.BlockDevice;
+import io.ashlar.block.BlockDevice.MappedCallback;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.block.DeviceGeometry;
 import io.ashlar.block.Payload;
@@ -38,6 +39,9 @@ public final class VolumeCoordinator implements BlockDevice {
 
     /** It has ended; every request was answered. */
     void closed(String reason);
+
+    /** It has read or changed the record. */
+    default void recordChanged(VolumeCoordinator coordinator) {}
   }
 
   private static final int REQUEST_BYTES_MAX = 32 << 20;
@@ -215,6 +219,11 @@ public final class VolumeCoordinator implements BlockDevice {
     @Override
     public long stalledNanos(long windowNanos) {
       return ports.timers().stalledNanos(windowNanos);
+    }
+
+    @Override
+    public void recordChanged() {
+      listener.recordChanged(VolumeCoordinator.this);
     }
 
     @Override

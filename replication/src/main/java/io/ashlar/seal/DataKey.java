@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import javax.crypto.KDF;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.HKDFParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The secret of an encrypted volume, 256 random bits, from which the keys of its blocks are
@@ -22,6 +23,7 @@ public final class DataKey {
   private static final String CIPHER = "AES";
   private static final String OF_BLOCKS = "ashlar block 1";
   private static final String OF_CHECK = "ashlar check 1";
+  private static final String OF_LINKS = "ashlar links 1";
   private static final int CHECK_BYTES = 8;
 
   private final byte[] secret;
@@ -66,6 +68,13 @@ public final class DataKey {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("no key can be derived: " + e.getMessage(), e);
     }
+  }
+
+  /** The AES-256 key of one connection that forwards the volume's requests. */
+  public SecretKey ofConnection(long openerSalt, long acceptorSalt) {
+    byte[] salt =
+        ByteBuffer.allocate(2 * Long.BYTES).putLong(openerSalt).putLong(acceptorSalt).array();
+    return new SecretKeySpec(derived(salt, info(OF_LINKS, 0, ""), BYTES), CIPHER);
   }
 
   private byte[] derived(byte[] salt, byte[] info, int lengthBytes) {

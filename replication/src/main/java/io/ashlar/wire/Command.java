@@ -33,9 +33,15 @@ public enum Command {
   BEGUN(27),
   KEEP_SNAPSHOTS(28),
   MARK_CLEAN(29),
-  RAISE_EXTENTS(30);
+  RAISE_EXTENTS(30),
+  FORWARD_OPEN(31),
+  FORWARD_SERVING(32),
+  FORWARD_PING(33),
+  FORWARD_ENDED(34),
+  FORWARD_REQUEST(35),
+  FORWARD_RESPONSE(36);
 
-  private static final Command[] BY_CODE = new Command[31];
+  private static final Command[] BY_CODE = new Command[37];
 
   static {
     for (Command command : values()) {

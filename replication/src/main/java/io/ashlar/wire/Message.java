@@ -17,7 +17,7 @@ import java.util.Optional;
  * <p>{@code request} matches an answer to its question; it is unique on its connection. {@code
  * epoch} is the sender's message epoch: fencing looks at it, ordering looks at versions.
  */
-public sealed interface Message {
+public interface Message {
 
   /** Number of the question, repeated in its answer. */
   long request();

@@ -1,6 +1,5 @@
 package io.ashlar.wire;
 
-import io.ashlar.block.BlockRun;
 import io.ashlar.block.Payload;
 import io.ashlar.model.VolumeId;
 import io.ashlar.wire.Message.BeginAttempt;
@@ -37,6 +36,7 @@ import io.ashlar.wire.Message.Welcome;
 import io.ashlar.wire.Message.Write;
 import io.ashlar.wire.Message.WriteMode;
 import io.ashlar.wire.Message.WriteRange;
+import io.ashlar.wire.internal.Forwarded;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,11 +81,10 @@ public final class MessageCodec {
   }
 
   private static Frame encode(Message message, BodyWriter body) {
-    BlockRun run = runOf(message);
     Command command = writeBody(message, body);
     ByteBuffer head = body.finish();
     int bodyBytes = head.remaining() - FrameHeader.BYTES;
-    Payload payload = run == null ? null : run.payload();
+    Payload payload = payloadOf(message);
     int payloadBytes = payload == null ? 0 : payload.lengthBytes();
     int crc = FrameHeader.crc(head, FrameHeader.BYTES, bodyBytes);
     new FrameHeader(command, message.request(), epochOf(message), bodyBytes, payloadBytes, crc)
@@ -93,11 +92,12 @@ public final class MessageCodec {
     return new Frame(head, payload);
   }
 
-  private static BlockRun runOf(Message message) {
+  private static Payload payloadOf(Message message) {
     return switch (message) {
-      case Write write -> write.run();
-      case Data data -> data.run();
-      case ExtentData data -> data.run();
+      case Write write -> write.run().payload();
+      case Data data -> data.run().payload();
+      case ExtentData data -> data.run().payload();
+      case Forwarded forwarded -> forwarded.payload();
       default -> null;
     };
   }
@@ -176,6 +176,8 @@ public final class MessageCodec {
         yield Command.EXTENT_DATA;
       }
       case Ordered m -> writeOrder(m, to);
+      case Forwarded m -> ForwardedCodec.write(m, to);
+      default -> throw new IllegalArgumentException("no command for " + message.getClass());
     };
   }
 
@@ -266,7 +268,7 @@ public final class MessageCodec {
       BodyReader from = new BodyReader(body);
       Message message = readBody(header, from, payload);
       from.end();
-      if (payload != null && runOf(message) == null) {
+      if (payload != null && payloadOf(message) == null) {
         throw new FrameException(header.command() + " has no payload");
       }
       done = true;
@@ -330,6 +332,12 @@ public final class MessageCodec {
       case PULL_EXTENT -> new PullExtent(request, epoch, in.i64(), in.extentAddress());
       case KEEP_SNAPSHOTS -> new KeepSnapshots(request, epoch, in.i64(), in.snapshots());
       case MARK_CLEAN -> new MarkClean(request, epoch);
+      case FORWARD_OPEN -> ForwardedCodec.open(request, in);
+      case FORWARD_SERVING -> new Forwarded.Serving(request, in.i64(), in.i64());
+      case FORWARD_PING -> new Forwarded.Ping(request);
+      case FORWARD_ENDED -> new Forwarded.Ended(request, in.text());
+      case FORWARD_REQUEST -> ForwardedCodec.request(request, in, payload);
+      case FORWARD_RESPONSE -> ForwardedCodec.response(request, in, payload);
       case RAISE_EXTENTS -> new RaiseExtents(request, epoch, in.i64(), in.i64(), in.extents());
       case EXTENT_DATA -> new ExtentData(request, in.i64(), in.i64(), in.i64(), in.run(payload));
     };

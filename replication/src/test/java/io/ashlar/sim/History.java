@@ -1,8 +1,12 @@
 package io.ashlar.sim;
 
+import io.ashlar.model.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -58,13 +62,25 @@ final class History {
 
   private final Map<Long, List<Op>> byUnit = new TreeMap<>();
   private final List<Op> open = new ArrayList<>();
-  private int sessions;
-  private int latestAnswered;
+
+  /**
+   * By session: its node if several are attached, whose sessions do not order each other; else
+   * null.
+   */
+  private final List<NodeId> owners = new ArrayList<>(Collections.singleton(null));
+
+  private final Map<NodeId, Integer> latestAnswered = new HashMap<>();
   private long flushedUpTo = -1;
 
   /** Numbers sessions over all coordinators. */
-  int sessionOpened() {
-    return ++sessions;
+  int sessionOpened(NodeId owner) {
+    owners.add(owner);
+    return owners.size() - 1;
+  }
+
+  /** The node's writes without an answer have taken effect by now, or never will. */
+  void fenced(NodeId node, long now) {
+    close(node, owners.size(), now);
   }
 
   Op writeBegan(long unit, long stamp, long now, int session) {
@@ -90,15 +106,22 @@ final class History {
 
   /** A request of this session was answered. */
   void answered(int session, long now) {
-    if (session > latestAnswered) {
-      latestAnswered = session;
-      for (Op op : open) {
-        if (op.session < session && !op.answered) {
-          op.end = now;
-        }
-      }
-      open.removeIf(op -> op.end != NEVER || op.dropped);
+    NodeId owner = owners.get(session);
+    if (session > latestAnswered.getOrDefault(owner, 0)) {
+      latestAnswered.put(owner, session);
+      close(owner, session, now);
     }
+  }
+
+  private void close(NodeId owner, int belowSession, long now) {
+    for (Op op : open) {
+      if (op.session < belowSession
+          && !op.answered
+          && Objects.equals(owners.get(op.session), owner)) {
+        op.end = now;
+      }
+    }
+    open.removeIf(op -> op.end != NEVER || op.dropped);
   }
 
   /** Whatever was acknowledged before this moment survives a power loss of everything. */

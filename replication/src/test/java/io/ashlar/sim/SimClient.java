@@ -3,6 +3,7 @@ package io.ashlar.sim;
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 
+import io.ashlar.block.BlockDevice;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.block.BlockRequest.Kind;
 import io.ashlar.block.BlockRequest.Status;
@@ -40,6 +41,9 @@ final class SimClient {
     List<History.Op> ops = List.of();
     long start;
 
+    /** Its node was fenced before it began. */
+    boolean late;
+
     Request(Kind kind, long firstUnit, int units, long stamp, boolean fua, boolean readsOnly) {
       this.kind = kind;
       this.firstUnit = firstUnit;
@@ -52,7 +56,12 @@ final class SimClient {
 
   private final SimCluster cluster;
   private final SimNode node;
-  private final VolumeCoordinator device;
+  private final BlockDevice device;
+
+  /** Empty if the requests are forwarded to another node. */
+  private final Optional<VolumeCoordinator> local;
+
+  private final long generation;
   private final SimRng rng;
   private final long life;
   private final int unitBytes;
@@ -66,10 +75,20 @@ final class SimClient {
    * @param again requests of an earlier process of this node that were never answered
    */
   SimClient(
-      SimCluster cluster, SimNode node, VolumeCoordinator device, SimRng rng, List<Request> again) {
+      SimCluster cluster,
+      SimNode node,
+      BlockDevice device,
+      long generation,
+      SimRng rng,
+      List<Request> again) {
     this.cluster = cluster;
     this.node = node;
     this.device = device;
+    this.local =
+        Optional.of(device)
+            .filter(VolumeCoordinator.class::isInstance)
+            .map(VolumeCoordinator.class::cast);
+    this.generation = generation;
     this.rng = rng;
     this.life = node.life();
     this.unitBytes = cluster.options().unitBytes();
@@ -89,7 +108,7 @@ final class SimClient {
 
   private void openSession() {
     session = device.openSession();
-    sessionNumber = cluster.history().sessionOpened();
+    sessionNumber = cluster.history().sessionOpened(cluster.multiAttached() ? node.id() : null);
   }
 
   /** Requests without an answer stay without one. */
@@ -196,7 +215,10 @@ final class SimClient {
     unanswered.add(request);
     request.start = cluster.events().now();
     request.ops = begin(request);
-    cluster.summary().coverage.requested(device, request.kind);
+    request.late = cluster.multiAttach().isFenced(node.id(), generation);
+    request.ops.forEach(op -> op.dropped = request.late);
+    local.ifPresent(it -> cluster.summary().coverage.requested(it, request.kind));
+    cluster.summary().forwarded += local.isEmpty() ? 1 : 0;
     device.submit(
         session,
         new BlockRequest(
@@ -242,10 +264,19 @@ final class SimClient {
       }
       return;
     }
+    if (status == Status.SHUT_DOWN && cluster.multiAttached()) {
+      return; // its route resends it
+    }
     unanswered.remove(request);
     if (status == Status.SHUT_DOWN) {
       gone = true;
       return;
+    }
+    if (request.late
+        && status == Status.OK
+        && (request.kind == Kind.READ || !request.ops.isEmpty())) {
+      throw new SimFailure(
+          "I27: a " + request.kind + " of " + node.id() + " succeeded after its fence");
     }
     cluster.history().answered(sessionNumber, cluster.events().now());
     switch (status) {
@@ -313,7 +344,10 @@ final class SimClient {
    */
   private void acknowledged(Request request) {
     boolean recorded =
-        cluster.records().view().membership().names(device.self().instance()) && !request.fua;
+        local
+                .filter(it -> cluster.records().view().membership().names(it.self().instance()))
+                .isPresent()
+            && !request.fua;
     if (!recorded || !isOnePart(request) || request.ops.isEmpty()) {
       return;
     }

@@ -1,5 +1,6 @@
 package io.ashlar.sim;
 
+import io.ashlar.block.BlockDevice;
 import io.ashlar.block.BlockRun;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Roster;
@@ -47,6 +48,9 @@ public final class SimCluster {
   private static final VolumeKey KEY = VolumeKey.of(new DataKey(new byte[DataKey.BYTES]), VOLUME);
   private static final long QUIET_SECONDS_MAX = 300;
 
+  /** From this seed to the next range, several nodes use the volume; odd ones have three loops. */
+  static final long FIRST_MULTI_ATTACH_SEED = 250_000_000;
+
   /** From this seed to the next range, nodes have several disks and balance them. */
   static final long FIRST_BALANCING_SEED = 500_000_000;
 
@@ -69,6 +73,7 @@ public final class SimCluster {
   private final SimChecks checks = new SimChecks(this);
   private final SimDamage damage;
   private final SimOperator operator;
+  private final SimMultiAttach multiAttach;
   private final EndingFaults ending;
   private final Nemesis nemesis;
   private final SimSnapshots snapshots;
@@ -115,6 +120,7 @@ public final class SimCluster {
     }
     this.records = new SimRecordStore(events, rng.fork("store"), firstView(), this::changed);
     this.operator = new SimOperator(this, rng.fork("operator"));
+    this.multiAttach = new SimMultiAttach(this, operator, rng.fork("multi-attach"));
     this.ending = new EndingFaults(this, operator);
     this.damage = new SimDamage(this, rng.fork("damage"));
     this.nemesis = new Nemesis(this, rng.fork("nemesis"));
@@ -158,26 +164,12 @@ public final class SimCluster {
       faultyPhase();
       injectsFaults = false;
       quietPhase();
-      ending.rottenEnd(rng.fork("rotten end"));
-      if (options.endsDark()) {
-        ending.powerCut();
-      }
-      check();
-      if (new SimRestoredStore(this, operator, rng.fork("restored store")).happens()) {
-        dataIsThere("after the store was restored");
-      }
-      if (options.endsDark()) {
-        ending.rollBack(rng.fork("roll back"), snapshots);
-        ending.switchedOffInOrder(rng.fork("switched off"));
+      if (multiAttached()) {
+        check();
+        multiAttach.powerLossOfAllReplicas();
       } else {
-        // Only one: the history would count writes that the first loses as flushed by the second.
-        if (!new SimMissingReplica(this, rng.fork("missing replica")).happens()) {
-          ending.powerLossInUse(rng.fork("power loss in use"));
-        }
-        ending.promoteWhoWasLeftBehind(rng.fork("promotion"), snapshots);
-        ending.powerLossAfterAnOrderlyEnd(rng.fork("orderly end"));
+        disasters();
       }
-      new SimLostBlock(this, operator, rng.fork("lost block")).happen();
       failuresWereLogged();
     } catch (RuntimeException e) {
       throw new SimFailure("seed " + seed + " at " + events.now() + " ns: " + e.getMessage(), e);
@@ -188,6 +180,29 @@ public final class SimCluster {
     summary.duplicates = network.duplicates();
     summary.storeOutages = records.outages();
     return summary;
+  }
+
+  private void disasters() {
+    ending.rottenEnd(rng.fork("rotten end"));
+    if (options.endsDark()) {
+      ending.powerCut();
+    }
+    check();
+    if (new SimRestoredStore(this, operator, rng.fork("restored store")).happens()) {
+      dataIsThere("after the store was restored");
+    }
+    if (options.endsDark()) {
+      ending.rollBack(rng.fork("roll back"), snapshots);
+      ending.switchedOffInOrder(rng.fork("switched off"));
+    } else {
+      // Only one: the history would count writes that the first loses as flushed by the second.
+      if (!new SimMissingReplica(this, rng.fork("missing replica")).happens()) {
+        ending.powerLossInUse(rng.fork("power loss in use"));
+      }
+      ending.promoteWhoWasLeftBehind(rng.fork("promotion"), snapshots);
+      ending.powerLossAfterAnOrderlyEnd(rng.fork("orderly end"));
+    }
+    new SimLostBlock(this, operator, rng.fork("lost block")).happen();
   }
 
   private void begin() {
@@ -215,7 +230,11 @@ public final class SimCluster {
               });
     }
     events.runUntil(events.now() + SECOND);
-    operator.start();
+    if (multiAttached()) {
+      multiAttach.start();
+    } else {
+      operator.start();
+    }
   }
 
   private void faultyPhase() {
@@ -297,7 +316,10 @@ public final class SimCluster {
     boolean allInSync =
         view.membership().members().size() == view.membership().inSync().size()
             && view.membership().members().size() == options.copies();
-    return allInSync && moves.isDone() && serving().isPresent();
+    return allInSync
+        && moves.isDone()
+        && serving().isPresent()
+        && (!multiAttached() || multiAttach.isSettled());
   }
 
   Optional<VolumeCoordinator> serving() {
@@ -403,7 +425,9 @@ public final class SimCluster {
   void nodeStarted(SimNode node) {
     checks.processStarted(node);
     changed();
-    operator.nodeStarted(node);
+    if (!multiAttached()) {
+      operator.nodeStarted(node);
+    }
   }
 
   /** A coordinator has begun to serve. */
@@ -441,8 +465,9 @@ public final class SimCluster {
   }
 
   SimClient startClient(
-      SimNode node, VolumeCoordinator device, List<SimClient.Request> unanswered) {
-    return new SimClient(this, node, device, rng.fork("client" + stamps + node.id()), unanswered);
+      SimNode node, BlockDevice device, long generation, List<SimClient.Request> unanswered) {
+    return new SimClient(
+        this, node, device, generation, rng.fork("client" + stamps + node.id()), unanswered);
   }
 
   void collectCounters(VolumeCoordinator coordinator) {
@@ -460,6 +485,7 @@ public final class SimCluster {
 
   /** The record or the set of running processes has changed. */
   void changed() {
+    multiAttach.recordChanged();
     damage.look();
     checks.recordChanged(records.view(), events.now());
   }
@@ -543,12 +569,20 @@ public final class SimCluster {
     return balance;
   }
 
+  boolean multiAttached() {
+    return seed >= FIRST_MULTI_ATTACH_SEED && seed < FIRST_BALANCING_SEED;
+  }
+
+  SimMultiAttach multiAttach() {
+    return multiAttach;
+  }
+
   boolean contended() {
     return seed >= FIRST_CONTENDED_SEED && !severalLoops();
   }
 
   boolean severalLoops() {
-    return seed >= FIRST_MULTI_LOOP_SEED;
+    return seed >= FIRST_MULTI_LOOP_SEED || (multiAttached() && seed % 2 == 1);
   }
 
   boolean injectsFaults() {

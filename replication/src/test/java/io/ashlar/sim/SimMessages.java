@@ -1,5 +1,6 @@
 package io.ashlar.sim;
 
+import io.ashlar.block.Payload;
 import io.ashlar.wire.FrameException;
 import io.ashlar.wire.FrameHeader;
 import io.ashlar.wire.Message;
@@ -7,6 +8,8 @@ import io.ashlar.wire.Message.Hello;
 import io.ashlar.wire.Message.PullHello;
 import io.ashlar.wire.Message.Write;
 import io.ashlar.wire.MessageCodec;
+import io.ashlar.wire.internal.Forwarded;
+import java.nio.ByteBuffer;
 
 /** Copies of messages for the network's duplication. */
 final class SimMessages {
@@ -14,7 +17,28 @@ final class SimMessages {
 
   /** A hello opens a connection, which can happen only once to it. */
   static boolean mayComeTwice(Message message) {
-    return !(message instanceof Hello) && !(message instanceof PullHello);
+    return !(message instanceof Hello)
+        && !(message instanceof PullHello)
+        && !(message instanceof Forwarded.Open);
+  }
+
+  /**
+   * Copies a forwarded payload and releases the original, as a socket does. Otherwise data that the
+   * coordinator read from the forwarding node's own replica would return to that node, on the wrong
+   * loop.
+   */
+  static Message detached(Message message) {
+    return switch (message) {
+      case Forwarded.Request it when it.payload() != null -> it.withPayload(moved(it.payload()));
+      case Forwarded.Response it when it.payload() != null -> it.withPayload(moved(it.payload()));
+      default -> message;
+    };
+  }
+
+  private static Payload moved(Payload payload) {
+    ByteBuffer bytes = ByteBuffer.allocate(payload.lengthBytes()).put(payload.view()).flip();
+    payload.release();
+    return Payload.unpooled(bytes);
   }
 
   /** The same message with a count of the payload of its own. */
@@ -24,6 +48,7 @@ final class SimMessages {
       case Message.Data data when data.run().payload() != null -> data.run().payload().retain();
       case Message.ExtentData data when data.run().payload() != null ->
           data.run().payload().retain();
+      case Forwarded forwarded when forwarded.payload() != null -> forwarded.payload().retain();
       default -> {}
     }
     return message;

@@ -210,7 +210,8 @@ public final class SimNetwork {
     }
 
     @Override
-    public void send(Message message) {
+    public void send(Message original) {
+      Message message = SimMessages.detached(original);
       sent.accept(from, message);
       coordinates |= message instanceof Message.Hello;
       pulls |= message instanceof Message.PullHello;

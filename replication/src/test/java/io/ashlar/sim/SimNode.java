@@ -43,6 +43,7 @@ public final class SimNode {
   private SimLoop storeLoop;
   private List<SimLoop> volumeLoops;
   private int connections;
+  private int openings;
 
   /** Null while the simulator itself acts. */
   private SimLoop running;
@@ -51,6 +52,9 @@ public final class SimNode {
   private ReplicaHost replicas;
   private Optional<VolumeCoordinator> coordinator = Optional.empty();
   private Optional<SimClient> client = Optional.empty();
+
+  /** Instead of the client, if the volume is attached to several nodes. */
+  private Optional<SimRoute> route = Optional.empty();
 
   /** Requests that the kernel sends to the next process, if that serves the same attachment. */
   private List<SimClient.Request> unanswered = List.of();
@@ -191,6 +195,10 @@ public final class SimNode {
   }
 
   private NodePorts ports(long thisLife, SimLoop loop) {
+    return ports(thisLife, loop, "process");
+  }
+
+  private NodePorts ports(long thisLife, SimLoop loop, String purpose) {
     return new NodePorts(
         SimCluster.CLUSTER_ID,
         id,
@@ -199,7 +207,7 @@ public final class SimNode {
         cluster.events()::now,
         loop,
         (work, done) -> cluster.events().beside(() -> run(thisLife, work), () -> loop.run(done)),
-        rng.fork("process" + thisLife),
+        rng.fork(purpose + thisLife),
         (to, handler) -> cluster.network().connect(this, loop, to, handler),
         cluster.records().portOf(this, thisLife),
         cluster.severalLoops() ? loop::lease : cluster.pool(),
@@ -215,6 +223,11 @@ public final class SimNode {
           it -> {
             unanswered = it.unanswered();
             unansweredGeneration = cluster.records().view().membership().generation();
+          });
+      route.ifPresent(
+          it -> {
+            unanswered = it.unanswered();
+            unansweredGeneration = it.generation;
           });
       end();
     }
@@ -247,7 +260,8 @@ public final class SimNode {
     up = false;
     life++;
     keptBack.clear();
-    client.ifPresent(SimClient::deviceGone);
+    client().ifPresent(SimClient::deviceGone);
+    route = Optional.empty();
     client = Optional.empty();
     coordinator = Optional.empty();
     cluster.network().nodeDied(this);
@@ -323,7 +337,10 @@ public final class SimNode {
                   List<SimClient.Request> again = same ? unanswered : List.of();
                   unanswered = List.of();
                   deviceGeneration = generation.getAsLong();
-                  client = Optional.of(cluster.startClient(SimNode.this, opened[0], again));
+                  client =
+                      Optional.of(
+                          cluster.startClient(
+                              SimNode.this, opened[0], generation.getAsLong(), again));
                 }
               }
 
@@ -339,8 +356,85 @@ public final class SimNode {
     runAs(volumeLoop(), opened[0]::open);
   }
 
+  /** Opens the coordinator of a {@link SimRoute}. */
+  void openCoordinator(long generation, boolean inUse, VolumeCoordinator.Listener listener) {
+    VolumeCoordinator opened =
+        new VolumeCoordinator(
+            ports(life, volumeLoop(), "coordinator" + ++openings),
+            replicas,
+            SimCluster.VOLUME,
+            OptionalLong.of(generation),
+            cluster.key(),
+            inUse,
+            new VolumeCoordinator.Listener() {
+              @Override
+              public void serving(io.ashlar.model.VolumeView view) {
+                listener.serving(view);
+              }
+
+              @Override
+              public void recordChanged(VolumeCoordinator of) {
+                listener.recordChanged(of);
+              }
+
+              @Override
+              public void closed(String reason) {
+                cluster.collectCounters(coordinator.orElseThrow());
+                coordinator = Optional.empty();
+                listener.closed(reason);
+              }
+            });
+    coordinator = Optional.of(opened);
+    opened.open();
+  }
+
+  /** Creates the device of a multi-attached volume, or takes it over after a restart. */
+  void openRoute(long generation) {
+    if (!up || paused) {
+      return;
+    }
+    if (route.isPresent()) {
+      if (route.get().generation != generation) {
+        closeRoute();
+      }
+      return;
+    }
+    List<SimClient.Request> again = generation == unansweredGeneration ? unanswered : List.of();
+    unanswered = List.of();
+    SimRoute opened =
+        new SimRoute(
+            cluster,
+            this,
+            ports(life, volumeLoop(), "route" + ++openings),
+            generation,
+            generation == deviceGeneration,
+            again);
+    route = Optional.of(opened);
+    runAs(volumeLoop(), opened.route::open);
+  }
+
+  void closeRoute() {
+    route.ifPresent(it -> runOnVolumeLoop(life, it::close));
+  }
+
+  void routeEnded(SimRoute ended) {
+    route = route.filter(it -> it != ended);
+  }
+
+  void deviceCreated(long generation) {
+    deviceGeneration = generation;
+  }
+
+  Optional<SimRoute> route() {
+    return route;
+  }
+
+  boolean isServed(long generation) {
+    return route.filter(it -> it.generation == generation).flatMap(SimRoute::client).isPresent();
+  }
+
   Optional<SimClient> client() {
-    return client;
+    return client.or(() -> route.flatMap(SimRoute::client));
   }
 
   /** The disk as one process sees it: completions reach only the process that asked. */

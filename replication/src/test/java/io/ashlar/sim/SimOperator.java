@@ -136,6 +136,7 @@ final class SimOperator {
                         .withEpoch(old.epoch() + 1));
     if (fenced.isPresent()) {
       moving = true;
+      cluster.records().fencing(cluster.multiAttached());
       cluster.note("fencing at epoch " + fenced.get().membership().epoch());
       obtainPromise();
     }
@@ -183,7 +184,8 @@ final class SimOperator {
                 moving = false;
                 cluster.summary().failovers++;
                 List<SimNode> up = upNodes().toList();
-                if (!up.isEmpty()) {
+                cluster.records().fencing(false);
+                if (!up.isEmpty() && !cluster.multiAttached()) {
                   attach(pick(up));
                 }
               } else if (answer instanceof Pending pending) {

@@ -6,6 +6,7 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.store.ReplicaStore.Callback;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,10 @@ public final class SimRecordStore {
   private final List<Landing> landings = new ArrayList<>();
 
   private boolean out;
+
+  /** No coordinator may change the record meanwhile. */
+  private boolean fencing;
+
   private int lostAnswerOneIn;
   private int lateOneIn;
 
@@ -72,6 +77,14 @@ public final class SimRecordStore {
   void out(boolean isOut) {
     outages += isOut && !out ? 1 : 0;
     out = isOut;
+  }
+
+  void fencing(boolean isFencing) {
+    fencing = isFencing;
+  }
+
+  boolean isFencing() {
+    return fencing;
   }
 
   boolean isOut() {
@@ -230,7 +243,7 @@ public final class SimRecordStore {
     }
 
     private boolean land(CoordinatorRef caller, long expectedRevision, Membership next) {
-      if (out || view.revision() != expectedRevision) {
+      if (out || fencing || view.revision() != expectedRevision) {
         return false;
       }
       MembershipRules.refusal(caller, view.membership(), next)

@@ -15,6 +15,9 @@ public final class SimSummary {
   long partitions;
   long storeOutages;
   long failovers;
+  long forwarded;
+  long handovers;
+  long fencedAlone;
   long snapshots;
   long clones;
   long moves;
@@ -84,6 +87,9 @@ public final class SimSummary {
     partitions += other.partitions;
     storeOutages += other.storeOutages;
     failovers += other.failovers;
+    forwarded += other.forwarded;
+    handovers += other.handovers;
+    fencedAlone += other.fencedAlone;
     snapshots += other.snapshots;
     clones += other.clones;
     moves += other.moves;
@@ -143,6 +149,7 @@ public final class SimSummary {
             + " switched_off=%d restored_stores=%d rotten_ends=%d vouched_ends=%d rotten_across=%d"
             + " rotten_snapshots=%d lost_blocks=%d saved_blocks=%d lost_at_joins=%d"
             + " shard_moves=%d aborted_shard_moves=%d killed_shard_moves=%d"
+            + " forwarded=%d handovers=%d fenced_alone=%d"
             + " virtual_hours=%.2f",
         seeds,
         reads,
@@ -197,6 +204,9 @@ public final class SimSummary {
         shardMoves,
         abortedShardMoves,
         killedShardMoves,
+        forwarded,
+        handovers,
+        fencedAlone,
         virtualNanos / 3.6e12);
   }
 }

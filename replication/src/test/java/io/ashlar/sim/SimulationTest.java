@@ -22,9 +22,42 @@ final class SimulationTest {
   @ParameterizedTest
   @ValueSource(
       longs = {
-        40, 52, 379, 541, 704, 1220, 1345, 1702, 2308, 2327, 2688, 3501, 5383, 6429, 6431, 6642,
-        6774, 7209, 7660, 7918, 8576, 9938, 10150, 10176, 10431, 11025, 13333, 13889, 14437, 14765,
-        15783, 16777, 18499, 18532, 19212
+        40,
+        52,
+        379,
+        541,
+        704,
+        1220,
+        1345,
+        1702,
+        2308,
+        2327,
+        2688,
+        3501,
+        5383,
+        6429,
+        6431,
+        6642,
+        6774,
+        7209,
+        7660,
+        7918,
+        8576,
+        9938,
+        10150,
+        10176,
+        10431,
+        11025,
+        13333,
+        13889,
+        14437,
+        14765,
+        15783,
+        16777,
+        18499,
+        18532,
+        19212,
+        250_000_014
       })
   void seedsThatFailedOncePass(long seed) {
     SimSummary summary = new SimCluster(seed, false).run();
@@ -91,6 +124,18 @@ final class SimulationTest {
         .forEachOrdered(all::add);
 
     assertThat(List.of(all.shardMoves, all.abortedShardMoves, all.killedShardMoves))
+        .allMatch(happened -> happened > 0);
+  }
+
+  @Test
+  void acknowledgedWritesSurviveFaultsWhileSeveralNodesWrite() {
+    SimSummary all = new SimSummary();
+    LongStream.range(0, Long.getLong("sim.seeds", 60) / 3)
+        .parallel()
+        .mapToObj(i -> new SimCluster(SimCluster.FIRST_MULTI_ATTACH_SEED + i, false).run())
+        .forEachOrdered(all::add);
+
+    assertThat(List.of(all.forwarded, all.handovers, all.fencedAlone, all.failovers))
         .allMatch(happened -> happened > 0);
   }
 

@@ -104,7 +104,7 @@ public final class FlushPath {
     List<Commit> undecided = List.copyOf(commits);
     commits.clear();
     for (Commit commit : undecided) {
-      if (isCovered(commit, false) && context.policy().mayAcknowledge()) {
+      if (isCovered(commit, false) && context.policy().mayAcknowledge() && knowsAllWrites()) {
         commit.done.done(Status.OK);
       } else if (!current.isEmpty() || (!isCovered(commit, false) && isCovered(commit, true))) {
         commits.add(commit);
@@ -112,6 +112,11 @@ public final class FlushPath {
         next.add(new Waiter(commit.done, true));
       }
     }
+  }
+
+  /** Without its leases, a successor may have acknowledged another node's writes (I26). */
+  private boolean knowsAllWrites() {
+    return !context.record().membership().isMultiAttached() || context.policy().mayServeReads();
   }
 
   private boolean isCovered(Commit commit, boolean orSoon) {

@@ -2,7 +2,10 @@ package io.ashlar.protocol.membership;
 
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
+import io.ashlar.model.NodeId;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.MultiAttachRules;
+import io.ashlar.model.internal.MultiAttachment;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.ResponseHandler;
 import io.ashlar.protocol.peer.SealRound;
@@ -35,12 +38,25 @@ public final class PowerLossRecovery {
   private final RecordClient record;
   private final SealRounds rounds;
   private final boolean inUse;
+  private final Optional<NodeId> newDevice;
   private boolean markingClean;
+
+  /** Attachments of a later generation have never been served. -1 until the recovery begins. */
+  private long staleUpTo = -1;
 
   /**
    * @param inUse the attachment's device is older than this coordinator
    */
   public PowerLossRecovery(CoordinatorContext context, SealRounds rounds, boolean inUse) {
+    this(context, rounds, inUse, Optional.empty());
+  }
+
+  /**
+   * @param newDevice this node, if its device has yet to be created
+   */
+  public PowerLossRecovery(
+      CoordinatorContext context, SealRounds rounds, boolean inUse, Optional<NodeId> newDevice) {
+    this.newDevice = newDevice;
     this.context = context;
     this.status = context.status();
     this.record = context.record();
@@ -48,8 +64,13 @@ public final class PowerLossRecovery {
     this.inUse = inUse;
   }
 
+  /** Whether the recovery fails a device. */
   boolean inUse() {
-    return inUse;
+    return inUse || record.membership().multiAttachments().stream().anyMatch(this::mayHaveDevice);
+  }
+
+  private boolean mayHaveDevice(MultiAttachment attachment) {
+    return !newDevice.equals(Optional.of(attachment.node()));
   }
 
   /** Whether these members, which promised the epoch, both need and allow this recovery. */
@@ -78,7 +99,11 @@ public final class PowerLossRecovery {
     MemberLink chosen = found.get();
     Membership now = record.membership();
     long common = round.promiseOf(chosen).durableVersion();
-    Membership next = MembershipRules.following(now, chosen.member().replica(), common);
+    staleUpTo = staleUpTo < 0 ? now.generation() : staleUpTo;
+    Membership next =
+        MultiAttachRules.invalidated(
+            MembershipRules.following(now, chosen.member().replica(), common),
+            it -> it.generation() <= staleUpTo && mayHaveDevice(it));
     if (next.equals(now) && !inUse) {
       markClean(chosen);
       return true;
@@ -91,7 +116,9 @@ public final class PowerLossRecovery {
             promised.size(),
             Version.text(common),
             inUse));
-    if (inUse) {
+    if (inUse && now.isMultiAttached()) {
+      next = MultiAttachRules.vacated(next).withCoordinator(Optional.empty());
+    } else if (inUse) {
       next = next.withAttachment(now.attachment(), now.generation() + 1);
     }
     record.compareAndSet(next.withEpoch(now.epoch() + 1), context.now());

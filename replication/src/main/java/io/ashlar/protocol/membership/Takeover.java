@@ -3,6 +3,7 @@ package io.ashlar.protocol.membership;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Membership;
+import io.ashlar.model.internal.MultiAttachRules;
 import io.ashlar.protocol.CoordinatorCounters;
 import io.ashlar.protocol.CoordinatorState;
 import io.ashlar.protocol.Timing;
@@ -120,18 +121,19 @@ public final class Takeover {
       return Optional.of("the record has no in-sync replica");
     } else {
       record.compareAndSet(
-          membership.withCoordinator(Optional.of(self)).withEpoch(membership.epoch() + 1),
+          MultiAttachRules.opened(membership, self.node(), generation.isPresent())
+              .withCoordinator(Optional.of(self))
+              .withEpoch(membership.epoch() + 1),
           context.now());
     }
     return Optional.empty();
   }
 
-  /** Maintenance must not take a volume from the node where it is attached. */
+  /** No coordinator takes a volume from the node that the record names as attached. */
   private boolean mayOpen(Membership membership) {
     boolean here = membership.attachment().map(Attachment::node).equals(Optional.of(self.node()));
-    return generation.isEmpty()
-        ? here || membership.attachment().isEmpty()
-        : here && membership.generation() == generation.getAsLong();
+    return (here || membership.attachment().isEmpty())
+        && (generation.isEmpty() || membership.generationOf(self.node()) == generation.getAsLong());
   }
 
   /** SEALING: collects every in-sync member's promise and tail. */

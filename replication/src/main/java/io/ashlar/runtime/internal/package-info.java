@@ -1,0 +1,2 @@
+/** Forwarding between the nodes of a multi-attached volume. */
+package io.ashlar.runtime.internal;
