@@ -13,6 +13,7 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.MultiAttachment;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,7 +45,19 @@ public final class MembershipMapping {
         message.getMembersList().stream().map(MembershipMapping::member).toList(),
         snapshots(message.getSnapshotsList()),
         message.getRollback(),
-        Optional.of(message.getRollbackUnstarted()));
+        Optional.of(message.getRollbackUnstarted()),
+        message.getMultiAttachmentsList().stream()
+            .map(MembershipMapping::multiAttachment)
+            .toList());
+  }
+
+  private static MultiAttachment multiAttachment(io.ashlar.control.v1.MultiAttachment message) {
+    return new MultiAttachment(
+        new NodeId(message.getNodeId()),
+        message.getBootId(),
+        message.getGeneration(),
+        message.getReadOnly(),
+        message.getLeaving());
   }
 
   /** Without its members' addresses, which only controllers know. */
@@ -64,6 +77,15 @@ public final class MembershipMapping {
             at ->
                 message.getAttachmentBuilder().setNodeId(at.node().value()).setBootId(at.bootId()));
     membership.members().forEach(member -> message.addMembers(message(member)));
+    for (MultiAttachment each : membership.multiAttachments()) {
+      message
+          .addMultiAttachmentsBuilder()
+          .setNodeId(each.node().value())
+          .setBootId(each.bootId())
+          .setGeneration(each.generation())
+          .setReadOnly(each.readOnly())
+          .setLeaving(each.leaving());
+    }
     return message.addAllSnapshots(messages(membership.snapshots()));
   }
 

@@ -101,7 +101,7 @@ record Movers(NodeChannels channels, NodeDirectory nodes, Platform platform) {
         .filter(Member::inSync)
         .map(Member::node)
         .filter(nodes::isReachable)
-        .sorted(Comparator.comparing(volume::attachedTo))
+        .sorted(Comparator.comparing(volume::usedBy))
         .toList();
   }
 

@@ -190,7 +190,7 @@ final class ScheduleRunner {
   private record Detached(String snapshot, long generation, long sizeBytes) {
     static Optional<Detached> of(VolumeRecord volume, String snapshot) {
       Membership membership = volume.membership();
-      return membership.attachment().isEmpty() && membership.rollback() == 0
+      return !membership.inUse() && membership.rollback() == 0
           ? Optional.of(new Detached(snapshot, membership.generation(), volume.spec().sizeBytes()))
           : Optional.empty();
     }

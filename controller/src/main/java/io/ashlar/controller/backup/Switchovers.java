@@ -154,7 +154,7 @@ record Switchovers(BackupContext context) {
     if (RestoreChanges.active(volume).filter(it -> it.phase() == Phase.DEMOTING).isEmpty()) {
       RestoreChanges.requireFinished(volume);
     }
-    if (volume.membership().attachment().isPresent() || volume.share().isPresent()) {
+    if (volume.membership().inUse() || volume.share().isPresent()) {
       throw new RefusedException(
           Kind.WRONG_STATE,
           "volume %s is in use: stop its workload, wait until it is detached, and repeat the"

@@ -179,7 +179,10 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
             .putAllPublishContext(
                 attached.shared()
                     ? Map.of(SHARED, "true")
-                    : Map.of(GENERATION, Long.toString(attached.membership().generation())))
+                    : Map.of(
+                        GENERATION,
+                        Long.toString(
+                            attached.membership().generationOf(new NodeId(request.getNodeId())))))
             .build());
   }
 
@@ -222,7 +225,7 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
     boolean otherKind =
         record.spec().uses().stream().noneMatch(use -> use.block() == capability.hasBlock());
     return reason.isPresent()
-            || (!otherKind && (record.shared() || !CsiCalls.requireUse(capability).multiNode()))
+            || (!otherKind && (record.shared() || !CsiCalls.requireUse(capability).overNfs()))
         ? reason
         : Optional.of("the volume was created for " + record.spec().uses());
   }
@@ -302,7 +305,7 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
   private static List<String> publishedNodes(VolumeRecord record) {
     return record.shared()
         ? Share.of(record).nodeNames()
-        : record.membership().attachment().stream().map(at -> at.node().value()).toList();
+        : record.membership().attachedNodes().stream().map(NodeId::value).toList();
   }
 
   private static Volume volume(VolumeRecord record) {

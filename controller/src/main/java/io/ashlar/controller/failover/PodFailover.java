@@ -174,7 +174,7 @@ public final class PodFailover {
     Stream<VolumeId> recorded =
         cluster.volumesOn(node).stream()
             .map(Versioned::value)
-            .filter(record -> record.attachedTo(node))
+            .filter(record -> record.usedBy(node))
             .map(VolumeRecord::id);
     return Stream.concat(recorded, workloads.attachedTo(node).stream())
         .distinct()
@@ -203,10 +203,11 @@ public final class PodFailover {
               .volume(id)
               .flatMap(
                   volume ->
-                      volume.value().attachedTo(node)
-                          ? cluster.volumes().swap(volume, volume.value().revoked())
+                      volume.value().usedBy(node)
+                          ? cluster.volumes().swap(volume, volume.value().revoked(node))
                           : Optional.of(volume))
               .filter(volume -> volume.value().operations().fencing().isEmpty())
+              .filter(volume -> !volume.value().isFencing(node))
               .filter(
                   volume ->
                       !volume.value().shared() || new ShareAccess(cluster).fence(volume, node))

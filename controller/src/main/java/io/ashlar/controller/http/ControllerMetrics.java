@@ -122,7 +122,7 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
             && node.computeOnly()
             && current.stream()
                 .noneMatch(
-                    it -> it.attachedTo(node.id()) || Share.of(it).client(node.id()).isPresent());
+                    it -> it.usedBy(node.id()) || Share.of(it).client(node.id()).isPresent());
     return Row.of(Tags.of("node", node.id().value()), idle ? 0 : count);
   }
 

@@ -144,6 +144,9 @@ final class ControlMapping {
         .getMembersBuilderList()
         .forEach(
             member -> member.setReplicationAddress(address.apply(new NodeId(member.getNodeId()))));
+    message
+        .getMultiAttachmentsBuilderList()
+        .forEach(each -> each.setReplicationAddress(address.apply(new NodeId(each.getNodeId()))));
     return message;
   }
 }

@@ -80,7 +80,7 @@ public final class ReportedFaults {
         (node, volumes) -> {
           for (VolumeFault fault : volumes.getOrDefault(record.id().value(), List.of())) {
             if (reachable.test(node)
-                && (fault.kind() != VolumeFault.Kind.DEAD_MOUNT || record.attachedTo(node))) {
+                && (fault.kind() != VolumeFault.Kind.DEAD_MOUNT || record.usedBy(node))) {
               found.putIfAbsent(fault.kind(), fault);
             }
           }

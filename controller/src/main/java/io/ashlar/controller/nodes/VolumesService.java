@@ -21,12 +21,15 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.StoreClock;
+import io.ashlar.grpc.PeerCheck;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.NodeId;
+import io.ashlar.tls.TlsNames;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,7 +105,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
               throw new RefusedException(Kind.WRONG_STATE, "volume %s: %s", record.id(), reason);
             });
     Optional<Versioned<VolumeRecord>> swapped =
-        volumes.swap(current, SnapshotChanges.recorded(record, next));
+        volumes.swap(current, SnapshotChanges.recorded(record, next).withoutDrained());
     if (swapped.isPresent()) {
       logChange(record, next, caller);
     }
@@ -183,17 +186,26 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
     return record.withFormat(wanted, request.getFsType());
   }
 
-  private static void requireAttached(VolumeRecord record, long generation) {
-    if (record.membership().attachment().isEmpty()
-        || record.membership().generation() != generation) {
+  /** Returns the caller's node. Several nodes' attachments may have the same generation. */
+  private static NodeId requireAttached(VolumeRecord record, long generation) {
+    Membership now = record.membership();
+    List<NodeId> nodes =
+        now.attachedNodes().stream().filter(it -> now.generationOf(it) == generation).toList();
+    if (nodes.isEmpty()) {
       throw new RefusedException(
           Kind.WRONG_STATE,
           "volume %s: generation %d is not attached, the record has %d",
           record.id(),
           generation,
-          record.membership().generation());
+          now.generation());
     }
-    Speaker.requireIs(record.membership().attachment().get().node());
+    NodeId caller =
+        nodes.stream()
+            .filter(it -> PeerCheck.caller().equals(Optional.of(TlsNames.node(it.value()))))
+            .findFirst()
+            .orElse(nodes.getFirst());
+    Speaker.requireIs(caller);
+    return caller;
   }
 
   @Override
@@ -220,7 +232,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
     Speaker.requireAuthenticated();
     Versioned<VolumeRecord> found = find(request.getVolumeId());
     VolumeRecord record = found.value();
-    requireAttached(record, request.getGeneration());
+    NodeId caller = requireAttached(record, request.getGeneration());
     WrappedKey wrapped =
         record
             .key()
@@ -241,10 +253,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
             .unwrap(wrapped);
     // After a lost race, the next attachment rewraps it.
     unwrapped.rewrapped().ifPresent(key -> volumes.swap(found, record.withKey(key)));
-    log.info(
-        "data key released volume={} node={}",
-        record.id(),
-        record.membership().attachment().orElseThrow().node());
+    log.info("data key released volume={} node={}", record.id(), caller);
     observer.onNext(
         GetDataKeyReply.newBuilder()
             .setDataKey(ByteString.copyFrom(unwrapped.key().secret()))

@@ -205,7 +205,7 @@ public final class MovePlanner {
               .isPresent();
       case SPACE -> PoolUsage.CRITICAL.isReached(from.node());
       case LOCALITY -> lacksLocalReplica(volume);
-      case SPREAD -> !volume.attachedTo(from.id());
+      case SPREAD -> !volume.usedBy(from.id());
       case LOAD ->
           !volume.attachedTo(from.id())
               && !volume.changesClass()

@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile;
 
+import io.ashlar.controller.reconcile.internal.MultiAttachSupervisor;
 import io.ashlar.controller.reconcile.replica.AttachedRepair;
 import io.ashlar.controller.reconcile.replica.DetachedRepair;
 import io.ashlar.controller.reconcile.replica.MoveProgress;
@@ -39,6 +40,7 @@ public final class VolumeReconciler {
   private final SnapshotReconciler snapshots;
   private final CloneProgress cloning;
   private final AbandonedAttachment abandoned;
+  private final MultiAttachSupervisor multiAttach;
   private final RecordRecovery recovery;
   private final Duration replaceGrace;
 
@@ -62,6 +64,7 @@ public final class VolumeReconciler {
     this.snapshots = new SnapshotReconciler(cluster, clock);
     this.cloning = new CloneProgress(cluster);
     this.abandoned = new AbandonedAttachment(cluster);
+    this.multiAttach = new MultiAttachSupervisor(cluster);
     this.recovery = new RecordRecovery(cluster);
   }
 
@@ -89,6 +92,8 @@ public final class VolumeReconciler {
       return creation.step(volume);
     }
     Step revoked = abandoned.step(volume);
+    revoked =
+        revoked instanceof Step.Again ? revoked : Step.sooner(revoked, multiAttach.step(volume));
     if (revoked instanceof Step.Again) {
       return revoked;
     }
@@ -179,6 +184,7 @@ public final class VolumeReconciler {
         || record.copiesMissing() > 0
         || eviction.wanted(record)
         || abandoned.wanted(record)
+        || multiAttach.wanted(record)
         || replacement.wanted(record).isPresent()
         || snapshots.wanted(record)
         || record.needsSource()

@@ -42,8 +42,13 @@ public final class RecordRecovered {
       return right;
     }
     return right
-        .withPublication(membership.attachment().map(at -> publication(old, at)))
+        .withPublication(
+            membership
+                .attachment()
+                .filter(_ -> !membership.isMultiAttached())
+                .map(at -> publication(old, at)))
         .withOperations(Operations.NONE)
+        .withoutDrained()
         .respecified(old.spec().withSizeBytes(size));
   }
 
@@ -61,7 +66,8 @@ public final class RecordRecovered {
             copies,
             era,
             nowMillis);
-    if (membership.attachment().isPresent() && membership.coordinator().isEmpty()) {
+    if ((membership.inUse() || membership.isMultiAttached())
+        && membership.coordinator().isEmpty()) {
       record = record.detached();
     }
     if (record.membership().attachment().isEmpty()) {

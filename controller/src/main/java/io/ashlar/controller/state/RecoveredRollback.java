@@ -34,7 +34,7 @@ public final class RecoveredRollback {
     if (onlyRestoresWrote || (kept && !membership.canCancelRollback() && !isInDoubt(old))) {
       return pending.withFormat(old.format(), old.fsType());
     }
-    return inDoubt(membership.attachment().isPresent() ? pending.detached() : pending);
+    return inDoubt(membership.inUse() ? pending.detached() : pending);
   }
 
   /** NFS clients are dropped, because the volume would be attached for them. */

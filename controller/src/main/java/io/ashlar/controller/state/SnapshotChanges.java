@@ -87,7 +87,7 @@ public final class SnapshotChanges {
    * by who wants the group.
    */
   public static Optional<VolumeSnapshot> next(VolumeRecord record) {
-    boolean inUse = record.membership().attachment().isPresent();
+    boolean inUse = record.membership().inUse();
     return record.snapshots().all().stream()
         .filter(each -> !isTaken(record, each) && !each.isGoing())
         .filter(each -> !(inUse && each.isOfGroup()))
@@ -112,10 +112,7 @@ public final class SnapshotChanges {
       VolumeRecord record, String name, String group, long nowMillis) {
     String hidden = name + "#" + record.membership().generation();
     Optional<VolumeSnapshot> there =
-        record
-            .snapshots()
-            .named(hidden, true)
-            .filter(any -> record.membership().attachment().isEmpty());
+        record.snapshots().named(hidden, true).filter(any -> !record.membership().inUse());
     return there
         .map(old -> record.withSnapshots(record.snapshots().with(old.number(), it -> it.in(group))))
         .orElseGet(() -> wanted(record, hidden, true, group, nowMillis));

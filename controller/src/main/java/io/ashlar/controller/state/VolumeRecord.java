@@ -23,6 +23,8 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.MultiAttachRules;
+import io.ashlar.model.internal.MultiAttachment;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -226,6 +228,7 @@ public record VolumeRecord(
     Set<String> nodes = new HashSet<>();
     replicas().forEach(member -> nodes.add(member.node().value()));
     membership.attachment().ifPresent(attachment -> nodes.add(attachment.node().value()));
+    membership.multiAttachments().forEach(each -> nodes.add(each.node().value()));
     return nodes;
   }
 
@@ -243,6 +246,12 @@ public record VolumeRecord(
         .anyMatch(member -> member.replica() == replica && member.incarnation() == incarnation);
   }
 
+  /** Whether the node may have a working device, alone or beside other nodes. */
+  public boolean usedBy(NodeId node) {
+    return membership.generationOf(node) != Membership.NOT_ATTACHED;
+  }
+
+  /** Of a multi-attached volume, only the coordinator's node; see {@link #usedBy}. */
   public boolean attachedTo(NodeId node) {
     return membership.attachment().map(at -> at.node().equals(node)).orElse(false);
   }
@@ -263,7 +272,7 @@ public record VolumeRecord(
   }
 
   public VolumeRecord deleting(String reason) {
-    check(membership.attachment().isEmpty(), "%s is attached", id);
+    check(!membership.inUse(), "%s is attached", id);
     return withOperations(operations.withDeleting(new Deleting(reason)));
   }
 
@@ -274,7 +283,32 @@ public record VolumeRecord(
   }
 
   public VolumeRecord detached() {
-    return withMembership(MembershipRules.detached(membership)).withPublication(Optional.empty());
+    return withMembership(MembershipRules.detached(membership).withMultiAttachments(List.of()))
+        .withPublication(Optional.empty());
+  }
+
+  /** Ends one node's attachment without its help. Other nodes keep theirs. */
+  public VolumeRecord revoked(NodeId node) {
+    if (!membership.isMultiAttached()) {
+      return revoked();
+    }
+    VolumeRecord marked = withMembership(MultiAttachRules.revoked(membership, node));
+    return attachedTo(node) ? marked.fencing(node) : marked.withoutDrained();
+  }
+
+  /** Without a coordinator that serves devices, and without a fence, no write is in flight. */
+  public VolumeRecord withoutDrained() {
+    return membership.isMultiAttached()
+            && membership.attachment().isEmpty()
+            && operations.fencing().isEmpty()
+        ? withMembership(MultiAttachRules.removed(membership, _ -> true))
+        : this;
+  }
+
+  /** Whether the node's attachment is revoked, but it may still write. */
+  public boolean isFencing(NodeId node) {
+    return operations.fencing().filter(it -> it.node().equals(node)).isPresent()
+        || membership.multiAttachment(node).filter(MultiAttachment::leaving).isPresent();
   }
 
   /** Ends the attachment without the node's help: by a fence if its coordinator is recorded. */
@@ -303,7 +337,7 @@ public record VolumeRecord(
   }
 
   public VolumeRecord fenceHolds() {
-    return withOperations(operations.withFencing(Optional.empty()));
+    return withOperations(operations.withFencing(Optional.empty())).withoutDrained();
   }
 
   public VolumeRecord adding(Member member) {
@@ -440,7 +474,7 @@ public record VolumeRecord(
 
   /** Whether nodes use it over NFS. Fixed at creation. */
   public boolean shared() {
-    return spec.uses().stream().anyMatch(VolumeUse::multiNode);
+    return spec.uses().stream().anyMatch(VolumeUse::overNfs);
   }
 
   public VolumeRecord withShare(Share next) {

@@ -262,7 +262,7 @@ public record VolumeSpec(
       }
     }
     if (settings.containsKey(VolumeParameter.NFS_SQUASH.key())
-        && uses.stream().noneMatch(VolumeUse::multiNode)) {
+        && uses.stream().noneMatch(VolumeUse::overNfs)) {
       warnings.add(
           "Parameter nfs-squash has no effect. It applies only to ReadWriteMany and ReadOnlyMany"
               + " volumes.");

@@ -50,7 +50,11 @@ public record VolumeSummary(State state, int inSync, int copies, Optional<NodeId
         state(record),
         record.membership().inSyncNodes(),
         record.spec().copies(),
-        record.membership().attachment().map(Attachment::node));
+        record
+            .membership()
+            .attachment()
+            .map(Attachment::node)
+            .or(() -> record.membership().attachedNodes().stream().findFirst()));
   }
 
   private static State state(VolumeRecord record) {

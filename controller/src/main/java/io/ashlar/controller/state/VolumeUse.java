@@ -17,6 +17,11 @@ public record VolumeUse(
     return accessMode.startsWith("MULTI_NODE_");
   }
 
+  /** Several nodes share a file system. A raw block volume is attached to each of them instead. */
+  public boolean overNfs() {
+    return multiNode() && !block;
+  }
+
   public boolean readerOnly() {
     return accessMode.endsWith("_READER_ONLY");
   }

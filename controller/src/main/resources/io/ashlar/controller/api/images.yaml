@@ -65,6 +65,9 @@ components:
         fileSystem: {type: string, enum: [ext4, xfs, none]}
         parameters: {type: object, additionalProperties: {type: string}}
         keySecret: {type: string}
+        claim: {type: string, description: "NAMESPACE/NAME of a claim to create, with its PersistentVolume. Its pods wait for the import."}
+        storageClass: {type: string, description: "Of the claim. Default: the default class, the only one, or ashlar."}
+        shared: {type: boolean, description: "Several nodes can use it: ReadWriteMany."}
     ImageRead:
       type: object
       additionalProperties: false

@@ -99,7 +99,7 @@ components:
         parameters: {$ref: "#/components/schemas/Parameters"}
         fromSnapshot: {type: string, description: Id or name of a snapshot whose content it begins with.}
         fromVolume: {type: string, description: Id or name of a volume whose content it begins with. One of the two at most.}
-        shared: {type: boolean, description: "Several nodes can mount it at once, over NFS. Not inherited from a source."}
+        shared: {type: boolean, description: "Several nodes can use it at once: a file system over NFS, a raw block volume directly. Not inherited from a source."}
     VolumeChange:
       type: object
       additionalProperties: false
@@ -161,6 +161,10 @@ components:
         copiesToWrite: {type: integer, description: "In-sync copies that writes need."}
         faults: {type: array, items: {$ref: "#/components/schemas/Fault"}}
         claim: {$ref: "#/components/schemas/Claim"}
+        attachedNodes:
+          type: array
+          items: {type: string}
+          description: Present for a raw block volume that several nodes can use at once. Then `node` is the one that coordinates.
         share:
           type: object
           description: Present for a shared volume, whose NFS server runs on the node that it is attached to.

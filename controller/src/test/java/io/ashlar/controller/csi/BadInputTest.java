@@ -81,7 +81,7 @@ final class BadInputTest {
             INVALID,
             "ntfs"),
         bad(
-            "raw block on many nodes",
+            "one writer among many nodes",
             volumeNamed("x")
                 .clearVolumeCapabilities()
                 .addVolumeCapabilities(
@@ -90,7 +90,7 @@ final class BadInputTest {
                         .setAccessMode(
                             VolumeCapability.AccessMode.newBuilder()
                                 .setMode(
-                                    VolumeCapability.AccessMode.Mode.MULTI_NODE_MULTI_WRITER))),
+                                    VolumeCapability.AccessMode.Mode.MULTI_NODE_SINGLE_WRITER))),
             INVALID,
             "MULTI_NODE_MULTI_WRITER"),
         sized("negative size", -1, 0, INVALID, "negative"),

@@ -114,6 +114,20 @@ final class ProvisioningTest {
   }
 
   @Test
+  void rawBlockForSeveralNodesNeedsFeatureLevelThree() {
+    CreateVolumeRequest.Builder request = request();
+    request
+        .getVolumeCapabilitiesBuilder(0)
+        .setBlock(VolumeCapability.BlockVolume.getDefaultInstance())
+        .getAccessModeBuilder()
+        .setMode(VolumeCapability.AccessMode.Mode.MULTI_NODE_MULTI_WRITER);
+    bench.featureLevel = 2;
+    assertThatThrownBy(() -> create(request.build())).hasMessageContaining("feature level 3");
+    bench.featureLevel = 3;
+    assertThat(create(request.build()).shared()).as("served over NFS").isFalse();
+  }
+
+  @Test
   void sharedVolumesNeedFeatureLevelTwo() {
     CreateVolumeRequest.Builder request = request();
     request

@@ -91,6 +91,9 @@ public final class ClusterSimMain {
     if (words.contains("network")) {
       return runNetwork(seed);
     }
+    if (words.contains("migrations")) {
+      return runMigrations(seed);
+    }
     if (words.contains("classes")) {
       return runClasses(seed);
     }
@@ -102,6 +105,11 @@ public final class ClusterSimMain {
 
   static World runNetwork(long seed) {
     NetworkRun run = new NetworkRun(seed);
+    return run(run.world, run::run);
+  }
+
+  static World runMigrations(long seed) {
+    MigrationRun run = new MigrationRun(seed);
     return run(run.world, run::run);
   }
 

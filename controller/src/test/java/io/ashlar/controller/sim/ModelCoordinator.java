@@ -14,6 +14,7 @@ import io.ashlar.model.MembershipRules;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.MultiAttachRules;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -78,7 +79,7 @@ final class ModelCoordinator {
       if (isReplaced() || (closing && !membership.names(self.instance()))) {
         end();
       } else if (closing) {
-        if (swap(membership.withCoordinator(Optional.empty()))) {
+        if (swap(MultiAttachRules.vacated(membership).withCoordinator(Optional.empty()))) {
           end();
         }
       } else if (opened || open()) {
@@ -113,9 +114,21 @@ final class ModelCoordinator {
   private boolean isReplaced() {
     boolean revoked =
         generation.isPresent()
-            ? generation.getAsLong() != membership.generation()
-            : membership.attachment().isPresent();
+            ? generation.getAsLong() != generationHere() || isAttachedElsewhere()
+            : membership.attachment().isPresent()
+                && (!membership.isMultiAttached() || isAttachedElsewhere());
     return revoked || (opened && !membership.names(self.instance()));
+  }
+
+  private long generationHere() {
+    return membership.isMultiAttached()
+        ? membership.generationOf(node.id)
+        : membership.generation();
+  }
+
+  private boolean isAttachedElsewhere() {
+    return membership.isMultiAttached()
+        && membership.attachment().filter(it -> !it.node().equals(node.id)).isPresent();
   }
 
   private void end() {
@@ -123,7 +136,10 @@ final class ModelCoordinator {
   }
 
   private boolean open() {
-    return propose(membership.withCoordinator(Optional.of(self)).withEpoch(membership.epoch() + 1));
+    return propose(
+        MultiAttachRules.opened(membership, node.id, generation.isPresent())
+            .withCoordinator(Optional.of(self))
+            .withEpoch(membership.epoch() + 1));
   }
 
   /** A change under a new epoch. */
@@ -159,6 +175,10 @@ final class ModelCoordinator {
   }
 
   private void serve() {
+    Membership drained = MultiAttachRules.removed(membership, _ -> generation.isPresent());
+    if (!drained.equals(membership) && !propose(drained)) {
+      return;
+    }
     if (inSyncReplicas().stream().anyMatch(it -> it.promise.epoch() > membership.epoch())) {
       reload = true;
       return;

@@ -14,12 +14,14 @@ import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Nodes, pods and drain guards. It shares its API server, and so its outages, with the store. */
 final class ModelKubernetes implements Machines, Workloads, DrainGuards, Events.Sink, Claims {
@@ -38,6 +40,12 @@ final class ModelKubernetes implements Machines, Workloads, DrainGuards, Events.
 
   /** Whether the webhook reports evictions to the controllers. */
   boolean reportsEvictions = true;
+
+  /** Nodes whose pods Kubernetes does not list, so that they do not fail over. */
+  final Set<NodeId> hidden = new TreeSet<>();
+
+  /** The pods of virtual machines. */
+  final List<ModelLauncher> launchers = new ArrayList<>();
 
   private final World world;
 
@@ -110,6 +118,15 @@ final class ModelKubernetes implements Machines, Workloads, DrainGuards, Events.
   @Override
   public List<Workload> on(NodeId node) {
     request();
+    return Stream.concat(
+            claimPods(node).stream(),
+            launchers.stream()
+                .filter(it -> it.wanted && it.node.id.equals(node) && !hidden.contains(node))
+                .map(ModelLauncher::workload))
+        .toList();
+  }
+
+  private List<Workload> claimPods(NodeId node) {
     return world.claims.stream()
         .filter(claim -> claim.podNode != null && claim.podNode.id.equals(node))
         .map(
@@ -134,6 +151,7 @@ final class ModelKubernetes implements Machines, Workloads, DrainGuards, Events.
   @Override
   public void forceDelete(Workload pod) {
     request();
+    launchers.stream().filter(it -> it.workload().equals(pod)).forEach(ModelLauncher::forceDelete);
     world.claims.stream()
         .filter(claim -> claim.name.equals(pod.name()))
         .forEach(claim -> claim.podNode = null);

@@ -82,6 +82,21 @@ public final class SimClient {
         .generation();
   }
 
+  /** Beside other nodes. Returns the generation of this node's attachment. */
+  long publishShared(VolumeId volume, NodeId node) {
+    return services
+        .attachments()
+        .attach(
+            new AttachRequest(
+                volume.value(),
+                node.value(),
+                new VolumeUse(true, "", "MULTI_NODE_MULTI_WRITER"),
+                false),
+            services.deadline())
+        .membership()
+        .generationOf(node);
+  }
+
   void unpublish(VolumeId volume, NodeId node) {
     services.attachments().detach(volume.value(), node.value(), services.deadline());
   }

@@ -11,6 +11,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.net.NettyTransport;
+import io.ashlar.store.ReplicaStore.Callback;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Executor;
@@ -61,14 +62,21 @@ public final class ControllerRecords implements RecordStore {
   }
 
   private VolumeView learn(io.ashlar.control.v1.VolumeView message) {
-    for (io.ashlar.control.v1.Member member : message.getMembership().getMembersList()) {
-      if (!member.getReplicationAddress().isEmpty()) {
-        transport.learn(
-            new NodeId(member.getNodeId()),
-            HostPort.parse(member.getReplicationAddress()).address());
-      }
-    }
+    message
+        .getMembership()
+        .getMembersList()
+        .forEach(it -> learn(it.getNodeId(), it.getReplicationAddress()));
+    message
+        .getMembership()
+        .getMultiAttachmentsList()
+        .forEach(it -> learn(it.getNodeId(), it.getReplicationAddress()));
     return ControlMapping.view(message);
+  }
+
+  private void learn(String node, String address) {
+    if (!address.isEmpty()) {
+      transport.learn(new NodeId(node), HostPort.parse(address).address());
+    }
   }
 
   private static Runnable told(Consumer<VolumeView> done, VolumeView view) {

@@ -1,6 +1,7 @@
 package io.ashlar.node.attach;
 
 import io.ashlar.block.BlockDevice;
+import io.ashlar.block.BlockDevice.MappedCallback;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.DeviceGeometry;
@@ -73,6 +74,15 @@ final class AttachedDevice implements BlockDevice {
       lastGeometry = behind.geometry();
     }
     behind = null;
+  }
+
+  /** The same for a device that may still queue requests: they fail now, and are resent later. */
+  void cancelAndInterrupt() {
+    BlockDevice ended = behind;
+    interrupt();
+    if (ended != null) {
+      List.copyOf(inner.values()).forEach(ended::endSession);
+    }
   }
 
   /** The attachment is over. */

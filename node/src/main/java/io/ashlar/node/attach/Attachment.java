@@ -18,6 +18,7 @@ import io.ashlar.node.qos.FairScheduler;
 import io.ashlar.node.qos.ThrottledDevice;
 import io.ashlar.runtime.CrossLoopDevice;
 import io.ashlar.runtime.VolumeCoordinator;
+import io.ashlar.runtime.internal.CoordinatorRoute;
 import io.ashlar.seal.VolumeKey;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -30,6 +31,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,9 +55,13 @@ final class Attachment {
       NodeMetrics metrics,
       Clock clock,
       ExecutorService workers) {
+    VolumeView view(VolumeId volume) {
+      return LocalView.of(controller.volume(volume.value()), node);
+    }
+
     /** The volume's record; FAILED_PRECONDITION unless it attaches the volume to this node. */
     VolumeView attachedView(VolumeId volume) {
-      VolumeView view = controller.volume(volume.value());
+      VolumeView view = view(volume);
       if (view.getRestoring()
           || !view.getMembership().getAttachment().getNodeId().equals(node.value())) {
         throw Status.FAILED_PRECONDITION
@@ -109,6 +115,12 @@ final class Attachment {
   private final Consumer<Attachment> whenFenced;
   private final CompletableFuture<Long> servingBytes = new CompletableFuture<>();
   private final ThrottledDevice throttled;
+
+  /** Present if other nodes may use the volume too. It then decides where the coordinator runs. */
+  private final Optional<CoordinatorRoute> route;
+
+  private final LongConsumer whenGrown;
+
   private volatile boolean leaving;
 
   /** Null while no coordinator serves. Loop thread only. */
@@ -119,7 +131,8 @@ final class Attachment {
       VolumeView view,
       Optional<VolumeKey> key,
       boolean deviceWaits,
-      Consumer<Attachment> whenFenced) {
+      Consumer<Attachment> whenFenced,
+      LongConsumer whenGrown) {
     this.context = context;
     this.volume = new VolumeId(view.getVolumeId());
     VolumeLoop home = context.loops.assign(volume);
@@ -139,6 +152,14 @@ final class Attachment {
     this.key = key;
     this.deviceWaits = deviceWaits;
     this.whenFenced = whenFenced;
+    this.whenGrown = whenGrown;
+    this.route =
+        view.getMembership().getMultiAttachmentsCount() == 0
+            ? Optional.empty()
+            : Optional.of(
+                coordinators.route(
+                    new CoordinatorRoute.Target(volume, generation, key, deviceWaits),
+                    new RouteHost()));
   }
 
   /** Whether a failure means that the volume is no longer attached here. */
@@ -156,11 +177,13 @@ final class Attachment {
     }
   }
 
-  /** Starts a coordinator. Does not block. */
+  /** Starts a coordinator, or connects to another node's. Does not block. */
   void open() {
     loop.execute(
         () -> {
-          if (!leaving) {
+          if (route.isPresent()) {
+            route.get().open();
+          } else if (!leaving) {
             coordinators.openForAttachment(
                 volume,
                 generation,
@@ -197,6 +220,75 @@ final class Attachment {
         context.inBackground(() -> reopenOrFence(reason));
       }
     }
+  }
+
+  /** Limits and metrics apply at the coordinator, so they count the requests of all nodes once. */
+  private final class RouteHost implements CoordinatorRoute.Host {
+    @Override
+    public void openCoordinator(boolean inUse, VolumeCoordinator.Listener listener) {
+      coordinators.openForAttachment(volume, generation, key, inUse, listener);
+    }
+
+    @Override
+    public void closeCoordinator(Runnable then) {
+      coordinators.close(volume, then);
+    }
+
+    @Override
+    public BlockDevice deviceOf(VolumeCoordinator local) {
+      return new ThrottledDevice(
+          new MeteredDevice(local, context.metrics.volume(volume), context.clock),
+          () -> local.machine().view().orElseThrow().limits(),
+          context.clock,
+          loop);
+    }
+
+    @Override
+    public void serving(BlockDevice next, long sizeBytes) {
+      device.serve(next);
+      context.scheduler.add(fair);
+      if (!servingBytes.complete(sizeBytes)) {
+        whenGrown.accept(sizeBytes);
+      }
+    }
+
+    @Override
+    public void interrupted() {
+      device.cancelAndInterrupt();
+      context.scheduler.remove(fair);
+    }
+
+    @Override
+    public void resized(long sizeBytes) {
+      whenGrown.accept(sizeBytes);
+    }
+
+    @Override
+    public void revoked(String reason) {
+      context.inBackground(() -> fence(reason));
+    }
+  }
+
+  /** Whether the device may grow, now that this node's replica has. Loop thread only. */
+  boolean replicaResized(long sizeBytes) {
+    return route.map(it -> it.replicaResized(sizeBytes)).orElse(true);
+  }
+
+  /** Accepts requests up to the recorded size, even before the coordinator announces it. */
+  void expectSize(long sizeBytes) {
+    route.ifPresent(it -> CompletableFuture.runAsync(() -> it.grow(sizeBytes), loop).join());
+  }
+
+  /** Empty unless the coordinator is on another node; then "" while it is reachable. */
+  Optional<String> waitingForRemote() {
+    return route.flatMap(it -> CompletableFuture.supplyAsync(it::waitingForRemote, loop).join());
+  }
+
+  /** Why the volume does not serve I/O. */
+  String waitingFor() {
+    return waitingForRemote()
+        .map(it -> it.isEmpty() ? "its coordinator on another node" : it)
+        .orElseGet(() -> context.waitingFor(volume));
   }
 
   /** The coordinator closed unasked: the record says whether the attachment is over. */
@@ -269,7 +361,8 @@ final class Attachment {
     loop.execute(
         () -> {
           device.end();
-          coordinators.close(volume, () -> closed.complete(null));
+          Runnable done = () -> closed.complete(null);
+          route.ifPresentOrElse(it -> it.close(done), () -> coordinators.close(volume, done));
         });
     await(closed, "does not close");
   }
@@ -283,8 +376,7 @@ final class Attachment {
           .asRuntimeException();
     } catch (TimeoutException e) {
       throw Status.UNAVAILABLE
-          .withDescription(
-              "volume %s %s: %s".formatted(volume, timeoutProblem, context.waitingFor(volume)))
+          .withDescription("volume %s %s: %s".formatted(volume, timeoutProblem, waitingFor()))
           .asRuntimeException();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

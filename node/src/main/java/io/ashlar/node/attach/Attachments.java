@@ -234,7 +234,14 @@ public final class Attachments implements AutoCloseable {
           current.leave();
         }
         boolean deviceWaits = frontEnd.generations(volume).contains(generation);
-        current = new Attachment(context, view, key, deviceWaits, this::fenced);
+        current =
+            new Attachment(
+                context,
+                view,
+                key,
+                deviceWaits,
+                this::fenced,
+                bytes -> growInBackground(volume, bytes));
         notes.add(volume); // may fail: what is in the map has a coordinator
         attached.put(volume, current);
         current.open();
@@ -254,6 +261,21 @@ public final class Attachments implements AutoCloseable {
   /** Attaches a volume on a node whose front-end is FUSE. {@link LocalAttacher} works with any. */
   public FuseVolume attach(VolumeId volume, Map<String, String> secrets) throws IOException {
     return (FuseVolume) attach(volume, secrets, false);
+  }
+
+  VolumeView view(VolumeId volume) {
+    return context.view(volume);
+  }
+
+  private String waitingFor(VolumeId volume) {
+    return Optional.ofNullable(attached.get(volume))
+        .map(Attachment::waitingFor)
+        .orElseGet(() -> context.waitingFor(volume));
+  }
+
+  /** See {@link Attachment#waitingForRemote}. */
+  Optional<String> waitingForRemote(VolumeId volume) {
+    return Optional.ofNullable(attached.get(volume)).flatMap(Attachment::waitingForRemote);
   }
 
   private void fenced(Attachment current) {
@@ -277,7 +299,7 @@ public final class Attachments implements AutoCloseable {
       throw Status.UNAVAILABLE
           .withDescription(
               "volume %s stands still: %s; the call can be repeated"
-                  .formatted(volume, answer == null ? context.waitingFor(volume) : answer))
+                  .formatted(volume, answer == null ? waitingFor(volume) : answer))
           .asRuntimeException();
     }
   }
@@ -359,6 +381,7 @@ public final class Attachments implements AutoCloseable {
    */
   ExposedDevice growDevice(VolumeId volume, long sizeBytes) throws IOException {
     synchronized (lock(volume)) {
+      Optional.ofNullable(attached.get(volume)).ifPresent(it -> it.expectSize(sizeBytes));
       frontEnd.resize(volume, sizeBytes);
       return findDevice(volume)
           .orElseThrow(() -> new IOException("volume " + volume + " is not attached"));
@@ -370,18 +393,23 @@ public final class Attachments implements AutoCloseable {
     return (FuseVolume) growDevice(volume, sizeBytes);
   }
 
-  /** The volume has grown; the engine knows already. Returns at once. */
+  /** The volume has grown; the engine knows already. Call on its loop. Returns at once. */
   public void resized(VolumeId volume, long sizeBytes) {
-    if (attached.containsKey(volume)) {
-      context.inBackground(
-          () -> {
-            try {
-              growIfAttached(volume, sizeBytes);
-            } catch (IOException e) {
-              LOG.warn("event=resize_failed volume={} reason=\"{}\"", volume, e.getMessage());
-            }
-          });
+    Attachment current = attached.get(volume);
+    if (current != null && current.replicaResized(sizeBytes)) {
+      growInBackground(volume, sizeBytes);
     }
+  }
+
+  private void growInBackground(VolumeId volume, long sizeBytes) {
+    context.inBackground(
+        () -> {
+          try {
+            growIfAttached(volume, sizeBytes);
+          } catch (IOException e) {
+            LOG.warn("event=resize_failed volume={} reason=\"{}\"", volume, e.getMessage());
+          }
+        });
   }
 
   /** Not while the device is made or taken down. */

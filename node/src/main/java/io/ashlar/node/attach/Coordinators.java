@@ -10,6 +10,7 @@ import io.ashlar.protocol.CoordinatorState;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.runtime.VolumeCoordinator;
+import io.ashlar.runtime.internal.CoordinatorRoute;
 import io.ashlar.seal.VolumeKey;
 import java.util.Collection;
 import java.util.Map;
@@ -56,6 +57,11 @@ public final class Coordinators {
       visited = visited.thenRunAsync(() -> each.all().forEach(visitor), each.loop());
     }
     return visited;
+  }
+
+  /** Any thread. */
+  CoordinatorRoute route(CoordinatorRoute.Target target, CoordinatorRoute.Host host) {
+    return new CoordinatorRoute(ports, replicas.forwarding(), target, host);
   }
 
   private void checkLoop() {
@@ -157,6 +163,11 @@ public final class Coordinators {
     @Override
     public void serving(VolumeView view) {
       next.serving(view);
+    }
+
+    @Override
+    public void recordChanged(VolumeCoordinator coordinator) {
+      next.recordChanged(coordinator);
     }
 
     @Override

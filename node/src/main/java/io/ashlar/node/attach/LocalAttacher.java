@@ -50,7 +50,7 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
 
   @Override
   public VolumeView view(VolumeId volume) {
-    return controller.volume(volume.value());
+    return attachments.view(volume);
   }
 
   @Override
@@ -142,7 +142,11 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
 
   @Override
   public IoStatus ioStatus(VolumeId volume) {
-    return query(volume, LocalAttacher::ioStatusOnLoop);
+    // Only the coordinator's node knows how many replicas are in sync.
+    return attachments
+        .waitingForRemote(volume)
+        .map(it -> new IoStatus(it, 0, 0))
+        .orElseGet(() -> query(volume, LocalAttacher::ioStatusOnLoop));
   }
 
   @Override

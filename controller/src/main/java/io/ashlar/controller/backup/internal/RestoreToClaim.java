@@ -12,6 +12,7 @@ import io.ashlar.controller.state.backup.BackupRecord;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -67,6 +68,21 @@ public record RestoreToClaim(Restores restores) {
       String storageClass,
       boolean standby,
       String keySecret) {
+    return create(
+        request,
+        claim,
+        storageClass,
+        keySecret,
+        inClass -> restores.create(inClass, backup, standby, keySecret));
+  }
+
+  /** The same for a volume that is filled in another way. */
+  public VolumeRecord create(
+      VolumeRequest request,
+      String claim,
+      String storageClass,
+      String keySecret,
+      Function<VolumeRequest, VolumeRecord> creator) {
     Matcher name = CLAIM.matcher(claim);
     require(
         name.matches(), "invalid claim '%s': expected NAMESPACE/NAME, such as shop/data", claim);
@@ -88,11 +104,9 @@ public record RestoreToClaim(Restores restores) {
     Map<String, String> parameters = new TreeMap<>(chosen.parameters());
     parameters.putAll(request.parameters());
     VolumeRecord volume =
-        restores.create(
-            VolumeRequest.of(request.name(), request.size(), request.uses().getFirst(), parameters),
-            backup,
-            standby,
-            keySecret);
+        creator.apply(
+            VolumeRequest.of(
+                request.name(), request.size(), request.uses().getFirst(), parameters));
     objects.bind(chosen.template(), volume);
     return volume;
   }

@@ -1,6 +1,5 @@
 package io.ashlar.controller.internal.attachment;
 
-import com.google.common.util.concurrent.Striped;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Reconciliation;
@@ -8,7 +7,6 @@ import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.request.VolumeUses;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.Cluster;
-import io.ashlar.controller.reconcile.replica.DetachedRepair;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.Operations.Fencing;
 import io.ashlar.controller.state.Publication;
@@ -20,12 +18,10 @@ import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Attachment;
-import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.Lock;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,9 +39,8 @@ public final class AttachmentService {
   private final VolumeRecords records;
   private final Reconciliation reconciliation;
   private final SharedAttachments shared;
-
-  /** Makes checking a node's attach limit and attaching atomic within this controller. */
-  private final Striped<Lock> nodeLocks = Striped.lazyWeakLock(1024);
+  private final AttachAdmission admission;
+  private final MultiAttachments multi;
 
   /** The cause of an IN_PROGRESS refusal that waits for a fence. */
   public static final class FencePending extends Exception {
@@ -63,6 +58,8 @@ public final class AttachmentService {
     this.records = records;
     this.reconciliation = reconciliation;
     this.shared = shared;
+    this.admission = new AttachAdmission(cluster);
+    this.multi = new MultiAttachments(cluster, records, reconciliation, admission);
   }
 
   /** Returns the record with the attachment. Takes the volume from a node that is unreachable. */
@@ -73,6 +70,9 @@ public final class AttachmentService {
     Versioned<VolumeRecord> volume = records.require(request.volumeId());
     NodeStatus node = requireNode(request.nodeId());
     requireSameAccessType(volume.value(), request.use());
+    if (request.use().block() && request.use().multiNode()) {
+      return multi.attach(request, node, deadline);
+    }
     if (volume.value().shared() || request.use().multiNode()) {
       return shared.attach(
           volume.value(), new Publication(node.id(), request.use(), request.readOnly()), deadline);
@@ -112,18 +112,22 @@ public final class AttachmentService {
     if (record.operations().fencing().isPresent()) {
       return Optional.empty();
     }
+    if (record.membership().isMultiAttached()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "volume %s is published for several nodes, on %s: unpublish it there first",
+          record.id(),
+          HealthReport.names(record.membership().attachedNodes()));
+    }
     Optional<Attachment> attachment = record.membership().attachment();
     if (attachment.isEmpty()) {
-      requireNotAbandoned(node.id());
-      requireReachableReplicas(record, node.id());
-      DetachedRepair.yieldTo(cluster, record, node.id());
       return attachDetached(volume, node, request);
     }
     if (attachment.get().node().equals(node.id())) {
       return reattach(volume, node, request);
     }
     requireUnreachable(record, attachment.get().node());
-    requireNotAbandoned(node.id());
+    admission.requireNotAbandoned(node.id());
     return revoke(volume) ? tryAttach(request, node) : Optional.empty();
   }
 
@@ -150,42 +154,6 @@ public final class AttachmentService {
     return readOnly ? use + ", read-only" : use.toString();
   }
 
-  /** The attacher republishes revoked attachments, which would stop the volume's repair. */
-  private void requireNotAbandoned(NodeId node) {
-    if (cluster.nodes().isAbandoned(node)) {
-      throw new RefusedException(
-          Kind.UNREACHABLE,
-          "node %s has been unreachable for %d s: start it, or use the volume on another node",
-          node,
-          cluster.nodes().unreachableFor(node).toSeconds());
-    }
-  }
-
-  /**
-   * A coordinator there would evict the replicas that it cannot reach and still not accept writes.
-   * The volume would then be unusable on the other nodes too.
-   */
-  private void requireReachableReplicas(VolumeRecord record, NodeId node) {
-    List<NodeId> inSync =
-        record.membership().members().stream()
-            .filter(Member::inSync)
-            .map(Member::node)
-            .filter(cluster.nodes()::isReachable)
-            .toList();
-    List<NodeId> beyond =
-        inSync.stream().filter(it -> cluster.nodes().connectivity().isBroken(node, it)).toList();
-    boolean ownFault = beyond.stream().anyMatch(it -> !cluster.nodes().connectivity().isCutOff(it));
-    if (ownFault && inSync.size() - beyond.size() < record.spec().copiesToWrite()) {
-      throw new RefusedException(
-          Kind.UNREACHABLE,
-          "node %s cannot reach the replicas of volume %s on %s over the storage network: repair"
-              + " the network, or use the volume on another node",
-          node,
-          record.id(),
-          HealthReport.names(beyond));
-    }
-  }
-
   private void requireUnreachable(VolumeRecord record, NodeId holder) {
     if (cluster.nodes().isReachable(holder)) {
       throw new RefusedException(
@@ -198,48 +166,23 @@ public final class AttachmentService {
 
   private Optional<VolumeRecord> attachDetached(
       Versioned<VolumeRecord> volume, NodeStatus node, AttachRequest request) {
-    Lock lock = nodeLocks.get(node.id());
-    lock.lock();
-    try {
-      requireBelowLimit(node);
-      Optional<VolumeRecord> attached = swap(volume, attached(volume.value(), node, request));
-      attached.ifPresent(
-          record ->
-              log.info(
-                  "volume attached volume={} node={} generation={} epoch={}",
-                  record.id(),
-                  node.id(),
-                  record.membership().generation(),
-                  record.membership().epoch()));
-      return attached;
-    } finally {
-      lock.unlock();
-    }
+    Optional<VolumeRecord> attached =
+        admission.admit(volume, node, attached(volume.value(), node, request));
+    attached.ifPresent(
+        record ->
+            log.info(
+                "volume attached volume={} node={} generation={} epoch={}",
+                record.id(),
+                node.id(),
+                record.membership().generation(),
+                record.membership().epoch()));
+    return attached;
   }
 
   private static VolumeRecord attached(
       VolumeRecord record, NodeStatus node, AttachRequest request) {
     return record.attached(
         new Attachment(node.id(), node.record().bootId()), request.use(), request.readOnly());
-  }
-
-  private void requireBelowLimit(NodeStatus node) {
-    int limit = node.record().maxVolumes();
-    if (limit == 0) {
-      return;
-    }
-    long attached =
-        cluster.volumesOn(node.id()).stream()
-            .filter(volume -> volume.value().attachedTo(node.id()))
-            .count();
-    if (attached >= limit) {
-      throw new RefusedException(
-          Kind.EXHAUSTED,
-          "node %s has %d volumes attached, its limit is %d",
-          node.id(),
-          attached,
-          limit);
-    }
   }
 
   /**
@@ -254,6 +197,10 @@ public final class AttachmentService {
       shared.detach(volumeId, nodeId, deadline);
       return;
     }
+    if (volume.isPresent() && MultiAttachments.hasAny(volume.get().value(), nodeId)) {
+      multi.detach(volumeId, nodeId, deadline);
+      return;
+    }
     for (int attempt = 1;
         volume.isPresent() && isAttachedOrFencing(volume.get().value(), nodeId);
         attempt++) {
@@ -266,6 +213,7 @@ public final class AttachmentService {
   }
 
   private static boolean isAttachedOrFencing(VolumeRecord record, String nodeId) {
+
     return record
         .operations()
         .fencing()
@@ -300,17 +248,26 @@ public final class AttachmentService {
 
   private void awaitFence(Versioned<VolumeRecord> volume, int attempt, Deadline deadline) {
     VolumeId id = volume.value().id();
+    awaitFence(
+        reconciliation, volume.key(), id, deadline, now -> now.operations().fencing().isPresent());
+    requireTimeLeft(id, attempt, deadline);
+  }
+
+  static void awaitFence(
+      Reconciliation reconciliation,
+      String key,
+      VolumeId id,
+      Deadline deadline,
+      Predicate<VolumeRecord> fencing) {
     try {
-      var _ =
-          reconciliation.awaitWhile(
-              volume.key(),
-              "fencing of volume " + id,
-              deadline,
-              now -> now.operations().fencing().isPresent());
+      var _ = reconciliation.awaitWhile(key, "fencing of volume " + id, deadline, fencing);
     } catch (RefusedException pending) {
       pending.initCause(new FencePending());
       throw pending;
     }
+  }
+
+  static void requireTimeLeft(VolumeId id, int attempt, Deadline deadline) {
     if (attempt >= ATTEMPTS_MIN && deadline.isExpired()) {
       throw new RefusedException(
           Kind.IN_PROGRESS, "volume %s is being changed concurrently. Retry.", id);

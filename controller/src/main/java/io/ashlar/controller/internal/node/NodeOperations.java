@@ -42,7 +42,7 @@ public final class NodeOperations {
         cluster.volumes().listFor("membership", name).stream().map(Versioned::value).toList();
     NodeStatus node = require(name);
     int replicas = Candidates.of(List.of(node), volumes).getFirst().copies();
-    long attached = volumes.stream().filter(it -> it.attachedTo(node.id())).count();
+    long attached = volumes.stream().filter(it -> it.usedBy(node.id())).count();
     if (replicas > 0 || attached > 0) {
       throw new RefusedException(
           Kind.WRONG_STATE,

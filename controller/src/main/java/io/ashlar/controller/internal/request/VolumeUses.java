@@ -1,8 +1,13 @@
 package io.ashlar.controller.internal.request;
 
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeUse;
+import io.ashlar.model.internal.MultiAttachment;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 
 /** The combinations of access type and access mode that volumes support. */
 public final class VolumeUses {
@@ -55,13 +60,22 @@ public final class VolumeUses {
     }
   }
 
+  /** Access from several nodes needs a feature level that the cluster may not have reached. */
+  public static void requireLevel(VolumeUse use, IntPredicate reached) {
+    int level = use.block() ? MultiAttachment.LEVEL : Share.LEVEL;
+    if (use.multiNode() && !reached.test(level)) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "ReadWriteMany and ReadOnlyMany%s need cluster feature level %d: upgrade all nodes and"
+              + " controllers, and remove --max-feature-level",
+          use.block() ? " for raw block" : "",
+          level);
+    }
+  }
+
   /** Empty if the use is supported. */
   public static Optional<String> unsupportedReason(VolumeUse use) {
-    if (use.block() && use.multiNode()) {
-      return Optional.of(
-          "access mode %s is not supported for raw block volumes, which one node uses at a time: use volumeMode Filesystem, or ReadWriteOnce"
-              .formatted(use.accessMode()));
-    }
+
     if (!ACCESS_MODES.contains(use.accessMode())) {
       return Optional.of(
           "access mode %s is not supported: use %s"

@@ -209,7 +209,7 @@ public final class GroupSnapshotService {
     for (String id : volumeIds) {
       update(id, record -> requested(record, name, group));
       VolumeRecord record = records.require(id).value();
-      if (record.membership().attachment().isPresent()) {
+      if (record.membership().inUse()) {
         attached.add(attached(record, group));
       } else {
         detachedGenerations.put(id, record.membership().generation());

@@ -4,6 +4,8 @@ import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
@@ -17,26 +19,26 @@ final class SnapshotSync {
   private static final Logger log = LoggerFactory.getLogger(SnapshotSync.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+  private record Device(VolumeId volume, NodeId node) {}
+
   private SnapshotSync() {}
 
   /** Syncs in parallel, and leaves at least half of the call's time for the snapshot. */
   static void run(Cluster cluster, List<VolumeRecord> volumes, Deadline deadline) {
     Duration timeout =
         Duration.ofNanos(Math.clamp(deadline.remainingNanos() / 2, 0, TIMEOUT.toNanos()));
-    List<VolumeRecord> attached =
-        volumes.stream().filter(it -> it.membership().attachment().isPresent()).toList();
+    List<Device> devices =
+        volumes.stream()
+            .flatMap(
+                it ->
+                    it.membership().attachedNodes().stream().map(node -> new Device(it.id(), node)))
+            .toList();
     cluster
-        .toAll(
-            attached,
-            it ->
-                cluster
-                    .agents()
-                    .sync(it.membership().attachment().orElseThrow().node(), it.id(), timeout))
-        .forEach((volume, failure) -> failure.ifPresent(it -> warn(volume, it)));
+        .toAll(devices, it -> cluster.agents().sync(it.node(), it.volume(), timeout))
+        .forEach((device, failure) -> failure.ifPresent(it -> warn(device.volume(), it)));
   }
 
-  private static void warn(VolumeRecord volume, AgentException failure) {
-    log.warn(
-        "event=snapshot_not_synced volume={} reason=\"{}\"", volume.id(), failure.getMessage());
+  private static void warn(VolumeId volume, AgentException failure) {
+    log.warn("event=snapshot_not_synced volume={} reason=\"{}\"", volume, failure.getMessage());
   }
 }

@@ -5,6 +5,7 @@ import io.ashlar.controller.internal.observe.ReplicaSurvey;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.RecordRecovery;
+import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
@@ -100,8 +101,10 @@ final class LossResolver {
     if (better.isPresent()) {
       return "the replica on " + better.get().node() + " is in sync and reachable";
     }
-    if (record.membership().attachment().isPresent()) {
-      return "it is attached to " + record.membership().attachment().get().node() + ": detach it";
+    if (record.membership().inUse()) {
+      return "it is attached to "
+          + HealthReport.names(record.membership().attachedNodes())
+          + ": detach it";
     }
     return record.operations().fencing().isPresent() && !writerIsGone
         ? "%s may still be writing to unreachable replicas: confirm that it is permanently gone"

@@ -76,7 +76,7 @@ final class RollbackTransitions {
 
   static boolean isInUse(VolumeRecord record) {
     return record.share().isPresent()
-        || record.membership().attachment().isPresent()
+        || record.membership().inUse()
         || record.operations().fencing().isPresent();
   }
 

@@ -17,13 +17,11 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.Operations.Deleting;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
-import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.VolumeSpec;
-import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Member;
@@ -96,14 +94,7 @@ final class VolumeCreator {
   private SortedMap<String, String> validate(VolumeRequest request) {
     Checks.requireName(request.name());
     VolumeUses.requireSupported(request.uses());
-    if (request.uses().stream().anyMatch(VolumeUse::multiNode)
-        && !cluster.volumes().allowsLevel(Share.LEVEL)) {
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "ReadWriteMany and ReadOnlyMany need cluster feature level %d: upgrade all nodes and"
-              + " controllers, and remove --max-feature-level",
-          Share.LEVEL);
-    }
+    request.uses().forEach(use -> VolumeUses.requireLevel(use, cluster.volumes()::allowsLevel));
     Checks.requireSmall("secrets", request.secrets());
     SortedMap<String, String> parameters = Parameters.ofClass(request.parameters());
     Map<String, String> attributes = Parameters.mutable(request.mutableParameters());

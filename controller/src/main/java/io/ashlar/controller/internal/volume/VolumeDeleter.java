@@ -6,6 +6,7 @@ import io.ashlar.controller.internal.request.Reconciliation;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.RecordRecovery;
+import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.Share;
@@ -105,17 +106,13 @@ final class VolumeDeleter {
           record.id(),
           Share.of(record).nodeNames());
     }
-    record
-        .membership()
-        .attachment()
-        .ifPresent(
-            at -> {
-              throw new RefusedException(
-                  Kind.WRONG_STATE,
-                  "volume %s is published on node %s: unpublish it first",
-                  record.id(),
-                  at.node());
-            });
+    if (record.membership().inUse()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "volume %s is published on node %s: unpublish it first",
+          record.id(),
+          HealthReport.names(record.membership().attachedNodes()));
+    }
     Optional<TrashEntry> entry = trash.entryFor(cluster, current);
     // Pending snapshots are given up, as they are without the trash.
     return entry.isEmpty()

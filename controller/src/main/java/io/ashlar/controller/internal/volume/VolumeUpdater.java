@@ -69,7 +69,7 @@ final class VolumeUpdater {
   private boolean isExpanding(VolumeRecord record) {
     List<Long> remaining =
         record.operations().expanding().map(Expanding::replicas).orElse(List.of());
-    boolean attached = record.membership().attachment().isPresent();
+    boolean attached = record.membership().inUse();
     return record.membership().members().stream()
         .filter(member -> remaining.contains(member.replica()))
         .anyMatch(

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -156,10 +157,16 @@ public final class DetachedRepair {
     return Step.after(POLL_INTERVAL, "a coordinator is open on %s", where.get());
   }
 
-  /** The recorded coordinator's node, or else a node with an in-sync replica. */
+  /**
+   * The recorded coordinator's node, one that is about to open the volume, or one with a replica.
+   */
   private Optional<NodeId> coordinatorNode(Membership membership) {
     Optional<NodeId> recorded =
-        membership.coordinator().map(CoordinatorRef::node).filter(cluster.nodes()::isReachable);
+        Stream.concat(
+                membership.coordinator().map(CoordinatorRef::node).stream(),
+                membership.attachedNodes().stream())
+            .filter(cluster.nodes()::isReachable)
+            .findFirst();
     return recorded.isPresent()
         ? recorded
         : membership.members().stream()

@@ -49,7 +49,7 @@ public record TrashEntry(
 
   /** After a metadata recovery: the volume may have been restored since this record was written. */
   public static VolumeRecord recovered(VolumeRecord volume) {
-    boolean detached = volume.membership().attachment().isEmpty();
+    boolean detached = !volume.membership().inUse();
     return volume.withTrash(volume.trash().filter(_ -> detached).map(TrashEntry::withHold));
   }
 }

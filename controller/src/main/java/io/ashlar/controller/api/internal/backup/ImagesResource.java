@@ -13,6 +13,8 @@ import io.ashlar.controller.api.internal.http.Resource.Route;
 import io.ashlar.controller.api.internal.volume.VolumeJson;
 import io.ashlar.controller.api.internal.volume.VolumeRequests;
 import io.ashlar.controller.backup.Images;
+import io.ashlar.controller.backup.Restores;
+import io.ashlar.controller.backup.internal.RestoreToClaim;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.RefusedException;
@@ -23,6 +25,7 @@ import io.javalin.http.HandlerType;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** Import and export of raw images. Reading data is a POST, so that it needs the admin role. */
 public record ImagesResource(ApiServices api, Images images) implements Resource {
@@ -32,7 +35,10 @@ public record ImagesResource(ApiServices api, Images images) implements Resource
       Long sizeBytes,
       String fileSystem,
       Map<String, String> parameters,
-      String keySecret) {}
+      String keySecret,
+      String claim,
+      String storageClass,
+      boolean shared) {}
 
   private record Export(long offset, String keySecret) {}
 
@@ -69,10 +75,22 @@ public record ImagesResource(ApiServices api, Images images) implements Resource
             wanted.name(),
             wanted.sizeBytes(),
             requireNonNullElse(wanted.fileSystem(), VolumeJson.RAW),
+            wanted.shared(),
             wanted.parameters());
+    require(wanted.claim() != null || wanted.storageClass() == null, "storageClass needs a claim");
+    String keySecret = requireNonNullElse(wanted.keySecret(), "");
+    Function<VolumeRequest, VolumeRecord> begin = it -> images.begin(it, wanted.token(), keySecret);
     respond(
         exchange,
-        images.begin(request, wanted.token(), requireNonNullElse(wanted.keySecret(), "")));
+        wanted.claim() == null
+            ? begin.apply(request)
+            : new RestoreToClaim(new Restores(images.context()))
+                .create(
+                    request,
+                    wanted.claim(),
+                    requireNonNullElse(wanted.storageClass(), ""),
+                    keySecret,
+                    begin));
   }
 
   private void write(Context exchange) {

@@ -130,7 +130,7 @@ public final class NodesResource implements Resource {
             node ->
                 NodeJson.of(
                     node,
-                    volumes.stream().filter(each -> each.attachedTo(node.id())).count(),
+                    volumes.stream().filter(each -> each.usedBy(node.id())).count(),
                     Optional.ofNullable(samples.get(node.id()))))
         .toList();
   }

@@ -13,6 +13,7 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSummary;
+import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.model.NodeId;
 import io.javalin.http.Context;
@@ -53,7 +54,7 @@ public final class AttachmentsResource implements Resource {
     NodeId node = new NodeId(exchange.pathParam("node"));
     // The service would fence an unreachable holder unasked. Here that takes an explicit detach.
     Optional<NodeId> holder = VolumeSummary.of(volume).node().filter(it -> !it.equals(node));
-    if (holder.isPresent() && !volume.shared()) {
+    if (holder.isPresent() && !isForSeveralNodes(volume)) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "it is attached to node %s; unmount or detach it there, or use 'ashlar volume detach"
@@ -65,11 +66,23 @@ public final class AttachmentsResource implements Resource {
             new AttachRequest(
                 volume.id().value(),
                 node.value(),
-                VolumeRequests.use(VolumeJson.fileSystem(volume), false),
+                VolumeRequests.use(
+                    VolumeJson.fileSystem(volume), isForSeveralNodes(volume) && !volume.shared()),
                 wanted.readOnly()),
             context.services().deadline());
     Json.respond(
-        exchange, 200, Json.TYPE, Map.of("generation", attached.membership().generation()));
+        exchange,
+        200,
+        Json.TYPE,
+        Map.of(
+            "generation",
+            attached.shared()
+                ? attached.membership().generation()
+                : attached.membership().generationOf(node)));
+  }
+
+  private static boolean isForSeveralNodes(VolumeRecord volume) {
+    return volume.spec().uses().stream().anyMatch(VolumeUse::multiNode);
   }
 
   private void detach(Context exchange) {
@@ -80,12 +93,14 @@ public final class AttachmentsResource implements Resource {
     boolean inUse =
         volume.shared()
             ? Share.of(volume).client(node).isPresent()
-            : volume.attachedTo(node)
-                && volume
-                    .membership()
-                    .coordinator()
-                    .filter(it -> it.node().equals(node))
-                    .isPresent();
+            : volume.membership().isMultiAttached()
+                ? volume.usedBy(node) && volume.membership().attachment().isPresent()
+                : volume.attachedTo(node)
+                    && volume
+                        .membership()
+                        .coordinator()
+                        .filter(it -> it.node().equals(node))
+                        .isPresent();
     if (inUse && !Requests.query(exchange, "force").equals(Optional.of("true"))) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,

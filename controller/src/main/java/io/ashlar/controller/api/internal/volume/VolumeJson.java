@@ -58,7 +58,8 @@ public record VolumeJson(
     Long usedBytes,
     Long storedBytes,
     Long snapshotBytes,
-    ShareJson share) {
+    ShareJson share,
+    List<String> attachedNodes) {
 
   /** Of a volume that is a device and nothing else. */
   public static final String RAW = "none";
@@ -141,7 +142,17 @@ public record VolumeJson(
         usage.map(ReplicaUsage::getUsedBytes).orElse(null),
         usage.map(ReplicaUsage::getStoredBytes).orElse(null),
         usage.map(ReplicaUsage::getSnapshotBytes).orElse(null),
-        record.shared() ? ShareJson.of(record) : null);
+        record.shared() ? ShareJson.of(record) : null,
+        attachedNodes(record));
+  }
+
+  private static List<String> attachedNodes(VolumeRecord record) {
+    boolean several =
+        record.membership().isMultiAttached()
+            || (!record.shared() && record.spec().uses().stream().anyMatch(VolumeUse::multiNode));
+    return several
+        ? record.membership().attachedNodes().stream().map(NodeId::value).toList()
+        : null;
   }
 
   private static Optional<String> acknowledgedLoss(VolumeRecord record) {

@@ -135,7 +135,7 @@ public final class VolumesResource implements Resource {
     Optional<NodeId> node = Requests.query(exchange, "node").map(NodeId::new);
     return record ->
         node.isEmpty()
-            || record.attachedTo(node.get())
+            || record.usedBy(node.get())
             || record.replicas().stream().map(Member::node).anyMatch(node.get()::equals);
   }
 

@@ -1,0 +1,100 @@
+package io.ashlar.controller.internal.attachment;
+
+import com.google.common.util.concurrent.Striped;
+import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.replica.DetachedRepair;
+import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+
+/** The conditions under which a node may get a new attachment. */
+final class AttachAdmission {
+  private final Cluster cluster;
+
+  /** Makes checking a node's attach limit and attaching atomic within this controller. */
+  private final Striped<Lock> nodeLocks = Striped.lazyWeakLock(1024);
+
+  AttachAdmission(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Writes the record that attaches the volume to the node. Empty after a lost race. */
+  Optional<VolumeRecord> admit(Versioned<VolumeRecord> volume, NodeStatus node, VolumeRecord next) {
+    requireNotAbandoned(node.id());
+    requireReachableReplicas(volume.value(), node.id());
+    if (volume.value().membership().attachment().isEmpty()) {
+      DetachedRepair.yieldTo(cluster, volume.value(), node.id());
+    }
+    Lock lock = nodeLocks.get(node.id());
+    lock.lock();
+    try {
+      requireBelowLimit(node);
+      return cluster.volumes().swap(volume, next).map(Versioned::value);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The attacher republishes revoked attachments, which would stop the volume's repair. */
+  void requireNotAbandoned(NodeId node) {
+    if (cluster.nodes().isAbandoned(node)) {
+      throw new RefusedException(
+          Kind.UNREACHABLE,
+          "node %s has been unreachable for %d s: start it, or use the volume on another node",
+          node,
+          cluster.nodes().unreachableFor(node).toSeconds());
+    }
+  }
+
+  /**
+   * A coordinator there would evict the replicas that it cannot reach and still not accept writes.
+   * The volume would then be unusable on the other nodes too.
+   */
+  private void requireReachableReplicas(VolumeRecord record, NodeId node) {
+    List<NodeId> inSync =
+        record.membership().members().stream()
+            .filter(Member::inSync)
+            .map(Member::node)
+            .filter(cluster.nodes()::isReachable)
+            .toList();
+    List<NodeId> beyond =
+        inSync.stream().filter(it -> cluster.nodes().connectivity().isBroken(node, it)).toList();
+    boolean ownFault = beyond.stream().anyMatch(it -> !cluster.nodes().connectivity().isCutOff(it));
+    if (ownFault && inSync.size() - beyond.size() < record.spec().copiesToWrite()) {
+      throw new RefusedException(
+          Kind.UNREACHABLE,
+          "node %s cannot reach the replicas of volume %s on %s over the storage network: repair"
+              + " the network, or use the volume on another node",
+          node,
+          record.id(),
+          HealthReport.names(beyond));
+    }
+  }
+
+  private void requireBelowLimit(NodeStatus node) {
+    int limit = node.record().maxVolumes();
+    if (limit == 0) {
+      return;
+    }
+    long attached =
+        cluster.volumesOn(node.id()).stream()
+            .filter(volume -> volume.value().usedBy(node.id()))
+            .count();
+    if (attached >= limit) {
+      throw new RefusedException(
+          Kind.EXHAUSTED,
+          "node %s has %d volumes attached, its limit is %d",
+          node.id(),
+          attached,
+          limit);
+    }
+  }
+}
