@@ -11,9 +11,12 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an import makes of its image before and while it uploads. */
 final class VolumeImportTest {
@@ -68,6 +71,72 @@ final class VolumeImportTest {
     Result result = fromFile(gzip(), " --verbatim");
     assertThat(result.exitCode()).isZero();
     assertThat(result.requests()).contains("PUT /api/v1/imports/v/data/0?verbatim=true HTTP/1.1");
+  }
+
+  private Path qemuImg(String name, String... options) throws Exception {
+    Path image = folder.resolve(name);
+    Process process =
+        new ProcessBuilder(
+                Stream.of(Stream.of("qemu-img"), Stream.of(options), Stream.of(image.toString()))
+                    .flatMap(it -> it)
+                    .toList())
+            .inheritIO()
+            .start();
+    assertThat(process.waitFor()).isZero();
+    return image;
+  }
+
+  private Path converted(String name, String... options) throws Exception {
+    Path raw = Files.write(folder.resolve("source.raw"), xfs());
+    return qemuImg(
+        name,
+        Stream.of(Stream.of("convert", "-f", "raw"), Stream.of(options), Stream.of(raw.toString()))
+            .flatMap(it -> it)
+            .toArray(String[]::new));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "-O qcow2",
+        "-O qcow2 -c",
+        "-O vmdk",
+        "-O vmdk -o subformat=streamOptimized",
+        "-O vmdk -o subformat=monolithicFlat"
+      })
+  void virtualDisksAreConverted(String options) throws Exception {
+    Result result =
+        CannedCommands.run(
+            folder,
+            "volume import v "
+                + converted("disk", options.split(" "))
+                + " --claim vms/disk --shared",
+            OK);
+    assertThat(result.exitCode()).as(result.error()).isZero();
+    assertThat(result.bodies().getFirst())
+        .contains(
+            "\"sizeBytes\":4096",
+            "\"claim\":\"vms/disk\"",
+            "\"shared\":true",
+            "\"ashlar.io/sector-size\":\"512\"");
+    assertThat(result.bodies().get(1)).startsWith("XFSB");
+  }
+
+  @Test
+  void anImageCannotUploadOtherFiles() throws Exception {
+    Path other =
+        Files.write(Files.createDirectory(folder.resolve("private")).resolve("other"), xfs());
+    Path overlay =
+        qemuImg("overlay", "create", "-q", "-f", "qcow2", "-F", "raw", "-b", other.toString());
+    assertRefusedAtOnce(
+        CannedCommands.run(folder, "volume import v " + overlay, OK),
+        "depends on the file " + other);
+
+    Path descriptor = converted("disk.vmdk", "-O", "vmdk", "-o", "subformat=monolithicFlat");
+    Files.writeString(
+        descriptor, Files.readString(descriptor).replace("disk-flat.vmdk", other.toString()));
+    assertRefusedAtOnce(
+        CannedCommands.run(folder, "volume import v " + descriptor, OK), "outside its directory");
   }
 
   @Test

@@ -64,10 +64,7 @@ record Planner(ObjectApi api, ClaimId id) {
       throw refusal(
           "it is deleted with its pod", "Change the class in the pod's template instead.");
     }
-    if (ClaimManifests.isBlock(claim) && ClaimManifests.isShared(claim)) {
-      throw refusal(
-          "Ashlar has no raw block volumes for several nodes", "Leave it on its present driver.");
-    }
+
     return claim;
   }
 

@@ -21,7 +21,8 @@ public final class VolumeView implements View<Volume> {
         Sizes.text(volume.sizeBytes()),
         volume.state().text(),
         ReplicaCounts.of(volume).ratio(),
-        volume.node().orElse("-"),
+        Tables.orDash(
+            String.join(",", volume.attachedNodes().orElse(volume.node().stream().toList()))),
         Claims.nameOr(volume.claim(), "-"),
         Sizes.text(volume.usedBytes()),
         Sizes.text(volume.storedBytes()));
@@ -46,7 +47,17 @@ public final class VolumeView implements View<Volume> {
     addUsage(volume, lines);
     lines.add("State", volume.state() + " (" + volume.message() + ")");
     volume.faults().forEach(fault -> lines.add("Fault", fault.kind() + ": " + fault.detail()));
-    lines.add("Attached to", volume.node().orElse("no node"));
+    lines.add(
+        "Attached to",
+        volume
+            .attachedNodes()
+            .filter(nodes -> nodes.size() > 1)
+            .map(
+                nodes ->
+                    "%s (%s coordinates)"
+                        .formatted(String.join(", ", nodes), volume.node().orElse("-")))
+            .or(volume::node)
+            .orElse("no node"));
     volume.share().ifPresent(share -> addShare(share, lines));
     volume.rollbackTo().ifPresent(snapshot -> lines.add("Goes back to", snapshot));
     addSettings(volume, lines);

@@ -46,7 +46,9 @@ final class VolumeCreate extends VolumeVerb {
       description = "none is a raw block device. Default: the source's, else ext4.")
   private String fileSystem;
 
-  @Option(names = "--shared", description = "Let several nodes mount it at once, over NFS.")
+  @Option(
+      names = "--shared",
+      description = "Let several nodes use it at once: a file system over NFS, or as raw block.")
   private boolean shared;
 
   @Parameters(

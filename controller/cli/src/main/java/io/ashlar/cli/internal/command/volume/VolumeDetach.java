@@ -7,7 +7,6 @@ import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.binding.Call;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Volume;
-import io.ashlar.cli.internal.client.generated.VolumeShare;
 import io.ashlar.cli.internal.client.generated.VolumeState;
 import io.ashlar.cli.internal.command.Verb;
 import java.util.List;
@@ -38,10 +37,10 @@ final class VolumeDetach extends Verb {
   protected void run(Api api) throws Failure, InterruptedException {
     Volume found = api.call(Operations.getVolume(volume));
     require(
-        node != null || found.share().isEmpty(),
+        node != null || SharedUse.nodes(found).isEmpty(),
         "volume %s is shared: give --node, one of %s",
         volume,
-        found.share().map(VolumeShare::clients).orElse(List.of()));
+        SharedUse.nodes(found).orElse(List.of()));
     Optional<String> holder = Optional.ofNullable(node).or(found::node);
     if (holder.isPresent()) {
       api.send(Operations.detachVolume(found.id(), holder.get()).force(force));

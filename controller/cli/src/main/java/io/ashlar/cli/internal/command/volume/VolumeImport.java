@@ -36,13 +36,16 @@ import picocli.CommandLine.Parameters;
     name = "import",
     mixinStandardHelpOptions = true,
     description = {
-      "Creates a volume from a raw image or block device. Zeros take no space.",
-      "The sector size follows the image. Compressed files, archives and virtual disk formats are"
-          + " refused, with the command that unpacks them.",
+      "Creates a volume from a raw, qcow2 or VMDK image, or a block device. Zeros take no space.",
+      "The sector size follows the image. qcow2 and VMDK need qemu-img. Compressed files, archives"
+          + " and other formats are refused, with the command that unpacks them.",
       "Example: ashlar volume import data disk.raw --file-system ext4 replicas=1"
     })
 final class VolumeImport extends VolumeVerb {
   private static final int CHUNK_BYTES = 1 << 20;
+
+  /** Hypervisors present 512-byte sectors unless told otherwise. */
+  private static final ImageLayout VIRTUAL_DISK = new ImageLayout("a virtual disk", "", 512, false);
 
   @Parameters(index = "1", paramLabel = "FILE", description = "The image, or - for standard input.")
   private Path file;
@@ -71,9 +74,26 @@ final class VolumeImport extends VolumeVerb {
   private String keySecret;
 
   @Option(
+      names = "--claim",
+      paramLabel = "NAMESPACE/NAME",
+      description = "Also create this claim and its PersistentVolume.")
+  private String claim;
+
+  @Option(
+      names = "--storage-class",
+      paramLabel = "NAME",
+      description = "Of the claim. Default: the default class, the only one, or ashlar.")
+  private String storageClass;
+
+  @Option(names = "--shared", description = "Several nodes can use it: ReadWriteMany.")
+  private Boolean shared;
+
+  @Option(
       names = "--verbatim",
       description = "Import the bytes as they are, without looking at their format or sector size.")
   private boolean verbatim;
+
+  private boolean virtualDisk;
 
   @Override
   Volume result(Api api, String volume) throws Failure, InterruptedException {
@@ -81,15 +101,29 @@ final class VolumeImport extends VolumeVerb {
       if (file.toString().equals("-")) {
         return load(api, volume, System.in, 0);
       }
-      try (FileChannel channel = FileChannel.open(file)) {
-        requireNoFooter(channel);
-        return load(api, volume, Channels.newInputStream(channel), channel.size());
+      Optional<String> format = verbatim ? Optional.empty() : ConvertedImage.formatOf(file);
+      if (format.isEmpty()) {
+        return loadFile(api, volume, file);
+      }
+      notes().printf("Converting the %s image with qemu-img.%n", format.get());
+      try (ConvertedImage converted = ConvertedImage.of(file, format.get())) {
+        virtualDisk = true;
+        api.restartTimeout(timeout());
+        return loadFile(api, volume, converted.raw());
       }
     } catch (IOException failed) {
       throw new Failure(
           ExitCodes.FAILED,
           "cannot read " + file + ": " + failed,
           "Check the file. If the volume was created, delete it before you import again.");
+    }
+  }
+
+  private Volume loadFile(Api api, String volume, Path raw)
+      throws Failure, InterruptedException, IOException {
+    try (FileChannel channel = FileChannel.open(raw)) {
+      requireNoFooter(channel);
+      return load(api, volume, Channels.newInputStream(channel), channel.size());
     }
   }
 
@@ -102,7 +136,9 @@ final class VolumeImport extends VolumeVerb {
     require(sizeBytes >= fileBytes, "--size is less than the image's %s bytes", fileBytes);
     long imageBytes = fileBytes > 0 ? fileBytes : sizeBytes;
     if (!verbatim) {
-      ImageLayout.detect(first, imageBytes).ifPresent(this::follow);
+      ImageLayout.detect(first, imageBytes)
+          .or(() -> Optional.of(VIRTUAL_DISK).filter(_ -> virtualDisk))
+          .ifPresent(this::follow);
     }
     NewImport request =
         NewImport.builder()
@@ -111,6 +147,9 @@ final class VolumeImport extends VolumeVerb {
             .sizeBytes(sizeBytes)
             .fileSystem(fileSystem == null ? null : new NewImportFileSystem(fileSystem))
             .keySecret(keySecret)
+            .claim(claim)
+            .storageClass(storageClass)
+            .shared(shared)
             .parameters(VolumeParameters.qualified(parameters))
             .build();
     String id = api.call(Operations.createImport(request)).volumeId();
@@ -120,8 +159,8 @@ final class VolumeImport extends VolumeVerb {
       throw new Failure(
           ExitCodes.FAILED,
           failed.getMessage(),
-          "The incomplete volume cannot be attached. Delete it if it is still listed, and import"
-              + " again.");
+          "The incomplete volume cannot be attached. Delete %s, and import again."
+              .formatted(claim == null ? "it if it is still listed" : "the claim " + claim));
     }
     api.send(Operations.finishImport(id));
     return api.call(Operations.getVolume(id));

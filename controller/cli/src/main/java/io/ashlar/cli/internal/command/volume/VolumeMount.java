@@ -74,7 +74,7 @@ final class VolumeMount extends Verb {
   private void attachAndMount(Api api, Volume found) throws Failure, InterruptedException {
     String here = node.run(timeout(), "node-id");
     boolean attachedBefore =
-        found.share().map(it -> it.clients().contains(here)).orElse(found.node().isPresent());
+        SharedUse.nodes(found).map(it -> it.contains(here)).orElse(found.node().isPresent());
     api.send(
         Operations.attachVolume(
             found.id(), here, NewAttachment.builder().readOnly(readOnly).build()));
@@ -82,7 +82,9 @@ final class VolumeMount extends Verb {
       mount(found.id(), found.fileSystem().text());
     } catch (Failure failed) {
       if (!attachedBefore && failed.exitCode() != ExitCodes.TIMEOUT) {
-        undo(api, Operations.detachVolume(found.id(), here).force(found.share().isPresent()));
+        undo(
+            api,
+            Operations.detachVolume(found.id(), here).force(SharedUse.nodes(found).isPresent()));
       }
       throw failed;
     }

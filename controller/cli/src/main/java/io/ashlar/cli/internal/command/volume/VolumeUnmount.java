@@ -42,7 +42,7 @@ final class VolumeUnmount extends Verb {
     String here = node.run(timeout(), "unmount", found.id());
     // Nothing here uses it now, but after a reboot the record still names the old coordinator.
     api.send(Operations.detachVolume(found.id(), here).force(true));
-    String holder = found.share().isPresent() ? here : found.node().orElse(here);
+    String holder = SharedUse.nodes(found).isPresent() ? here : found.node().orElse(here);
     out()
         .println(
             holder.equals(here)

@@ -1,0 +1,133 @@
+package io.ashlar.cli.internal.command.volume;
+
+import static io.ashlar.model.Invariants.require;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.cli.internal.ExitCodes;
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.internal.image.ImageContainer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A qcow2 or VMDK file, converted by {@code qemu-img} to a temporary sparse raw file. An image can
+ * name other files, whose content would be uploaded, so only those in its own directory are read.
+ */
+final class ConvertedImage implements AutoCloseable {
+  private static final Map<ImageContainer, String> FORMATS =
+      Map.of(ImageContainer.QCOW2, "qcow2", ImageContainer.VMDK, "vmdk");
+  private static final int HEADER_BYTES = 512;
+
+  private final Path directory;
+
+  private ConvertedImage(Path directory) {
+    this.directory = directory;
+  }
+
+  /** The name that {@code qemu-img} has for the file's format, if it is one that is converted. */
+  static Optional<String> formatOf(Path file) throws IOException {
+    if (!Files.isRegularFile(file)) {
+      return Optional.empty();
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      return ImageContainer.detect(in.readNBytes(HEADER_BYTES), 0).map(FORMATS::get);
+    }
+  }
+
+  static ConvertedImage of(Path file, String format)
+      throws Failure, IOException, InterruptedException {
+    String source = file.toRealPath().toString();
+    ConvertedImage image =
+        new ConvertedImage(Files.createTempDirectory(temporaryRoot(), "ashlar-import"));
+    try {
+      requireSelfContained(
+          file,
+          new ObjectMapper()
+              .readTree(image.qemuImg("info", "--output=json", "-f", format, source)));
+      var _ = image.qemuImg("convert", "-f", format, "-O", "raw", source, image.raw().toString());
+      return image;
+    } catch (Failure | IOException | InterruptedException | RuntimeException failed) {
+      image.close();
+      throw failed;
+    }
+  }
+
+  /** Not /tmp, which is often in memory. */
+  private static Path temporaryRoot() {
+    return Path.of(
+            Optional.ofNullable(System.getenv("TMPDIR"))
+                .filter(it -> !it.isEmpty())
+                .orElse("/var/tmp"))
+        .toAbsolutePath();
+  }
+
+  Path raw() {
+    return directory.resolve("disk.raw");
+  }
+
+  private static void requireSelfContained(Path file, JsonNode info) throws IOException {
+    JsonNode details = info.at("/format-specific/data");
+    require(
+        !info.has("backing-filename") && !details.has("data-file"),
+        "%s depends on the file %s. If you trust that, merge them with `qemu-img convert -O raw`,"
+            + " and import the result",
+        file,
+        info.path("backing-filename").asText(details.path("data-file").asText()));
+    Path home = file.toRealPath().getParent();
+    for (JsonNode extent : details.path("extents")) {
+      Path part = Path.of(extent.path("filename").asText());
+      require(
+          part.isAbsolute()
+              && Files.isRegularFile(part)
+              && home.equals(part.toRealPath().getParent()),
+          "%s has an extent outside its directory: %s",
+          file,
+          part);
+    }
+  }
+
+  private String qemuImg(String... arguments) throws Failure, IOException, InterruptedException {
+    Path output = directory.resolve("output");
+    Path errors = directory.resolve("errors");
+    Process process;
+    try {
+      process =
+          new ProcessBuilder(Stream.concat(Stream.of("qemu-img"), Stream.of(arguments)).toList())
+              .redirectOutput(output.toFile())
+              .redirectError(errors.toFile())
+              .start();
+    } catch (IOException missing) {
+      throw new Failure(
+          ExitCodes.FAILED,
+          "cannot run qemu-img, which converts this image: " + missing.getMessage(),
+          "Install qemu-utils or qemu-img, or import a raw image.");
+    }
+    try {
+      if (process.waitFor() != 0) {
+        throw new Failure(
+            ExitCodes.FAILED,
+            "cannot convert the image: " + Files.readString(errors).strip(),
+            "Check the file, and that %s has space for its data; TMPDIR selects another directory."
+                .formatted(directory.getParent()));
+      }
+    } finally {
+      process.destroyForcibly();
+    }
+    return Files.readString(output);
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (String name : List.of("disk.raw", "output", "errors")) {
+      Files.deleteIfExists(directory.resolve(name));
+    }
+    Files.delete(directory);
+  }
+}
