@@ -1,7 +1,7 @@
 # What Ashlar can do, for the external-storage suite of Kubernetes (sanity-tests/kubernetes/suite). That ignores a key
 # that it does not know: `suite` fails when one of these is not among what the suite says it has loaded.
-# Not among them, since the kernel here has no NFS client: RWX, capReadOnlyMany. Not seLinuxMount either: the test
-# cluster's kernel has no SELinux, so that its kubelets never mount with a context.
+# Not among them, since the kernel here has no NFS client: RWX, capReadOnlyMany, which `suite` adds for raw block.
+# Not seLinuxMount either: the test cluster's kernel has no SELinux, so that its kubelets never mount with a context.
 ShortName: ashlar
 StorageClass:
   FromExistingClassName: ashlar

@@ -120,6 +120,11 @@ public final class CsiVolume {
         Map.copyOf(request.getSecretsMap()));
   }
 
+  /** What its Secret holds. */
+  public Map<String, String> secrets() {
+    return secrets;
+  }
+
   /** An encrypted one has a key of its own. */
   private static Map<String, String> secrets(Map<String, String> parameters) {
     if (!"true".equals(parameters.get("ashlar.io/encryption"))) {
@@ -128,6 +133,29 @@ public final class CsiVolume {
     byte[] key = new byte[KEY_BYTES];
     new SecureRandom().nextBytes(key);
     return Map.of("encryption-key", Base64.getEncoder().encodeToString(key));
+  }
+
+  /** A raw block volume for several nodes at once. */
+  public static CsiVolume createShared(
+      DevCluster cluster, String name, long sizeBytes, Map<String, String> parameters)
+      throws InterruptedException {
+    VolumeCapability.Builder capability = capability(BLOCK).toBuilder();
+    capability
+        .getAccessModeBuilder()
+        .setMode(VolumeCapability.AccessMode.Mode.MULTI_NODE_MULTI_WRITER);
+    return create(
+        cluster,
+        CreateVolumeRequest.newBuilder()
+            .setName(name)
+            .setCapacityRange(CapacityRange.newBuilder().setRequiredBytes(sizeBytes))
+            .addVolumeCapabilities(capability)
+            .putAllParameters(parameters)
+            .putAllSecrets(secrets(parameters)));
+  }
+
+  /** The node's device, which this machine can open too. */
+  public Path device(String node) {
+    return cluster.folder(node).resolve("dev").resolve(id());
   }
 
   /** Single-writer access as a {@link #BLOCK} device or with the named file system. */

@@ -1,0 +1,128 @@
+package io.ashlar.sanity.loops;
+
+import static io.ashlar.sanity.cluster.Report.line;
+import static io.ashlar.sanity.cluster.Report.say;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.sanity.cluster.Commands;
+import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.cluster.DevCluster;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * I/O that a node forwards, beside the coordinator's own, and the stall when the coordinator moves.
+ */
+@Tag("server")
+final class ForwardingBenchmark {
+  private static final Path TOP = Path.of(System.getProperty("ashlar.top", ".."));
+  private static final int SECONDS = Integer.getInteger("bench.seconds", 2);
+  private static final int ROUNDS = Integer.getInteger("bench.rounds", 5);
+  private static final List<String> LOADS =
+      List.of(
+          "--rw=randread --iodepth=1",
+          "--rw=randread --iodepth=32",
+          "--rw=randwrite --iodepth=1",
+          "--rw=randwrite --iodepth=32");
+
+  @TempDir Path work;
+  private DevCluster cluster;
+  private CsiVolume volume;
+
+  @BeforeEach
+  void start() throws Exception {
+    cluster = DevCluster.up(TOP, work.resolve("c"), 2, "--tls");
+    volume = CsiVolume.createShared(cluster, "disk", 128 << 20, Map.of("ashlar.io/replicas", "1"));
+    use("node1");
+    use("node2");
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  private void use(String node) throws Exception {
+    volume.attach(node);
+    volume.mount(node);
+  }
+
+  @Test
+  void forwardedRequestsAndTheMove() throws Exception {
+    fio("node2", "--rw=write --bs=1M --iodepth=4 --verify=crc32c --verify_state_save=0");
+    for (String node : List.of("node1", "node2", "node1", "node2")) {
+      iops(node, "--rw=randrw --iodepth=8", 4);
+    } // warm-up
+    for (String load : LOADS) {
+      List<Double> local = new ArrayList<>();
+      List<Double> ratios = new ArrayList<>();
+      for (int round = 0; round < ROUNDS; round++) {
+        local.add(iops("node1", load, SECONDS));
+        ratios.add(iops("node2", load, SECONDS) / local.getLast());
+      }
+      say(
+          line(
+              "forwarding: %s: %.2f of %.0f local IOPS, target 0.50",
+              load, median(ratios), median(local)));
+    }
+    List<Double> stalls = new ArrayList<>();
+    for (int round = 0; round < ROUNDS; round++) {
+      stalls.add(round % 2 == 0 ? stallSeconds("node1", "node2") : stallSeconds("node2", "node1"));
+    }
+    say(
+        line(
+            "forwarding: stall at the coordinator's move %.2f s (longest %.2f s), target 1 s",
+            median(stalls), Collections.max(stalls)));
+  }
+
+  /** The longest write on the remaining node, while the coordinator's node is detached. */
+  private double stallSeconds(String leaving, String staying) throws Exception {
+    try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+      Future<JsonNode> writes =
+          thread.submit(
+              () -> fio(staying, "--rw=randwrite --rate_iops=500 --time_based --runtime=5"));
+      Thread.sleep(1500);
+      volume.unmount(leaving);
+      volume.detach(leaving);
+      assertThat(writes.isDone()).as("the load ended before the move").isFalse();
+      double longest = writes.get().at("/write/lat_ns/max").asDouble() / 1e9;
+      use(leaving);
+      return longest;
+    }
+  }
+
+  private static double median(List<Double> values) {
+    return values.stream().sorted().toList().get(values.size() / 2);
+  }
+
+  private double iops(String node, String load, int seconds) throws Exception {
+    JsonNode job = fio(node, load + " --time_based --norandommap --runtime=" + seconds);
+    return job.at("/read/iops").asDouble() + job.at("/write/iops").asDouble();
+  }
+
+  private JsonNode fio(String node, String arguments) throws Exception {
+    Path output = work.resolve("fio.json");
+    String command =
+        "fio --name=bench --output-format=json --output=%s --ioengine=libaio --direct=1 --filename=%s %s"
+            .formatted(output, volume.target(node), arguments);
+    Commands.run(300, cluster.execCommand(node, List.of(command.split(" "))));
+    JsonNode job = new ObjectMapper().readTree(output.toFile()).at("/jobs/0");
+    assertThat(job.path("error").asInt(-1)).isZero();
+    return job;
+  }
+}
