@@ -671,6 +671,32 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
+  name: ashlar-tenant
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.3.0
+    ashlar.io/supported-feature-level: "3"
+rules:
+  # kubectl ashlar finds the controllers, proves the user's identity, and connects.
+  - apiGroups: [storage.k8s.io]
+    resources: [csidrivers]
+    resourceNames: [csi.ashlar.io]
+    verbs: [get]
+  - apiGroups: [certificates.k8s.io]
+    resources: [certificatesigningrequests]
+    verbs: [create]
+  - apiGroups: [""]
+    resources: [services/proxy]
+    resourceNames: ["https:ashlar-api:api"]
+    verbs: [get, create, update, patch, delete]
+
+---
+# Source: ashlar/templates/api.yaml
+# Grant this with a ClusterRoleBinding.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
   name: ashlar-viewer
   labels:
     app.kubernetes.io/name: ashlar

@@ -103,6 +103,36 @@ test("refuses a viewer's change", async ({ page }) => {
   await expect(region(page, "Timeline")).toContainText("No snapshots or backups yet");
 });
 
+test("shows a tenant only their own volumes, and lets them take a snapshot", async ({ page }) => {
+  const responses: Promise<string>[] = [];
+  const refused: string[] = [];
+  page.on("response", (response) => {
+    if (response.status() === 403) refused.push(response.url());
+    if (response.url().includes("/api/v1/")) responses.push(response.text().catch(() => ""));
+  });
+  await signIn(page, setting("TENANT_TOKEN"));
+  await expect(page.getByRole("banner")).toContainText("Tenant of payments");
+  await expect(region(page, "Busiest volumes")).toContainText("queue");
+  await expect(region(page, "Nodes")).toHaveCount(0);
+  await screenshot(page, "cluster-tenant");
+  const pages = ["Overview", "Volumes", "Snapshots", "Backups", "Trash", "Events"];
+  await expect(page.getByRole("navigation").getByRole("link")).toHaveText(pages);
+  await openVolume(page, "payments/queue");
+  await expect(button(page, "Change replicas")).toHaveCount(0);
+  await takeSnapshot(page, "by-tenant");
+  await expect(region(page, "Timeline")).toContainText("by-tenant");
+  for (const name of pages) {
+    await navigate(page, name);
+    await expect(page.getByRole("heading", { level: 1 })).toHaveText(name);
+    await expect(page.getByLabel("Loading")).toHaveCount(0);
+  }
+  expect((await Promise.all(responses)).join()).not.toMatch(/shop|postgres|uploads|ledger|"ci"/);
+  expect(refused).toEqual([]);
+  await page.goto("/#/volumes/shop:postgres");
+  await expect(page.getByRole("heading", { level: 1 })).toHaveText("Volume not found");
+  await ashlar("snapshot", "delete", "by-tenant", "--yes");
+});
+
 test("shows markup in a name as text, and changes replicas", async ({ page }) => {
   await signIn(page);
   await openVolume(page, MARKUP);

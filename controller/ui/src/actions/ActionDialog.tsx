@@ -2,31 +2,38 @@ import { useMutation } from "@tanstack/preact-query";
 import { Lock } from "lucide-preact";
 import type { ComponentChildren, VNode } from "preact";
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { queryClient, useIdentity } from "../api/queries";
+import { queryClient, useIdentity, useIsTenant } from "../api/queries";
 import { ErrorNotice, Notice } from "../components/Notice";
 import { dialog, showToast } from "../state/overlays";
 
-const useIsViewer = () => useIdentity().data?.role !== "admin";
+/** Rights on a namespace's claims suffice for a self-service action. */
+function useIsLocked(selfService?: boolean): boolean {
+  const identity = useIdentity().data;
+  return identity?.role !== "admin" && !(selfService && identity?.namespaces);
+}
 
 export function ActionButton({
   opens,
   kind,
+  selfService,
   children,
 }: {
   opens: VNode;
   kind?: "primary" | "danger";
+  selfService?: boolean;
   children: ComponentChildren;
 }) {
-  const viewer = useIsViewer();
+  const locked = useIsLocked(selfService);
+  if (useIsTenant() && !selfService) return null;
   return (
     <button
       type="button"
-      class={viewer ? "muted" : kind}
-      title={viewer ? "Needs the admin role" : undefined}
+      class={locked ? "muted" : kind}
+      title={locked ? "Needs the admin role" : undefined}
       aria-haspopup="dialog"
       onClick={() => dialog.set(opens)}
     >
-      {viewer && <Lock />}
+      {locked && <Lock />}
       {children}
     </button>
   );
@@ -41,14 +48,24 @@ interface Props {
   /** Text that the user has to type first. */
   confirmation?: string;
   disabled?: boolean;
+  selfService?: boolean;
   children: ComponentChildren;
 }
 
 /** A modal form for one change. The controller decides who may make it; the role is only a hint here. */
-export function ActionDialog({ title, verb, run, destructive, confirmation = "", disabled, children }: Props) {
+export function ActionDialog({
+  title,
+  verb,
+  run,
+  destructive,
+  confirmation = "",
+  disabled,
+  selfService,
+  children,
+}: Props) {
   const element = useRef<HTMLDialogElement>(null);
   const titleId = useId();
-  const viewer = useIsViewer();
+  const locked = useIsLocked(selfService);
   const [typed, setTyped] = useState("");
   const action = useMutation({
     networkMode: "always",
@@ -84,7 +101,7 @@ export function ActionDialog({ title, verb, run, destructive, confirmation = "",
         {action.error ? (
           <ErrorNotice error={action.error} />
         ) : (
-          viewer && <Notice tone="neutral" title="You are signed in as a viewer. Changes need the admin role." />
+          locked && <Notice tone="neutral" title="You are signed in as a viewer. Changes need the admin role." />
         )}
         <div class="row end">
           <button type="button" onClick={() => element.current?.close()}>

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import { change, path, requireUnused } from "../api/client";
-import { useBackupTargets } from "../api/queries";
+import { useBackupTargets, useIdentity } from "../api/queries";
 import type { Backup, Schemas, Volume } from "../api/types";
 import { Loaded } from "../components/Loaded";
 import { Notice } from "../components/Notice";
@@ -47,7 +47,8 @@ export function BackUp({ volume }: { volume: Volume }) {
 const RESTORE_INTO = { volume: "A new volume without a claim", claim: "A new Kubernetes claim" };
 
 export function RestoreBackup({ backup }: { backup: Backup }) {
-  const [into, setInto] = useState("volume");
+  const admin = useIdentity().data?.role === "admin";
+  const [into, setInto] = useState(admin ? "volume" : "claim");
   const source = backupSource(backup);
   const suggestion = suggestName(source, "restored");
   const run = async (field: (name: string) => string) => {
@@ -62,9 +63,9 @@ export function RestoreBackup({ backup }: { backup: Backup }) {
     return `Restoring into ${into} ${name}`;
   };
   return (
-    <ActionDialog title={`Restore ${backup.name}`} verb="Restore" run={run}>
+    <ActionDialog title={`Restore ${backup.name}`} verb="Restore" selfService run={run}>
       <p>The original volume does not change.</p>
-      <Select name="into" label="Restore into" value={into} options={RESTORE_INTO} onChange={setInto} />
+      {admin && <Select name="into" label="Restore into" value={into} options={RESTORE_INTO} onChange={setInto} />}
       {into === "claim" ? (
         <>
           <Field name="name" label="Claim" value={`${source.claim?.namespace ?? "default"}/${suggestion}`} required />
@@ -73,7 +74,7 @@ export function RestoreBackup({ backup }: { backup: Backup }) {
       ) : (
         <NameField suggestion={suggestion} />
       )}
-      {backup.encrypted && (
+      {admin && backup.encrypted && (
         <label class="field">
           Key secret
           <input name="keySecret" autocomplete="off" />

@@ -71,6 +71,7 @@ export function Rewind({ volume, initial = "10m ago" }: { volume: Volume; initia
       title={`Rewind ${displayName(volume)}`}
       verb={inPlace ? "Rewind" : `Create ${kind}`}
       destructive={inPlace}
+      selfService
       disabled={!plan || (inPlace && plan.obstacles.length > 0)}
       run={run}
     >

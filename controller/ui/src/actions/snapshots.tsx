@@ -13,7 +13,7 @@ export function TakeSnapshot({ volume }: { volume: Volume }) {
     return `Took snapshot ${snapshot.name}`;
   };
   return (
-    <ActionDialog title={`Snapshot of ${displayName(volume)}`} verb="Take snapshot" run={run}>
+    <ActionDialog title={`Snapshot of ${displayName(volume)}`} verb="Take snapshot" selfService run={run}>
       <p>A snapshot is crash-consistent and is stored with the volume's replicas. It is not a backup.</p>
       <NameField suggestion={suggestName(volume, timestamp(new Date()))} />
     </ActionDialog>

@@ -15,7 +15,7 @@ export function RestoreTrashed({ volume }: { volume: Trashed }) {
     return `Restored ${claim ?? displayName(volume)}`;
   };
   return (
-    <ActionDialog title={`Restore ${displayName(volume)}`} verb="Restore" run={run}>
+    <ActionDialog title={`Restore ${displayName(volume)}`} verb="Restore" selfService run={run}>
       <p>The volume returns with its data and snapshots.</p>
       {volume.claim && (
         <Field

@@ -49,7 +49,7 @@ async function whoami(): Promise<Identity> {
     status: 401,
     code: "forbidden",
     title: "No access",
-    detail: `The user ${identity.user} has no role in Ashlar`,
+    detail: `The user ${identity.user} has no role in Ashlar, and no rights on the claims of a namespace that has volumes`,
     remedy: "Ask an administrator for the viewer or admin role",
   });
 }
@@ -62,12 +62,22 @@ export const useIdentity = () =>
     refetchInterval: false,
     refetchOnWindowFocus: false,
   });
+
+/** A tenant sees the volumes of some namespaces, and nothing of the cluster. */
+export const useIsTenant = () => useIdentity().data?.role === "tenant";
+
 export const useCluster = () =>
-  useQuery({ queryKey: ["/cluster"], queryFn: () => get<Cluster>("/cluster"), refetchInterval: 60_000 });
+  useQuery({
+    queryKey: ["/cluster"],
+    queryFn: () => get<Cluster>("/cluster"),
+    refetchInterval: 60_000,
+    enabled: !useIsTenant(),
+  });
 export const useStatus = () => useObject<Status>("/status");
 export const useRebuild = (lost: string[]) =>
   useObject<Rebuild>(`/what-if?${new URLSearchParams({ nodes: lost.join() })}`);
-export const useNodes = () => useList<Node>("/nodes");
+export const useNodes = () =>
+  useQuery({ queryKey: ["/nodes"], queryFn: () => list<Node>("/nodes"), enabled: !useIsTenant() });
 export const useVolumes = () => useList<Volume>("/volumes", { limit: "1000" });
 export const useVolume = (id: string) => useObject<Volume>(path`/volumes/${id}`);
 export const useSnapshots = (volume?: string) => useList<Snapshot>("/snapshots", ofVolume(volume));

@@ -3,10 +3,10 @@ import { useNodes } from "../api/queries";
 import type { Volume } from "../api/types";
 import { plural } from "../model/format";
 import { sortBy } from "../model/listing";
-import { href } from "../model/route";
 import { copiesWanted, DEFAULT_CLASS, diskClassOf, nodesInSync, replicaCondition, replicaKey } from "../model/volumes";
 import { Badge } from "./Badge";
 import { ResyncProgress } from "./Bars";
+import { NodeLink } from "./NodeLink";
 import { Card } from "./Page";
 import { ZoneName } from "./Zone";
 
@@ -44,9 +44,7 @@ export function ReplicaMap({ volume }: { volume: Volume }) {
               <li key={replicaKey(replica)} class={condition.tone}>
                 <div class="tile">
                   <div class="spread">
-                    <a class="name" href={href("nodes", "", { q: replica.node })}>
-                      {replica.node}
-                    </a>
+                    <NodeLink name={replica.node} />
                     <Badge {...condition} />
                   </div>
                   <div class="spread muted">

@@ -43,7 +43,9 @@ function Actions({ volume, moment }: { volume: Volume; moment: Moment }) {
     const { snapshot } = moment;
     return (
       <div class="row">
-        <ActionButton opens={<Rewind volume={volume} initial={snapshot.name} />}>Rewind</ActionButton>
+        <ActionButton selfService opens={<Rewind volume={volume} initial={snapshot.name} />}>
+          Rewind
+        </ActionButton>
         <ActionButton opens={<CloneSnapshot snapshot={snapshot} />}>Clone</ActionButton>
         <ActionButton kind="danger" opens={<DeleteSnapshot snapshot={snapshot} />}>
           Delete
@@ -52,7 +54,9 @@ function Actions({ volume, moment }: { volume: Volume; moment: Moment }) {
     );
   }
   return moment.kind === "backup" && moment.backup.state === "ready" ? (
-    <ActionButton opens={<RestoreBackup backup={moment.backup} />}>Restore</ActionButton>
+    <ActionButton selfService opens={<RestoreBackup backup={moment.backup} />}>
+      Restore
+    </ActionButton>
   ) : null;
 }
 
@@ -97,7 +101,14 @@ export function Timeline({ volume }: { volume: Volume }) {
   const snapshots = useSnapshots(volume.id);
   const backups = useBackups();
   return (
-    <Card title="Timeline" actions={<ActionButton opens={<Rewind volume={volume} />}>Rewind to a time</ActionButton>}>
+    <Card
+      title="Timeline"
+      actions={
+        <ActionButton selfService opens={<Rewind volume={volume} />}>
+          Rewind to a time
+        </ActionButton>
+      }
+    >
       <Loaded query={snapshots}>
         {(taken) => (
           <Loaded query={backups}>

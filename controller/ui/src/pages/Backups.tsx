@@ -1,6 +1,6 @@
 import { ActionButton } from "../actions/ActionDialog";
 import { DeleteBackup, RestoreBackup, VerifyBackup } from "../actions/backups";
-import { useBackups } from "../api/queries";
+import { useBackups, useIsTenant } from "../api/queries";
 import type { Backup } from "../api/types";
 import { Age } from "../components/Age";
 import { Restores, Schedules, Targets } from "../components/BackupCards";
@@ -70,7 +70,9 @@ const COLUMNS: Column<Backup>[] = [
       <div class="row">
         {backup.state === "ready" && (
           <>
-            <ActionButton opens={<RestoreBackup backup={backup} />}>Restore</ActionButton>
+            <ActionButton selfService opens={<RestoreBackup backup={backup} />}>
+              Restore
+            </ActionButton>
             <ActionButton opens={<VerifyBackup backup={backup} />}>Verify</ActionButton>
           </>
         )}
@@ -96,18 +98,23 @@ const searchFields = (backup: Backup) => [
 
 export function Backups() {
   const [query] = useParam("q");
+  const tenant = useIsTenant();
   return (
     <Page title="Backups">
-      <div class="columns">
-        <Targets />
-        <Schedules />
-      </div>
+      {!tenant && (
+        <div class="columns">
+          <Targets />
+          <Schedules />
+        </div>
+      )}
       <Restores />
       <Loaded query={useBackups()}>
         {(backups) =>
           backups.length === 0 ? (
             <div class="card">
-              <Empty title="No backups yet">Start one on a volume's page.</Empty>
+              <Empty title="No backups yet">
+                {tenant ? "An administrator can schedule them." : "Start one on a volume's page."}
+              </Empty>
             </div>
           ) : (
             <>

@@ -1,4 +1,4 @@
-import { useIo, useNodes, useStatus } from "../api/queries";
+import { useIo, useIsTenant, useNodes, useStatus } from "../api/queries";
 import type { Node, Status } from "../api/types";
 import { Badge } from "../components/Badge";
 import { Bar, SpaceBar } from "../components/Bars";
@@ -16,26 +16,12 @@ import { stateRank, volumeCondition } from "../model/volumes";
 
 const ROWS = 6;
 
-function Totals({ status: { volumes, nodes, capacity } }: { status: Status }) {
-  const states = sortBy(Object.entries(volumes.byState), ([state]) => stateRank(state), true)
-    .filter(([, value]) => value > 0)
-    .map(([state, value]) => ({ state, value, ...volumeCondition(state) }));
+function ClusterTotals({ status: { nodes, capacity } }: { status: Status }) {
   const used = capacity.totalBytes - capacity.freeBytes;
   const classes = capacity.classes ?? [];
   const down = nodes.total - nodes.reachable;
   return (
-    <div class="stats">
-      <Stat title="Volumes" value={count(volumes.total)}>
-        <Bar total={volumes.total} parts={states} />
-        <div class="links">
-          {states.map(({ state, value, label }) => (
-            <a key={state} href={href("volumes", "", { state })}>
-              {count(value)} {label.toLowerCase()}
-            </a>
-          ))}
-          {states.length === 0 && "None yet"}
-        </div>
-      </Stat>
+    <>
       <Stat title="Nodes" value={count(nodes.reachable)} unit={`of ${count(nodes.total)} reachable`}>
         <Bar
           total={nodes.total}
@@ -55,6 +41,29 @@ function Totals({ status: { volumes, nodes, capacity } }: { status: Status }) {
         <Bar total={capacity.totalBytes} parts={[{ value: capacity.provisionedBytes, tone: "neutral" }]} />
         {percent(capacity.provisionedBytes, capacity.totalBytes)} of capacity, with replicas
       </Stat>
+    </>
+  );
+}
+
+function Totals({ status }: { status: Status }) {
+  const { volumes } = status;
+  const states = sortBy(Object.entries(volumes.byState), ([state]) => stateRank(state), true)
+    .filter(([, value]) => value > 0)
+    .map(([state, value]) => ({ state, value, ...volumeCondition(state) }));
+  return (
+    <div class="stats">
+      <Stat title="Volumes" value={count(volumes.total)}>
+        <Bar total={volumes.total} parts={states} />
+        <div class="links">
+          {states.map(({ state, value, label }) => (
+            <a key={state} href={href("volumes", "", { state })}>
+              {count(value)} {label.toLowerCase()}
+            </a>
+          ))}
+          {states.length === 0 && "None yet"}
+        </div>
+      </Stat>
+      {!status.namespaces && <ClusterTotals status={status} />}
     </div>
   );
 }
@@ -131,6 +140,7 @@ function BusiestVolumes() {
 }
 
 export function Overview() {
+  const tenant = useIsTenant();
   return (
     <Page title="Overview">
       <Loaded query={useStatus()}>
@@ -143,7 +153,7 @@ export function Overview() {
       </Loaded>
       <IoCharts />
       <div class="columns">
-        <FullestNodes />
+        {!tenant && <FullestNodes />}
         <BusiestVolumes />
       </div>
       <RecentEvents />

@@ -46,7 +46,9 @@ const COLUMNS: Column<Trashed>[] = [
     class: "end",
     cell: (volume) => (
       <div class="row">
-        <ActionButton opens={<RestoreTrashed volume={volume} />}>Restore</ActionButton>
+        <ActionButton selfService opens={<RestoreTrashed volume={volume} />}>
+          Restore
+        </ActionButton>
         <ActionButton kind="danger" opens={<PurgeTrashed volume={volume} />}>
           Purge
         </ActionButton>

@@ -54,7 +54,7 @@ function Actions({ volume }: { volume: Volume }) {
   const otherClass = useNodes().data?.some((node) => node.pools.some((pool) => pool.name !== diskClassOf(volume)));
   return (
     <>
-      <ActionButton kind="primary" opens={<TakeSnapshot volume={volume} />}>
+      <ActionButton kind="primary" selfService opens={<TakeSnapshot volume={volume} />}>
         Take snapshot
       </ActionButton>
       <ActionButton opens={<BackUp volume={volume} />}>Back up</ActionButton>

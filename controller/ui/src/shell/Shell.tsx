@@ -10,7 +10,7 @@ import { VolumeDetail } from "../pages/VolumeDetail";
 import { route } from "../state/location";
 import { dialog, toast } from "../state/overlays";
 import { useStore } from "../state/store";
-import { PAGES } from "./pages";
+import { pagesFor } from "./pages";
 import { Sidebar } from "./Sidebar";
 
 function focusSearch(event: KeyboardEvent) {
@@ -67,7 +67,7 @@ export function Shell({ identity }: { identity: Identity }) {
     addEventListener("keydown", focusSearch);
     return () => removeEventListener("keydown", focusSearch);
   }, []);
-  const View = PAGES.find(({ path }) => path === page)?.View ?? NotFound;
+  const View = pagesFor(identity).find(({ path }) => path === page)?.View ?? NotFound;
   return (
     <div class="shell">
       <Sidebar page={page} identity={identity} health={status.data?.health} />

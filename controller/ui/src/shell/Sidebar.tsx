@@ -6,7 +6,13 @@ import { ToneIcon } from "../components/Badge";
 import { href } from "../model/route";
 import { useStore } from "../state/store";
 import { theme, toggleTheme } from "../state/theme";
-import { PAGES } from "./pages";
+import { pagesFor } from "./pages";
+
+function roleText({ role, namespaces }: Identity): string {
+  if (role === "admin") return "Admin";
+  if (role === "tenant") return `Tenant of ${namespaces?.join(", ")}`;
+  return namespaces ? "Viewer" : "Viewer, read-only";
+}
 
 export function Sidebar({ page, identity, health }: { page: string; identity: Identity; health?: Status["health"] }) {
   const dark = useStore(theme) === "dark";
@@ -18,7 +24,7 @@ export function Sidebar({ page, identity, health }: { page: string; identity: Id
         Ashlar<small class="ellipsis">{version}</small>
       </div>
       <nav aria-label="Main">
-        {PAGES.map(({ path, title, Icon }) => (
+        {pagesFor(identity).map(({ path, title, Icon }) => (
           <a key={path} href={href(path)} aria-current={path === page ? "page" : undefined}>
             <Icon />
             {title}
@@ -31,7 +37,7 @@ export function Sidebar({ page, identity, health }: { page: string; identity: Id
           <strong class="ellipsis" title={identity.user}>
             {identity.user}
           </strong>
-          <small>{identity.role === "admin" ? "Admin" : "Viewer, read-only"}</small>
+          <small class="ellipsis">{roleText(identity)}</small>
         </div>
         <button type="button" class="quiet" title={dark ? "Light theme" : "Dark theme"} onClick={toggleTheme}>
           {dark ? <Sun /> : <Moon />}

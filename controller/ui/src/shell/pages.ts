@@ -1,4 +1,5 @@
 import { Archive, Camera, Database, FlaskConical, LayoutDashboard, ScrollText, Server, Trash2 } from "lucide-preact";
+import type { Identity } from "../api/types";
 import { Backups } from "../pages/Backups";
 import { Events } from "../pages/Events";
 import { Nodes } from "../pages/Nodes";
@@ -8,13 +9,15 @@ import { Trash } from "../pages/Trash";
 import { Volumes } from "../pages/Volumes";
 import { WhatIf } from "../pages/WhatIf";
 
-export const PAGES = [
+const PAGES = [
   { path: "", title: "Overview", Icon: LayoutDashboard, View: Overview },
   { path: "volumes", title: "Volumes", Icon: Database, View: Volumes },
-  { path: "nodes", title: "Nodes", Icon: Server, View: Nodes },
+  { path: "nodes", title: "Nodes", Icon: Server, View: Nodes, clusterWide: true },
   { path: "snapshots", title: "Snapshots", Icon: Camera, View: Snapshots },
   { path: "backups", title: "Backups", Icon: Archive, View: Backups },
   { path: "trash", title: "Trash", Icon: Trash2, View: Trash },
-  { path: "what-if", title: "What if", Icon: FlaskConical, View: WhatIf },
+  { path: "what-if", title: "What if", Icon: FlaskConical, View: WhatIf, clusterWide: true },
   { path: "events", title: "Events", Icon: ScrollText, View: Events },
 ];
+
+export const pagesFor = ({ role }: Identity) => PAGES.filter(({ clusterWide }) => !clusterWide || role !== "tenant");

@@ -9,7 +9,7 @@ spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   ports:
     - {name: api, port: {{ .Values.controller.api.port }}, targetPort: api}
-{{- range $role, $verbs := dict "viewer" "get" "admin" "get, update" }}
+{{- range $role, $verbs := dict "viewer" "get" "admin" "get, update" "tenant" "" }}
 ---
 # Grant this with a ClusterRoleBinding.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -18,10 +18,12 @@ metadata:
   name: ashlar-{{ $role }}
   labels: {{- include "ashlar.labels" $ | nindent 4 }}
 rules:
+  {{- if $verbs }}
   # The role itself, which the controllers check with a SubjectAccessReview.
   - apiGroups: [ashlar.io]
     resources: [api]
     verbs: [{{ $verbs }}]
+  {{- end }}
   # kubectl ashlar finds the controllers, proves the user's identity, and connects.
   - apiGroups: [storage.k8s.io]
     resources: [csidrivers]

@@ -105,7 +105,8 @@ final class ControllerOptions {
   @Option(
       names = "--api-users-file",
       paramLabel = "FILE",
-      description = "File with a line 'NAME viewer|admin TOKEN' for each API user.")
+      description =
+          "File with a line 'NAME viewer|admin|tenant:NAMESPACE,... TOKEN' for each API user.")
   private Path apiUsersFile;
 
   @Option(

@@ -32,17 +32,22 @@ import io.ashlar.control.v1.TakeSnapshotRequest;
 import io.ashlar.control.v1.VolumeStatusReply;
 import io.ashlar.control.v1.VolumeStatusRequest;
 import io.ashlar.control.v1.VolumesGrpc;
+import io.ashlar.grpc.Channels;
 import io.ashlar.model.FeatureLevel;
+import io.ashlar.tls.Tls;
+import io.ashlar.tls.TlsNames;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.netty.handler.ssl.ClientAuth;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -69,6 +74,7 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
   private final long stateDirId;
   private final String bootId;
   private final int maxVolumes;
+  private final Optional<Tls> tls;
   private final Server server;
   private final FakeMover mover = new FakeMover();
   private volatile int featureLevel;
@@ -87,6 +93,11 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
   private final AtomicInteger fenceCalls = new AtomicInteger();
 
   public FakeNode(String id, int maxVolumes) throws IOException {
+    this(id, maxVolumes, Optional.empty());
+  }
+
+  public FakeNode(String id, int maxVolumes, Optional<Tls> tls) throws IOException {
+    this.tls = tls;
     this.id = id;
     this.stateDirId = id.hashCode();
     this.bootId = "boot-" + id;
@@ -94,6 +105,13 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
     this.server =
         NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
             .executor(Executors.newVirtualThreadPerTaskExecutor())
+            .sslContext(
+                tls.map(
+                        it ->
+                            Tls.built(
+                                GrpcSslContexts.configure(
+                                    it.server(ClientAuth.REQUIRE), Tls.provider())))
+                    .orElse(null))
             .addService(this)
             .addService(mover)
             .build()
@@ -142,7 +160,7 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
     if (controller != null) {
       controller.shutdownNow();
     }
-    controller = NettyChannelBuilder.forAddress("127.0.0.1", controlPort).usePlaintext().build();
+    controller = Channels.to("127.0.0.1", controlPort, tls, TlsNames.CONTROLLER);
     register();
   }
 

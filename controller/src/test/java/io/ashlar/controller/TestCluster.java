@@ -39,14 +39,28 @@ public final class TestCluster implements AutoCloseable {
 
   private final Path folder;
   private final Duration callWait;
+  private final boolean tls;
   private final List<FakeNode> nodes = new ArrayList<>();
   private final EventLoopGroup clientLoop =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-  private Optional<ApiServer.Remote> remoteApi = Optional.empty();
+  private Optional<ApiServer.Remote> remoteApi;
   private Controller controller;
   private ManagedChannel channel;
 
   public TestCluster(Path folder, int nodeCount, Duration callWait) throws IOException {
+    this(folder, nodeCount, callWait, false, Optional.empty());
+  }
+
+  /** With mutual TLS and the API on the network. Nodes are added with their certificates. */
+  public static TestCluster secured(Path folder, ApiServer.Remote api) throws IOException {
+    return new TestCluster(folder, 0, Duration.ofSeconds(20), true, Optional.of(api));
+  }
+
+  private TestCluster(
+      Path folder, int nodeCount, Duration callWait, boolean tls, Optional<ApiServer.Remote> api)
+      throws IOException {
+    this.tls = tls;
+    this.remoteApi = api;
     this.folder = folder;
     this.callWait = callWait;
     startController();
@@ -56,7 +70,10 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public FakeNode addNode(String id, int maxVolumes) throws IOException {
-    FakeNode node = new FakeNode(id, maxVolumes);
+    return add(new FakeNode(id, maxVolumes));
+  }
+
+  public FakeNode add(FakeNode node) {
     node.connect(controller.controlPort());
     nodes.add(node);
     return node;
@@ -76,8 +93,13 @@ public final class TestCluster implements AutoCloseable {
         CsiEndpoint.parse("unix://" + folder.resolve("csi.sock")),
         HostPort.parse("127.0.0.1:0"),
         HostPort.parse("127.0.0.1:0"),
-        new BackendConfig.Embedded(folder.resolve("state"), false),
-        new Times(SILENCE, Duration.ofMillis(500), Duration.ofMillis(300), REPLACE_GRACE, callWait),
+        new BackendConfig.Embedded(folder.resolve("state"), tls),
+        new Times(
+            tls ? SILENCE.multipliedBy(10) : SILENCE,
+            Duration.ofMillis(tls ? 5000 : 500),
+            Duration.ofMillis(300),
+            REPLACE_GRACE,
+            callWait),
         SpacePolicy.DEFAULT,
         new ApiConfig(apiSocket(), remoteApi),
         Optional.empty());

@@ -2,6 +2,7 @@ package io.ashlar.controller.access;
 
 import static io.ashlar.model.Invariants.require;
 
+import io.ashlar.controller.access.internal.ClaimRights;
 import io.ashlar.guard.RareLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -9,16 +10,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /** Static tokens. The file is read for every request, so edits apply at once. */
 public final class TokenFile implements Authenticator {
   private static final RareLog LOG = new RareLog(LoggerFactory.getLogger(TokenFile.class));
   private static final int CHARACTERS_MIN = 32;
+  private static final String TENANT = "tenant:";
+  private static final Pattern ROLE =
+      Pattern.compile("viewer|admin|" + TENANT + "[-a-z0-9]+(?:,[-a-z0-9]+)*+");
 
   private final Path file;
   private final Function<String, Map<String, Caller>> parser;
@@ -52,14 +59,22 @@ public final class TokenFile implements Authenticator {
       }
       String[] words = line.split("\\s+", -1);
       require(
-          words.length == 3 && words[1].matches("viewer|admin"),
-          "line %s: expected NAME viewer|admin TOKEN",
+          words.length == 3 && ROLE.matcher(words[1]).matches(),
+          "line %s: expected NAME viewer|admin|tenant:NAMESPACE,... TOKEN",
           number);
-      Caller caller = new Caller(words[0], Role.valueOf(words[1].toUpperCase(Locale.ROOT)));
+      Caller caller = caller(words[0], words[1]);
       Caller earlier = users.put(checked(words[2], "the token on line " + number), caller);
       require(earlier == null, "line %s repeats a token; give each user their own", number);
     }
     return users;
+  }
+
+  private static Caller caller(String user, String role) {
+    if (!role.startsWith(TENANT)) {
+      return new Caller(user, Role.valueOf(role.toUpperCase(Locale.ROOT)));
+    }
+    List<String> namespaces = List.of(role.substring(TENANT.length()).split(","));
+    return new Caller(user, Role.NONE, new ClaimRights.Fixed(Set.copyOf(namespaces)));
   }
 
   private static String checked(String token, String subject) {

@@ -2,6 +2,7 @@ package io.ashlar.controller.api;
 
 import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.backup.BackupsResource;
 import io.ashlar.controller.api.internal.backup.ImagesResource;
 import io.ashlar.controller.api.internal.backup.RestoresResource;
@@ -73,7 +74,7 @@ public final class ApiServer implements AutoCloseable {
       ApiServices api, Optional<Authenticator> users, Path socket, Optional<Remote> remote)
       throws IOException {
     this(
-        new Router(resources(api), new AuditLog(api.reports().localEvents())),
+        new Router(resources(api), admission(api), new AuditLog(api.reports().localEvents())),
         api.trust(),
         users,
         socket,
@@ -89,9 +90,7 @@ public final class ApiServer implements AutoCloseable {
   public ApiServer(VolumeWork work, Optional<Trust> trust, Path socket, Optional<Remote> remote)
       throws IOException {
     this(
-        new Router(
-            coreResources(ApiContext.withoutTelemetry(work, trust, null).services()),
-            new AuditLog(new EventLog(Optional.empty()))),
+        coreRouter(ApiContext.withoutTelemetry(work, trust, null).services()),
         trust,
         Optional.empty(),
         socket,
@@ -156,7 +155,7 @@ public final class ApiServer implements AutoCloseable {
     all.add(new DisksResource(context));
     all.add(new IoResource(context));
     all.add(new EventsResource(context));
-    all.add(new SessionResource());
+    all.add(new SessionResource(exchange -> Scope.of(exchange).namespaces()));
     context.backups().ifPresent(backups -> all.addAll(backupResources(context, backups)));
     return all;
   }
@@ -168,6 +167,15 @@ public final class ApiServer implements AutoCloseable {
         new SchedulesResource(new Schedules(backups)),
         new RestoresResource(context, new Restores(backups)),
         new ImagesResource(context, new Images(backups)));
+  }
+
+  private static Router.Admission admission(ApiServices api) {
+    return (exchange, caller, route) -> Scope.admit(api, exchange, caller, route);
+  }
+
+  private static Router coreRouter(ApiServices api) {
+    return new Router(
+        coreResources(api), admission(api), new AuditLog(new EventLog(Optional.empty())));
   }
 
   private static List<Resource> coreResources(ApiServices context) {

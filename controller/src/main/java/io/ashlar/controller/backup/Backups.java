@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 
 /** Requests about backups. They return once recorded; {@link BackupReconciler} does the work. */
 public record Backups(BackupContext context) {
@@ -197,16 +198,23 @@ public record Backups(BackupContext context) {
   }
 
   public BackupRecord get(String idOrName) {
+    return get(idOrName, _ -> true);
+  }
+
+  /** As if no other backups existed. */
+  public BackupRecord get(String idOrName, Predicate<BackupRecord> among) {
     return context
         .catalog()
-        .byId(Manifest.isId(idOrName) ? idOrName : idOf(idOrName))
+        .byId(Manifest.isId(idOrName) ? idOrName : idOf(idOrName, among))
         .map(Versioned::value)
+        .filter(among)
         .orElseThrow(() -> gone(idOrName));
   }
 
-  private String idOf(String name) {
+  private String idOf(String name, Predicate<BackupRecord> among) {
     List<String> ids =
         list().stream()
+            .filter(among)
             .filter(it -> it.manifest().name().equals(name))
             .map(BackupRecord::id)
             .toList();

@@ -2,22 +2,18 @@ package io.ashlar.controller.kubernetes;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.access.Caller;
 import io.ashlar.controller.access.Role;
-import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.access.internal.ClaimRights;
 import io.ashlar.controller.state.Sha256;
 import io.fabric8.kubernetes.api.model.authentication.TokenReview;
 import io.fabric8.kubernetes.api.model.authentication.TokenReviewBuilder;
 import io.fabric8.kubernetes.api.model.authentication.TokenReviewStatus;
 import io.fabric8.kubernetes.api.model.authentication.UserInfo;
 import io.fabric8.kubernetes.api.model.authentication.UserInfoBuilder;
-import io.fabric8.kubernetes.api.model.authorization.v1.SubjectAccessReview;
-import io.fabric8.kubernetes.api.model.authorization.v1.SubjectAccessReviewBuilder;
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,6 +40,7 @@ public final class KubernetesAuthenticator implements Authenticator {
   private static final Duration CACHE_TIME = Duration.ofSeconds(10);
 
   private final KubernetesClient client;
+  private final AccessReviews access;
   private final Supplier<Instant> clock;
   private final Cache<String, Caller> byTokenHash =
       CacheBuilder.newBuilder().maximumSize(1000).expireAfterWrite(CACHE_TIME).build();
@@ -53,6 +50,7 @@ public final class KubernetesAuthenticator implements Authenticator {
 
   public KubernetesAuthenticator(KubernetesClient client, Supplier<Instant> clock) {
     this.client = client;
+    this.access = new AccessReviews(client);
     this.clock = clock;
   }
 
@@ -77,20 +75,7 @@ public final class KubernetesAuthenticator implements Authenticator {
   }
 
   private <T> T throttled(Supplier<T> call) {
-    if (!Uninterruptibles.tryAcquireUninterruptibly(reviews, Duration.ofSeconds(2))) {
-      throw new RefusedException(
-          RefusedException.Kind.UNREACHABLE, "too many sign-ins are in progress");
-    }
-    try {
-      return call.get();
-    } catch (KubernetesClientException failed) {
-      throw new RefusedException(
-          RefusedException.Kind.UNREACHABLE,
-          "Kubernetes could not verify the token: %s",
-          failed.getMessage());
-    } finally {
-      reviews.release();
-    }
+    return AccessReviews.throttled(reviews, call);
   }
 
   private Optional<UserInfo> user(String token) {
@@ -140,28 +125,10 @@ public final class KubernetesAuthenticator implements Authenticator {
   }
 
   private Caller authorize(UserInfo user) {
-    if (isAllowed(user, "update")) {
-      return new Caller(user.getUsername(), Role.ADMIN);
-    }
-    return new Caller(user.getUsername(), isAllowed(user, "get") ? Role.VIEWER : Role.NONE);
-  }
-
-  private boolean isAllowed(UserInfo user, String verb) {
-    SubjectAccessReview review =
-        new SubjectAccessReviewBuilder()
-            .withNewSpec()
-            .withUser(user.getUsername())
-            .withUid(user.getUid())
-            .withGroups(user.getGroups())
-            .withExtra(user.getExtra())
-            .withNewResourceAttributes()
-            .withGroup("ashlar.io")
-            .withResource("api")
-            .withVerb(verb)
-            .endResourceAttributes()
-            .endSpec()
-            .build();
-    return Boolean.TRUE.equals(
-        client.authorization().v1().subjectAccessReview().create(review).getStatus().getAllowed());
+    Role role = access.roleOf(user);
+    return new Caller(
+        user.getUsername(),
+        role,
+        role == Role.ADMIN ? ClaimRights.NONE : access.claimRightsOf(user));
   }
 }

@@ -23,4 +23,5 @@ components:
       required: [user, role]
       properties:
         user: {type: string}
-        role: {enum: [none, viewer, admin]}
+        role: {enum: [none, viewer, admin, tenant], description: "A tenant has no role, but rights on the claims of some namespaces."}
+        namespaces: {type: array, items: {type: string}, description: "Those with volumes or backups whose claims the caller may list. Absent for an admin."}

@@ -22,6 +22,7 @@ components:
         capacity: {$ref: "#/components/schemas/Capacity"}
         findings: {type: array, items: {$ref: "#/components/schemas/Finding"}}
         oldestProvenRestoreAt: {type: [string, "null"], description: "The earliest of the volumes' last passed restore drills."}
+        namespaces: {type: array, items: {type: string}, description: "Only for a tenant: the report covers their volumes, and nodes and capacity are zero."}
     VolumeCounts:
       type: object
       additionalProperties: false

@@ -3,10 +3,12 @@ package io.ashlar.controller.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.controller.access.internal.ClaimRights;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +42,16 @@ final class TokenFileTest {
             .hasMessageContaining("line 1")
             .hasMessageNotContaining(TOKEN);
       }
+    }
+  }
+
+  @Test
+  void aTenantHasRightsInTheListedNamespaces() {
+    assertThat(TokenFile.parseUsers("dana tenant:shop,ci,shop " + TOKEN))
+        .containsValue(new Caller("dana", Role.NONE, new ClaimRights.Fixed(Set.of("shop", "ci"))));
+    for (String role : List.of("tenant", "tenant:", "tenant:shop,", "tenant:*")) {
+      assertThatThrownBy(() -> TokenFile.parseUsers("dana " + role + " " + TOKEN))
+          .hasMessageContaining("tenant:NAMESPACE");
     }
   }
 }

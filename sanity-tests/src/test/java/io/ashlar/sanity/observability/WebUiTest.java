@@ -22,6 +22,7 @@ final class WebUiTest {
   private static final String API = "127.0.0.1:7436";
   private final String adminToken = UUID.randomUUID().toString();
   private final String viewerToken = UUID.randomUUID().toString();
+  private final String tenantToken = UUID.randomUUID().toString();
   private final Path top = Path.of(System.getProperty("ashlar.top", "..")).toAbsolutePath();
 
   @TempDir Path folder;
@@ -67,7 +68,10 @@ final class WebUiTest {
     Path users =
         Files.write(
             folder.resolve("users"),
-            List.of("operator admin " + adminToken, "auditor viewer " + viewerToken));
+            List.of(
+                "operator admin " + adminToken,
+                "auditor viewer " + viewerToken,
+                "developer tenant:payments " + tenantToken));
     cluster.upgrade(
         "controller",
         top,
@@ -146,7 +150,9 @@ final class WebUiTest {
                 "ADMIN_TOKEN",
                 adminToken,
                 "VIEWER_TOKEN",
-                viewerToken));
+                viewerToken,
+                "TENANT_TOKEN",
+                tenantToken));
     // The node that the test restarts resyncs slowly enough for its progress to be seen.
     playwright.environment().put("ASHLAR_NODE_FLAGS", "--resync-rate=8M");
     return playwright

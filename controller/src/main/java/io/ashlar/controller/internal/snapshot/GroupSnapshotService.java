@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -67,15 +68,23 @@ public final class GroupSnapshotService {
 
   /** Returns the group's snapshots. Idempotent by name. */
   public List<TakenSnapshot> create(String name, List<String> volumeIds, Deadline deadline) {
+    return create(name, volumeIds, _ -> true, deadline);
+  }
+
+  /**
+   * @param among the volumes among which the name has to be unique; a conflict reveals no other
+   */
+  public List<TakenSnapshot> create(
+      String name, List<String> volumeIds, Predicate<VolumeRecord> among, Deadline deadline) {
     Checks.requireName(name);
     if (volumeIds.isEmpty() || new HashSet<>(volumeIds).size() < volumeIds.size()) {
       throw Checks.invalid("source_volume_ids must name one or more volumes, each once");
     }
     volumeIds.forEach(Checks::requireVolumeId);
     String term = SnapshotTerms.groupName(name);
-    List<Versioned<VolumeRecord>> holders = findHolders(volumeIds, term);
+    List<Versioned<VolumeRecord>> holders = only(among, findHolders(volumeIds, term));
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      Optional<List<TakenSnapshot>> existing = join(holders, name, volumeIds, deadline);
+      Optional<List<TakenSnapshot>> existing = join(holders, among, name, volumeIds, deadline);
       if (existing.isPresent()) {
         return existing.get();
       }
@@ -88,7 +97,7 @@ public final class GroupSnapshotService {
       String group = "group-%016x".formatted(cluster.rng().nextLong());
       boolean taken = take(name, volumeIds, group, deadline);
       // The cache may have missed a group that another controller had just created.
-      holders = index.findAsOf(records.require(volumeIds.getFirst()), term, deadline);
+      holders = only(among, index.findAsOf(records.require(volumeIds.getFirst()), term, deadline));
       if (taken && holders.isEmpty() && reveal(volumeIds, group)) {
         List<TakenSnapshot> members = members(read(volumeIds), group);
         if (members.size() == volumeIds.size()) {
@@ -98,13 +107,18 @@ public final class GroupSnapshotService {
       }
       volumeIds.forEach(id -> update(id, record -> without(record, group)));
       if (holders.isEmpty()) {
-        holders = findHolders(volumeIds, term);
+        holders = only(among, findHolders(volumeIds, term));
       }
     }
     throw new RefusedException(
         Kind.IN_PROGRESS,
         "group snapshot '%s' could not capture its volumes at one instant. Retry.",
         name);
+  }
+
+  private static List<Versioned<VolumeRecord>> only(
+      Predicate<VolumeRecord> among, List<Versioned<VolumeRecord>> volumes) {
+    return volumes.stream().filter(it -> among.test(it.value())).toList();
   }
 
   private List<Versioned<VolumeRecord>> findHolders(List<String> volumeIds, String term) {
@@ -115,6 +129,7 @@ public final class GroupSnapshotService {
   /** Completes and returns the group that already has the name, if there is one. */
   private Optional<List<TakenSnapshot>> join(
       List<Versioned<VolumeRecord>> holders,
+      Predicate<VolumeRecord> among,
       String name,
       List<String> volumeIds,
       Deadline deadline) {
@@ -142,7 +157,15 @@ public final class GroupSnapshotService {
                 .collect(Collectors.toCollection(TreeSet::new));
         if (!actual.equals(new HashSet<>(volumeIds))) {
           throw new RefusedException(
-              Kind.CONFLICT, "group snapshot '%s' already exists, of volumes %s", name, actual);
+              Kind.CONFLICT,
+              "group snapshot '%s' already exists, of volumes %s",
+              name,
+              members.stream()
+                  .map(TakenSnapshot::volume)
+                  .filter(among)
+                  .map(VolumeRecord::id)
+                  .sorted()
+                  .toList());
         }
         return Optional.of(members);
       }

@@ -55,6 +55,14 @@ public final class SnapshotService {
    * name, which is unique in the cluster.
    */
   public TakenSnapshot create(String volumeId, String name, Deadline deadline) {
+    return create(volumeId, name, _ -> true, deadline);
+  }
+
+  /**
+   * @param among the volumes among which the name has to be unique; a conflict reveals no other
+   */
+  public TakenSnapshot create(
+      String volumeId, String name, Predicate<VolumeRecord> among, Deadline deadline) {
     Checks.requireName(name);
     Checks.requireVolumeId(volumeId);
     Optional<TakenSnapshot> existing =
@@ -64,14 +72,14 @@ public final class SnapshotService {
     }
     Versioned<VolumeRecord> volume = records.require(volumeId);
     String term = SnapshotTerms.name(name);
-    Optional<RefusedException> conflict = nameConflict(index.find(term), name, volumeId);
+    Optional<RefusedException> conflict = nameConflict(index.find(term), among, name, volumeId);
     if (conflict.isPresent()) {
       throw conflict.get();
     }
     // No transaction spans two volumes. Of two requests for one name, the later write sees the
     // earlier.
     Versioned<VolumeRecord> written = request(volume.value(), name, false, deadline);
-    conflict = nameConflict(index.findAsOf(written, term, deadline), name, volumeId);
+    conflict = nameConflict(index.findAsOf(written, term, deadline), among, name, volumeId);
     if (conflict.isPresent()) {
       var _ = records.update(volumeId, record -> withdrawn(record, name));
       throw conflict.get();
@@ -138,9 +146,14 @@ public final class SnapshotService {
   }
 
   private static Optional<RefusedException> nameConflict(
-      List<Versioned<VolumeRecord>> holders, String name, String volumeId) {
+      List<Versioned<VolumeRecord>> holders,
+      Predicate<VolumeRecord> among,
+      String name,
+      String volumeId) {
     return holders.stream()
-        .map(holder -> holder.value().id())
+        .map(Versioned::value)
+        .filter(among)
+        .map(VolumeRecord::id)
         .filter(id -> !id.value().equals(volumeId))
         .findFirst()
         .map(
@@ -250,15 +263,33 @@ public final class SnapshotService {
     if (named.isEmpty() && SnapshotIds.parse(idOrName).isEmpty()) {
       named = named(index.scan(term), idOrName); // another controller may just have created it
     }
+    return only(named, idOrName).orElseGet(() -> require(idOrName));
+  }
+
+  /** Searches only these volumes, in the cache. */
+  public TakenSnapshot requireByIdOrName(String idOrName, Predicate<VolumeRecord> among) {
+    List<Versioned<VolumeRecord>> volumes =
+        index.cached(SnapshotTerms.ANY).stream().filter(it -> among.test(it.value())).toList();
+    return only(named(volumes, idOrName), idOrName)
+        .or(
+            () ->
+                volumes.stream()
+                    .flatMap(TakenSnapshot::allOf)
+                    .filter(it -> it.id().equals(idOrName))
+                    .findFirst())
+        .orElseThrow(() -> notFound(idOrName));
+  }
+
+  private static Optional<TakenSnapshot> only(List<TakenSnapshot> named, String name) {
     if (named.size() > 1) {
-      // Metadata recovery names snapshots by their numbers, which repeat across volumes.
+      // Tenants choose names independently, and metadata recovery names snapshots by their numbers.
       throw new RefusedException(
           Kind.CONFLICT,
           "several snapshots are named '%s': use an id, such as %s",
-          idOrName,
+          name,
           named.stream().map(TakenSnapshot::id).collect(Collectors.joining(" or ")));
     }
-    return named.isEmpty() ? require(idOrName) : named.getFirst();
+    return named.stream().findFirst();
   }
 
   private static List<TakenSnapshot> named(List<Versioned<VolumeRecord>> volumes, String name) {

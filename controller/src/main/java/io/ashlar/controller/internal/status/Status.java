@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.status;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.model.VolumeId;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.Map;
  *
  * @param findings most severe first, each with all its volumes
  * @param oldestProvenRestoreAt null if no volume has passed a drill
+ * @param namespaces those that a tenant's report is limited to; empty for the whole cluster
  */
 public record Status(
     String health,
@@ -17,7 +19,8 @@ public record Status(
     Nodes nodes,
     Capacity capacity,
     List<Finding> findings,
-    String oldestProvenRestoreAt) {
+    String oldestProvenRestoreAt,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> namespaces) {
   public record Volumes(int total, Map<String, Long> byState) {}
 
   public record Nodes(int total, long reachable) {}
@@ -44,6 +47,7 @@ public record Status(
         nodes,
         capacity,
         findings.stream().map(Finding::abbreviated).toList(),
-        oldestProvenRestoreAt);
+        oldestProvenRestoreAt,
+        namespaces);
   }
 }

@@ -20,8 +20,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -66,36 +68,77 @@ public final class StatusService {
     List<NodeStatus> nodes = cluster.nodes().all();
     Function<VolumeRecord, String> name = lookups.get()::displayName;
     SpaceFindings space = new SpaceFindings(cluster.space().view(), nodes, name);
-    NetworkFindings network =
-        new NetworkFindings(
-            cluster.nodes().connectivity(),
-            nodes,
-            node ->
-                !cluster.volumesOn(node).isEmpty()
-                    || records.stream().anyMatch(it -> Share.of(it).client(node).isPresent()));
+    NetworkFindings network = network(nodes, records);
     List<VolumeFindings.Volume> volumes =
         records.stream()
             .filter(it -> !it.trashed())
             .map(it -> assess(it, name, space, network))
             .toList();
     List<Finding> findings = findings(records, volumes, nodes, space, network, name);
-    Severity worst = findings.isEmpty() ? Severity.INFO : findings.getFirst().severity();
-    Map<String, Long> byState =
-        volumes.stream()
-            .collect(
-                Collectors.groupingBy(
-                    it -> it.health().stateText(), TreeMap::new, Collectors.counting()));
+    Severity worst = worst(findings);
     return new Status(
-        worst == Severity.INFO ? "ok" : worst.text(),
+        health(worst),
         summary(worst, volumes),
-        new Status.Volumes(volumes.size(), byState),
+        count(volumes),
         new Status.Nodes(nodes.size(), nodes.stream().filter(NodeStatus::reachable).count()),
         capacity(nodes, records),
         findings,
-        backups
-            .filter(it -> it.catalog().isLoaded())
-            .map(BackupFindings::oldestProof)
-            .orElse(null));
+        backups.filter(it -> it.catalog().isLoaded()).map(BackupFindings::oldestProof).orElse(null),
+        List.of());
+  }
+
+  /** A tenant's report: only these volumes, and nothing about nodes or capacity. */
+  public Status reportOn(Predicate<VolumeRecord> visible, Set<String> namespaces) {
+    List<VolumeRecord> records =
+        cluster.volumes().cached().values().stream()
+            .filter(it -> it.exists() && !it.trashed() && visible.test(it))
+            .toList();
+    List<NodeStatus> nodes = cluster.nodes().all();
+    Function<VolumeRecord, String> name = lookups.get()::displayName;
+    SpaceFindings space = new SpaceFindings(cluster.space().view(), nodes, name);
+    NetworkFindings network = network(nodes, records);
+    List<VolumeFindings.Volume> volumes =
+        records.stream().map(it -> assess(it, name, space, network)).toList();
+    List<Finding> findings = new ArrayList<>(VolumeFindings.forTenant(volumes));
+    FillingFindings.ofFileSystems(filling.get().stream().filter(visible).toList(), name)
+        .ifPresent(findings::add);
+    findings.sort(Comparator.comparing(Finding::severity));
+    Severity worst = worst(findings);
+    return new Status(
+        health(worst),
+        volumes.isEmpty() ? "There are no volumes yet." : summary(worst, volumes),
+        count(volumes),
+        new Status.Nodes(0, 0),
+        new Status.Capacity(0, 0, 0, List.of()),
+        findings,
+        null,
+        List.copyOf(namespaces));
+  }
+
+  private static Severity worst(List<Finding> sorted) {
+    return sorted.isEmpty() ? Severity.INFO : sorted.getFirst().severity();
+  }
+
+  private static String health(Severity worst) {
+    return worst == Severity.INFO ? "ok" : worst.text();
+  }
+
+  private static Status.Volumes count(List<VolumeFindings.Volume> volumes) {
+    return new Status.Volumes(
+        volumes.size(),
+        volumes.stream()
+            .collect(
+                Collectors.groupingBy(
+                    it -> it.health().stateText(), TreeMap::new, Collectors.counting())));
+  }
+
+  private NetworkFindings network(List<NodeStatus> nodes, List<VolumeRecord> records) {
+    return new NetworkFindings(
+        cluster.nodes().connectivity(),
+        nodes,
+        node ->
+            !cluster.volumesOn(node).isEmpty()
+                || records.stream().anyMatch(it -> Share.of(it).client(node).isPresent()));
   }
 
   private VolumeFindings.Volume assess(

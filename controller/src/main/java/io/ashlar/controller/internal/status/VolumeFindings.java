@@ -249,6 +249,24 @@ final class VolumeFindings {
         .toList();
   }
 
+  /** A tenant can run none of the commands that fix a problem. */
+  static List<Finding> forTenant(List<Volume> volumes) {
+    return of(volumes).stream()
+        .map(
+            it ->
+                it.command().startsWith("ashlar volume get ")
+                    ? it
+                    : new Finding(
+                        it.severity(),
+                        it.code(),
+                        it.message(),
+                        "Ask a storage administrator. For details:",
+                        INSPECT.replace("VOLUME", shellWord(it.volumes().getFirst())),
+                        it.volumes(),
+                        it.volumeCount()))
+        .toList();
+  }
+
   static List<Finding> of(List<Volume> volumes) {
     Map<Optional<Rule>, List<Volume>> groups =
         volumes.stream()

@@ -154,7 +154,7 @@ public final class TrashService {
     }
   }
 
-  private static RefusedException notFound(String reference) {
+  public static RefusedException notFound(String reference) {
     return new RefusedException(Kind.NOT_FOUND, "'%s' is not in the trash", reference);
   }
 }

@@ -75,7 +75,7 @@ public final class VolumeLookup {
   }
 
   /** A stale cache must not direct a rollback or a deletion at the claim's previous volume. */
-  private boolean isStillBound(VolumeId volume) {
+  public boolean isStillBound(VolumeId volume) {
     return claims.map(it -> it.reread(volume, bound.get().get(volume)).isPresent()).orElse(true);
   }
 }

@@ -7,6 +7,8 @@ public final class IdentityView {
   private IdentityView() {}
 
   public static String text(Identity caller) {
-    return new Details().add("User", caller.user()).add("Role", caller.role()).text();
+    Details details = new Details().add("User", caller.user()).add("Role", caller.role());
+    caller.namespaces().ifPresent(it -> details.add("Namespaces", String.join(", ", it)));
+    return details.text();
   }
 }

@@ -34,19 +34,28 @@ public final class StatusView {
         status.volumes().byState().entrySet().stream()
             .map(it -> it.getValue() + " " + it.getKey())
             .collect(Collectors.joining(", "));
+    Details details = new Details().add("Volumes", states.isEmpty() ? "none" : states);
+    status
+        .namespaces()
+        .ifPresentOrElse(
+            it -> details.add("Namespaces", String.join(", ", it)),
+            () -> addCluster(details, status));
+    return "%s  %s\n\n".formatted(Terminal.severity(status.health().text()), status.summary())
+        + details.text();
+  }
+
+  private static void addCluster(Details details, Status status) {
     NodeCounts nodes = status.nodes();
     Capacity capacity = status.capacity();
-    Details details =
-        new Details()
-            .add("Volumes", states.isEmpty() ? "none" : states)
-            .add("Nodes", nodes.reachable() + " of " + nodes.total() + " reachable")
-            .add(
-                "Capacity",
-                "%s free of %s, %s provisioned"
-                    .formatted(
-                        Sizes.text(capacity.freeBytes()),
-                        Sizes.text(capacity.totalBytes()),
-                        Sizes.text(capacity.provisionedBytes())));
+    details
+        .add("Nodes", nodes.reachable() + " of " + nodes.total() + " reachable")
+        .add(
+            "Capacity",
+            "%s free of %s, %s provisioned"
+                .formatted(
+                    Sizes.text(capacity.freeBytes()),
+                    Sizes.text(capacity.totalBytes()),
+                    Sizes.text(capacity.provisionedBytes())));
     List<ClassCapacity> classes = capacity.classes().orElse(List.of());
     if (classes.stream().anyMatch(it -> !it.name().equals(DiskView.DEFAULT_CLASS))) {
       for (ClassCapacity each : classes) {
@@ -64,8 +73,6 @@ public final class StatusView {
     status
         .oldestProvenRestoreAt()
         .ifPresent(it -> details.add("Drills", "oldest proven restore " + DrillView.ago(it)));
-    return "%s  %s\n\n".formatted(Terminal.severity(status.health().text()), status.summary())
-        + details.text();
   }
 
   private static String finding(Finding finding) {

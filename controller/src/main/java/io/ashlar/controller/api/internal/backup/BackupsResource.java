@@ -4,6 +4,7 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Requests;
 import io.ashlar.controller.api.internal.http.Resource;
@@ -36,9 +37,11 @@ public record BackupsResource(ApiServices api, Backups backups) implements Resou
   @Override
   public List<Route> routes() {
     return List.of(
-        new Route(HandlerType.GET, "/backups", "backups were not listed", this::list),
+        new Route(HandlerType.GET, "/backups", "backups were not listed", this::list)
+            .alsoForTenants(),
         new Route(HandlerType.POST, "/backups", "the backup was not started", this::create),
-        new Route(HandlerType.GET, "/backups/{backup}", "the backup was not read", this::get),
+        new Route(HandlerType.GET, "/backups/{backup}", "the backup was not read", this::get)
+            .alsoForTenants(),
         new Route(
             HandlerType.DELETE, "/backups/{backup}", "the backup was not deleted", this::delete),
         new Route(
@@ -54,6 +57,7 @@ public record BackupsResource(ApiServices api, Backups backups) implements Resou
     Optional<String> target = Requests.query(exchange, "target");
     Stream<BackupRecord> wanted =
         backups.list().stream()
+            .filter(Scope.of(exchange)::sees)
             .filter(it -> target.map(it.target()::equals).orElse(true))
             .filter(it -> volume.map(names(it.manifest().volume())::contains).orElse(true));
     Page<BackupRecord> page =
@@ -108,8 +112,8 @@ public record BackupsResource(ApiServices api, Backups backups) implements Resou
     get(exchange);
   }
 
-  private BackupRecord named(Context exchange) {
-    return backups.get(exchange.pathParam("backup"));
+  private static BackupRecord named(Context exchange) {
+    return Scope.of(exchange).backup(exchange.pathParam("backup"));
   }
 
   private static void respond(Context exchange, List<BackupRecord> items, String next) {

@@ -102,7 +102,7 @@ public record ImagesResource(ApiServices api, Images images) implements Resource
     long offset = Long.parseLong(exchange.pathParam("offset"));
     try {
       byte[] data = exchange.req().getInputStream().readNBytes(Images.CHUNK_BYTES_MAX + 1);
-      VolumeRecord volume = RestoreJson.volumeIn(exchange, api);
+      VolumeRecord volume = RestoreJson.volumeIn(exchange);
       if (verbatim.equals("false")) {
         images.inspect(volume, offset, data);
       }
@@ -115,7 +115,7 @@ public record ImagesResource(ApiServices api, Images images) implements Resource
   }
 
   private void finish(Context exchange) {
-    respond(exchange, images.finish(RestoreJson.volumeIn(exchange, api)));
+    respond(exchange, images.finish(RestoreJson.volumeIn(exchange)));
   }
 
   private void read(Context exchange) {

@@ -2,7 +2,7 @@ package io.ashlar.controller.api.internal.backup;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.JobStatus;
-import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.internal.Standby;
 import io.ashlar.controller.state.RefusedException;
@@ -53,8 +53,8 @@ record RestoreJson(
   }
 
   /** Fails for a volume that was neither restored nor imported. */
-  static VolumeRecord volumeIn(Context exchange, ApiServices api) {
-    VolumeRecord volume = api.lookup().require(exchange.pathParam("volume")).value();
+  static VolumeRecord volumeIn(Context exchange) {
+    VolumeRecord volume = Scope.of(exchange).restoredVolume(exchange.pathParam("volume"));
     if (volume.deleted() || volume.spec().restore().isEmpty()) {
       throw new RefusedException(
           Kind.NOT_FOUND, "volume %s is not a restore, standby or import", volume.spec().name());

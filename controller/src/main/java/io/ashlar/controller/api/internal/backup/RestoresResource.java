@@ -4,13 +4,13 @@ import static io.ashlar.model.Invariants.require;
 import static java.util.Objects.requireNonNullElse;
 
 import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.http.AuditLog;
 import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.api.internal.http.Resource.Route;
 import io.ashlar.controller.api.internal.volume.VolumeJson;
 import io.ashlar.controller.api.internal.volume.VolumeRequests;
-import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.internal.RestoreToClaim;
 import io.ashlar.controller.internal.volume.VolumeRequest;
@@ -49,9 +49,12 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
   @Override
   public List<Route> routes() {
     return List.of(
-        new Route(HandlerType.GET, "/restores", "restores were not listed", this::list),
-        new Route(HandlerType.POST, "/restores", "the restore was not started", this::create),
-        new Route(HandlerType.GET, "/restores/{volume}", "the restore was not read", this::get),
+        new Route(HandlerType.GET, "/restores", "restores were not listed", this::list)
+            .alsoForTenants(),
+        new Route(HandlerType.POST, "/restores", "the restore was not started", this::create)
+            .alsoForTenants(),
+        new Route(HandlerType.GET, "/restores/{volume}", "the restore was not read", this::get)
+            .alsoForTenants(),
         new Route(
             HandlerType.POST,
             "/restores/{volume}/promote",
@@ -63,7 +66,7 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
             "/restores/{volume}/cancel-demotion",
             "the demotion was not cancelled",
             exchange ->
-                respond(exchange, restores.cancelDemotion(RestoreJson.volumeIn(exchange, api)))));
+                respond(exchange, restores.cancelDemotion(RestoreJson.volumeIn(exchange)))));
   }
 
   private void list(Context exchange) {
@@ -74,6 +77,7 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
         new Page(
             api.cluster().volumes().cached().values().stream()
                 .filter(it -> !it.deleted() && it.spec().restore().isPresent())
+                .filter(Scope.of(exchange)::sees)
                 .map(it -> RestoreJson.of(it, restores))
                 .toList(),
             ""));
@@ -82,7 +86,10 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
   private void create(Context exchange) {
     NewRestore wanted = Json.read(exchange, NewRestore.class);
     require(wanted.backup() != null, "backup is required: give its id or name");
-    BackupRecord backup = new Backups(restores.context()).get(wanted.backup());
+    Scope scope = Scope.of(exchange);
+    BackupRecord backup = scope.backup(wanted.backup());
+    requireSelfService(wanted, scope);
+    String claim = wanted.claim() == null ? null : scope.newClaim(wanted.claim(), backup);
     require(wanted.claim() != null || wanted.storageClass() == null, "storageClass needs a claim");
     String fileSystem = backup.manifest().volume().fileSystem();
     String keySecret = requireNonNullElse(wanted.keySecret(), "");
@@ -90,7 +97,7 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
     VolumeRequest request =
         VolumeRequests.blank(
             wanted.name() == null && wanted.claim() != null
-                ? toClaim.volumeName(backup, wanted.claim())
+                ? toClaim.volumeName(backup, claim)
                 : wanted.name(),
             requireNonNullElse(wanted.sizeBytes(), backup.manifest().snapshot().sizeBytes()),
             fileSystem.isEmpty() ? VolumeJson.RAW : fileSystem,
@@ -103,14 +110,24 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
             : toClaim.restore(
                 request,
                 backup,
-                wanted.claim(),
+                claim,
                 requireNonNullElse(wanted.storageClass(), ""),
                 wanted.standby(),
                 keySecret));
   }
 
+  /** A tenant gets what a claim with a data source would get, and no more. */
+  private static void requireSelfService(NewRestore wanted, Scope scope) {
+    scope.requireAdminFor(wanted.claim() == null, "a restore without a claim");
+    scope.requireAdminFor(wanted.name() != null, "naming the volume");
+    scope.requireAdminFor(wanted.standby(), "a standby");
+    scope.requireAdminFor(!requireNonNullElse(wanted.keySecret(), "").isEmpty(), "a key Secret");
+    scope.requireAdminFor(
+        wanted.parameters() != null && !wanted.parameters().isEmpty(), "setting parameters");
+  }
+
   private void get(Context exchange) {
-    respond(exchange, RestoreJson.volumeIn(exchange, api));
+    respond(exchange, RestoreJson.volumeIn(exchange));
   }
 
   private void promote(Context exchange) {
@@ -125,7 +142,7 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
     respond(
         exchange,
         restores.promote(
-            RestoreJson.volumeIn(exchange, api), wanted.force() ? Restores.Promotion.FORCE : how));
+            RestoreJson.volumeIn(exchange), wanted.force() ? Restores.Promotion.FORCE : how));
   }
 
   private void demote(Context exchange) {

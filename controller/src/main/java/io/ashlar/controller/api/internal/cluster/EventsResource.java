@@ -3,6 +3,7 @@ package io.ashlar.controller.api.internal.cluster;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.control.v1.ClusterEvent;
 import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Requests;
 import io.ashlar.controller.api.internal.http.Resource;
@@ -29,7 +30,8 @@ public record EventsResource(ApiServices context) implements Resource {
   @Override
   public List<Resource.Route> routes() {
     return List.of(
-        new Resource.Route(HandlerType.GET, "/events", "events were not listed", this::list));
+        new Resource.Route(HandlerType.GET, "/events", "events were not listed", this::list)
+            .alsoForTenants());
   }
 
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -47,13 +49,15 @@ public record EventsResource(ApiServices context) implements Resource {
   private void list(Context exchange) {
     Requests.requireOnly(exchange, Set.of("volume", "node", "limit"));
     VolumeLookup lookup = context.lookup();
+    Scope scope = Scope.of(exchange);
     Optional<String> volume =
-        Requests.query(exchange, "volume").map(it -> lookup.require(it).value().id().value());
+        Requests.query(exchange, "volume").map(it -> scope.volume(it).value().id().value());
     Optional<String> node = Requests.query(exchange, "node");
     List<EventJson> events =
         context
             .reports()
             .events()
+            .filter(event -> !scope.isTenant() || isForTenant(event, scope))
             .filter(event -> volume.map(event.getVolumeId()::equals).orElse(true))
             .filter(event -> node.map(event.getNodeId()::equals).orElse(true))
             .limit(Requests.pageSize(exchange))
@@ -62,12 +66,21 @@ public record EventsResource(ApiServices context) implements Resource {
     Json.respond(exchange, 200, Json.TYPE, Map.of("items", events));
   }
 
+  /** Another user's change can name volumes of other namespaces, as a group snapshot does. */
+  private boolean isForTenant(ClusterEvent event, Scope scope) {
+    return (event.getUser().isEmpty() || event.getUser().equals(scope.user()))
+        && volumeOf(event).filter(scope::sees).isPresent();
+  }
+
+  private Optional<VolumeRecord> volumeOf(ClusterEvent event) {
+    return VolumeKeys.ofId(event.getVolumeId())
+        .flatMap(context.cluster().volumes().cached()::get)
+        .map(Versioned::value)
+        .filter(it -> it.id().value().equals(event.getVolumeId()));
+  }
+
   private EventJson json(ClusterEvent event, VolumeLookup lookup) {
-    Optional<VolumeRecord> volume =
-        VolumeKeys.ofId(event.getVolumeId())
-            .flatMap(context.cluster().volumes().cached()::get)
-            .map(Versioned::value)
-            .filter(it -> it.id().value().equals(event.getVolumeId()));
+    Optional<VolumeRecord> volume = volumeOf(event);
     return new EventJson(
         Instant.ofEpochMilli(event.getEpochMillis()).toString(),
         event.getSeverity(),

@@ -1,8 +1,10 @@
 package io.ashlar.controller.api.internal.cluster;
 
+import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Requests;
 import io.ashlar.controller.api.internal.http.Resource;
+import io.ashlar.controller.internal.status.Status;
 import io.ashlar.controller.internal.status.StatusService;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
@@ -19,11 +21,15 @@ public record StatusResource(StatusService status) implements Resource {
   @Override
   public List<Resource.Route> routes() {
     return List.of(
-        new Resource.Route(HandlerType.GET, "/status", "the status was not read", this::get));
+        new Resource.Route(HandlerType.GET, "/status", "the status was not read", this::get)
+            .alsoForTenants());
   }
 
   private void get(Context exchange) {
     Requests.requireOnly(exchange, Set.of());
-    Json.respond(exchange, 200, Json.TYPE, status.report().abbreviated());
+    Scope scope = Scope.of(exchange);
+    Status report =
+        scope.isTenant() ? status.reportOn(scope::sees, scope.namespaces()) : status.report();
+    Json.respond(exchange, 200, Json.TYPE, report.abbreviated());
   }
 }

@@ -110,9 +110,9 @@ public record AuditLog(EventLog events) {
         TextNode.valueOf(caller.user()),
         outcome,
         request);
-    // Neither polling nor users without the role may push other events out.
+    // Neither polling nor the failures of users without the role may push other events out.
     if (!outcome.equals("in-progress")
-        && caller.role() == Role.ADMIN
+        && (caller.role() == Role.ADMIN || problem.isEmpty())
         && noted(exchange, ROUTINE).isEmpty()) {
       events.add(
           ClusterEvent.newBuilder()

@@ -42,7 +42,8 @@ public final class Problems {
           new Meaning(
               403,
               "Use a token with that role. On Kubernetes, bind the ClusterRole ashlar-viewer or"
-                  + " ashlar-admin to the user.");
+                  + " ashlar-admin to the user. Rights on a namespace's claims suffice to view,"
+                  + " snapshot, rewind and restore its volumes.");
       case NO_KEY ->
           new Meaning(
               400,

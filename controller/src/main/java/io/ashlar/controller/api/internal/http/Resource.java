@@ -10,8 +10,20 @@ public interface Resource {
   /**
    * @param path below {@code /api/v1}, as in {@code /volumes/{volume}}
    * @param failure the title of an error response, as in "the volume was not created"
+   * @param selfService whether tenants may call it too; its handler then has to keep to the
+   *     request's scope
    */
-  record Route(HandlerType method, String path, String failure, Handler handler, Role role) {
+  record Route(
+      HandlerType method,
+      String path,
+      String failure,
+      Handler handler,
+      Role role,
+      boolean selfService) {
+    public Route(HandlerType method, String path, String failure, Handler handler, Role role) {
+      this(method, path, failure, handler, role, false);
+    }
+
     /** Viewers may read; everything else needs an admin. */
     public Route(HandlerType method, String path, String failure, Handler handler) {
       this(
@@ -20,6 +32,10 @@ public interface Resource {
           failure,
           handler,
           method.equals(HandlerType.GET) ? Role.VIEWER : Role.ADMIN);
+    }
+
+    public Route alsoForTenants() {
+      return new Route(method, path, failure, handler, role, true);
     }
   }
 

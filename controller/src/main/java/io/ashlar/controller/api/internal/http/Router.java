@@ -1,5 +1,6 @@
 package io.ashlar.controller.api.internal.http;
 
+import io.ashlar.controller.access.Caller;
 import io.ashlar.controller.access.Role;
 import io.ashlar.controller.api.internal.http.Resource.Route;
 import io.javalin.config.JavalinConfig;
@@ -14,7 +15,12 @@ import java.util.stream.Stream;
 /**
  * Puts every route behind the same-origin check, authentication, authorization and the audit log.
  */
-public record Router(List<Resource> resources, AuditLog audit) {
+public record Router(List<Resource> resources, Admission admission, AuditLog audit) {
+  /** Throws if the caller may not use the route. */
+  public interface Admission {
+    void admit(Context exchange, Caller caller, Route route);
+  }
+
   public static final String ROOT = "/api/v1";
 
   private static final String PROBLEM_TYPE = "application/problem+json";
@@ -42,10 +48,12 @@ public record Router(List<Resource> resources, AuditLog audit) {
   private List<Route> routes() {
     Route document =
         new Route(
-            HandlerType.GET,
-            "/openapi.json",
-            "the API description was not read",
-            exchange -> Json.respond(exchange, 200, Json.TYPE, new OpenApi(resources).document()));
+                HandlerType.GET,
+                "/openapi.json",
+                "the API description was not read",
+                exchange ->
+                    Json.respond(exchange, 200, Json.TYPE, new OpenApi(resources).document()))
+            .alsoForTenants();
     return Stream.concat(
             resources.stream().flatMap(it -> it.routes().stream()), Stream.of(document))
         .toList();
@@ -54,7 +62,8 @@ public record Router(List<Resource> resources, AuditLog audit) {
   private void handle(Route route, Session session, Context exchange) {
     Optional<Problem> problem = Optional.empty();
     try {
-      session.authorize(exchange, route.role());
+      session.attachTo(exchange);
+      admission.admit(exchange, session.caller(), route);
       route.handler().handle(exchange);
     } catch (Exception failed) { // Javalin throws IOException undeclared
       problem = Optional.of(Problems.of(route.failure(), failed));

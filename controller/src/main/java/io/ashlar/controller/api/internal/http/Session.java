@@ -2,8 +2,6 @@ package io.ashlar.controller.api.internal.http;
 
 import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.access.Caller;
-import io.ashlar.controller.access.Role;
-import io.ashlar.controller.state.RefusedException;
 import io.javalin.http.Context;
 import io.javalin.http.UnauthorizedResponse;
 import java.util.List;
@@ -48,15 +46,8 @@ public record Session(Caller caller, Runnable signOut) {
     return Optional.empty();
   }
 
-  /** Checks the role, and makes this session available to the handler. */
-  void authorize(Context exchange, Role needed) {
-    if (!caller.role().includes(needed)) {
-      throw new RefusedException(
-          RefusedException.Kind.FORBIDDEN,
-          "user %s does not have the %s role",
-          caller.user(),
-          needed.text());
-    }
+  /** Makes this session available to the handler. */
+  void attachTo(Context exchange) {
     exchange.attribute(Session.class.getName(), this);
   }
 

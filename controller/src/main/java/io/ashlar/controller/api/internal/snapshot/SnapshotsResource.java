@@ -1,6 +1,7 @@
 package io.ashlar.controller.api.internal.snapshot;
 
 import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.http.AuditLog;
 import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Requests;
@@ -57,11 +58,15 @@ public final class SnapshotsResource implements Resource {
   @Override
   public List<Route> routes() {
     return List.of(
-        new Route(HandlerType.GET, "/snapshots", "snapshots were not listed", this::list),
-        new Route(HandlerType.POST, "/snapshots", "the snapshot was not taken", this::create),
+        new Route(HandlerType.GET, "/snapshots", "snapshots were not listed", this::list)
+            .alsoForTenants(),
+        new Route(HandlerType.POST, "/snapshots", "the snapshot was not taken", this::create)
+            .alsoForTenants(),
         new Route(
-            HandlerType.POST, "/group-snapshots", "the group was not taken", this::createGroup),
-        new Route(HandlerType.GET, "/snapshots/{snapshot}", "the snapshot was not read", this::get),
+                HandlerType.POST, "/group-snapshots", "the group was not taken", this::createGroup)
+            .alsoForTenants(),
+        new Route(HandlerType.GET, "/snapshots/{snapshot}", "the snapshot was not read", this::get)
+            .alsoForTenants(),
         new Route(
             HandlerType.DELETE,
             "/snapshots/{snapshot}",
@@ -71,19 +76,20 @@ public final class SnapshotsResource implements Resource {
 
   private void list(Context exchange) {
     Requests.requireOnly(exchange, Set.of("limit", "after", "volume"));
-    Optional<String> volumeId = Requests.query(exchange, "volume").map(this::volumeId);
+    Scope scope = Scope.of(exchange);
+    Optional<String> volumeId = Requests.query(exchange, "volume").map(it -> volumeId(scope, it));
     int limit = Requests.pageSize(exchange);
     String after = Requests.query(exchange, "after").orElse("");
     Page<TakenSnapshot> page =
         volumeId
             .map(id -> snapshots.listOf(id, limit, after, _ -> true))
-            .orElseGet(() -> snapshots.list(limit, after, _ -> true));
+            .orElseGet(() -> snapshots.list(limit, after, it -> scope.sees(it.volume())));
     List<SnapshotJson> items = json(page.entries());
     Json.respond(exchange, 200, Json.TYPE, new Listing(items, page.nextToken()));
   }
 
-  private String volumeId(String reference) {
-    return context.lookup().require(reference).value().id().value();
+  private static String volumeId(Scope scope, String reference) {
+    return scope.volume(reference).value().id().value();
   }
 
   private List<SnapshotJson> json(List<TakenSnapshot> taken) {
@@ -97,9 +103,14 @@ public final class SnapshotsResource implements Resource {
     if (wanted.volume == null) {
       throw new RefusedException(Kind.INVALID, "volume is missing: want its id or name");
     }
+    Scope scope = Scope.of(exchange);
     answer(
         exchange,
-        snapshots.create(volumeId(wanted.volume), wanted.name, context.services().deadline()));
+        snapshots.create(
+            volumeId(scope, wanted.volume),
+            wanted.name,
+            scope::sees,
+            context.services().deadline()));
   }
 
   private void createGroup(Context exchange) {
@@ -108,17 +119,19 @@ public final class SnapshotsResource implements Resource {
     if (wanted.volumes == null || wanted.volumes.contains(null)) {
       throw new RefusedException(Kind.INVALID, "volumes are missing: want their ids or names");
     }
+    Scope scope = Scope.of(exchange);
     List<SnapshotJson> items =
         json(
             groups.create(
                 wanted.name,
-                wanted.volumes.stream().map(this::volumeId).toList(),
+                wanted.volumes.stream().map(it -> volumeId(scope, it)).toList(),
+                scope::sees,
                 context.services().deadline()));
     Json.respond(exchange, 200, Json.TYPE, new Listing(items, ""));
   }
 
   private void get(Context exchange) {
-    answer(exchange, snapshots.requireByIdOrName(exchange.pathParam(SNAPSHOT)));
+    answer(exchange, Scope.of(exchange).snapshot(exchange.pathParam(SNAPSHOT)));
   }
 
   private void delete(Context exchange) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.control.v1.IoTotals;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Requests;
 import io.ashlar.controller.api.internal.http.Resource;
@@ -29,7 +30,8 @@ public record IoResource(ApiServices context) implements Resource {
   @Override
   public List<Resource.Route> routes() {
     return List.of(
-        new Resource.Route(HandlerType.GET, "/io", "I/O counters were not read", this::list));
+        new Resource.Route(HandlerType.GET, "/io", "I/O counters were not read", this::list)
+            .alsoForTenants());
   }
 
   private record Totals(long ops, long bytes, long nanos) {
@@ -53,10 +55,15 @@ public record IoResource(ApiServices context) implements Resource {
   private void list(Context exchange) {
     Requests.requireOnly(exchange, Set.of("volume"));
     VolumeLookup lookup = context.lookup();
+    Scope scope = Scope.of(exchange);
     List<VolumeRecord> volumes =
         Requests.query(exchange, "volume")
-            .map(it -> List.of(lookup.require(it).value()))
-            .orElseGet(context.cluster().volumes().cached()::values);
+            .map(it -> List.of(scope.volume(it).value()))
+            .orElseGet(
+                () ->
+                    context.cluster().volumes().cached().values().stream()
+                        .filter(scope::sees)
+                        .toList());
     Map<NodeId, NodeStatsReply> stats =
         context.stats().of(volumes.stream().flatMap(it -> node(it).stream()).toList());
     List<Sample> samples =

@@ -1,6 +1,7 @@
 package io.ashlar.controller.api.internal.volume;
 
 import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.http.AuditLog;
 import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Requests;
@@ -51,22 +52,25 @@ public record RewindResource(ApiServices context) implements Resource {
   public List<Route> routes() {
     return List.of(
         new Route(
-            HandlerType.GET,
-            "/volumes/{volume}/rewind-plan",
-            "the volume cannot be rewound",
-            this::plan),
+                HandlerType.GET,
+                "/volumes/{volume}/rewind-plan",
+                "the volume cannot be rewound",
+                this::plan)
+            .alsoForTenants(),
+        new Route(HandlerType.GET, "/volumes/{volume}/rewind", "the rewind was not read", this::get)
+            .alsoForTenants(),
         new Route(
-            HandlerType.GET, "/volumes/{volume}/rewind", "the rewind was not read", this::get),
+                HandlerType.POST,
+                "/volumes/{volume}/rewind",
+                "the volume was not rewound",
+                this::begin)
+            .alsoForTenants(),
         new Route(
-            HandlerType.POST,
-            "/volumes/{volume}/rewind",
-            "the volume was not rewound",
-            this::begin),
-        new Route(
-            HandlerType.POST,
-            "/volumes/{volume}/rewind-copy",
-            "the copy was not made",
-            this::copy));
+                HandlerType.POST,
+                "/volumes/{volume}/rewind-copy",
+                "the copy was not made",
+                this::copy)
+            .alsoForTenants());
   }
 
   private void plan(Context exchange) {
@@ -113,7 +117,7 @@ public record RewindResource(ApiServices context) implements Resource {
             .copy(
                 source.id().value(),
                 required("to", wanted.to()),
-                wanted.name(),
+                Scope.of(exchange).newClaim(wanted.name(), source),
                 context
                     .claims()
                     .filter(_ -> source.key().isPresent())
@@ -131,7 +135,7 @@ public record RewindResource(ApiServices context) implements Resource {
   }
 
   private VolumeRecord volume(Context exchange) {
-    VolumeRecord volume = context.lookup().require(exchange.pathParam("volume")).value();
+    VolumeRecord volume = Scope.of(exchange).volume(exchange.pathParam("volume")).value();
     AuditLog.noteVolume(exchange, volume.id().value());
     return volume;
   }

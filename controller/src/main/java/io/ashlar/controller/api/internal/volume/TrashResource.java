@@ -1,6 +1,7 @@
 package io.ashlar.controller.api.internal.volume;
 
 import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.http.AuditLog;
 import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Requests;
@@ -44,13 +45,16 @@ public record TrashResource(ApiServices context) implements Resource {
   @Override
   public List<Route> routes() {
     return List.of(
-        new Route(HandlerType.GET, "/trash", "the trash was not listed", this::list),
-        new Route(HandlerType.GET, "/trash/{volume}", "the volume was not read", this::get),
+        new Route(HandlerType.GET, "/trash", "the trash was not listed", this::list)
+            .alsoForTenants(),
+        new Route(HandlerType.GET, "/trash/{volume}", "the volume was not read", this::get)
+            .alsoForTenants(),
         new Route(
-            HandlerType.POST,
-            "/trash/{volume}/restore",
-            "the volume was not restored",
-            this::restore),
+                HandlerType.POST,
+                "/trash/{volume}/restore",
+                "the volume was not restored",
+                this::restore)
+            .alsoForTenants(),
         new Route(HandlerType.DELETE, "/trash/{volume}", "the volume was not purged", this::purge));
   }
 
@@ -64,7 +68,9 @@ public record TrashResource(ApiServices context) implements Resource {
         exchange,
         200,
         Json.TYPE,
-        Map.of("items", trash().list().stream().map(this::json).toList()));
+        Map.of(
+            "items",
+            trash().list().stream().filter(Scope.of(exchange)::sees).map(this::json).toList()));
   }
 
   private void get(Context exchange) {
@@ -72,8 +78,10 @@ public record TrashResource(ApiServices context) implements Resource {
   }
 
   private void restore(Context exchange) {
-    Optional<String> as = Optional.ofNullable(Json.read(exchange, Restoration.class).claim());
+    Restoration wanted = Json.read(exchange, Restoration.class);
     VolumeRecord volume = require(exchange);
+    Optional<String> as =
+        Optional.ofNullable(wanted.claim()).map(it -> Scope.of(exchange).newClaim(it, volume));
     Json.respond(
         exchange,
         200,
@@ -93,7 +101,7 @@ public record TrashResource(ApiServices context) implements Resource {
   }
 
   private VolumeRecord require(Context exchange) {
-    VolumeRecord volume = trash().require(exchange.pathParam("volume"));
+    VolumeRecord volume = Scope.of(exchange).trashed(exchange.pathParam("volume"));
     AuditLog.noteVolume(exchange, volume.id().value());
     AuditLog.noteName(exchange, "volume", TrashEntry.displayName(volume));
     return volume;

@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.control.v1.ReplicaUsage;
 import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.internal.health.Observations;
 import io.ashlar.controller.internal.health.Presence;
 import io.ashlar.controller.internal.volume.ClaimName;
@@ -23,13 +24,15 @@ import java.util.function.Supplier;
 /** What records do not say about some volumes, gathered once for one response. */
 final class VolumeDetails {
   private final ApiServices context;
+  private final Scope scope;
   private final VolumeLookup lookup;
   private final Map<NodeId, NodeStatsReply> stats;
   private final Supplier<Optional<Map<String, List<String>>>> pods;
   private final Supplier<Map<String, String>> peerProblems;
 
-  VolumeDetails(ApiServices context, List<Versioned<VolumeRecord>> volumes) {
+  VolumeDetails(ApiServices context, Scope scope, List<Versioned<VolumeRecord>> volumes) {
     this.context = context;
+    this.scope = scope;
     lookup = context.lookup();
     stats =
         context
@@ -70,8 +73,11 @@ final class VolumeDetails {
         .flatMap(claim -> pods.get().map(all -> all.getOrDefault(claim.toString(), List.of())));
   }
 
-  /** What the leader's reconcilers wait for. */
+  /** What the leader's reconcilers wait for. Not for tenants, since that can be another volume. */
   Optional<String> problem(String key) {
+    if (scope.isTenant()) {
+      return Optional.empty();
+    }
     return context
         .services()
         .ports()

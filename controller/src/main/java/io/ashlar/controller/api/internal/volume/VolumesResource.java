@@ -1,6 +1,7 @@
 package io.ashlar.controller.api.internal.volume;
 
 import io.ashlar.controller.api.internal.ApiServices;
+import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.http.AuditLog;
 import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Problems.StaleException;
@@ -77,9 +78,11 @@ public final class VolumesResource implements Resource {
   @Override
   public List<Route> routes() {
     return List.of(
-        new Route(HandlerType.GET, "/volumes", "volumes were not listed", this::list),
+        new Route(HandlerType.GET, "/volumes", "volumes were not listed", this::list)
+            .alsoForTenants(),
         new Route(HandlerType.POST, "/volumes", "the volume was not created", this::create),
-        new Route(HandlerType.GET, "/volumes/{volume}", "the volume was not read", this::get),
+        new Route(HandlerType.GET, "/volumes/{volume}", "the volume was not read", this::get)
+            .alsoForTenants(),
         new Route(
             HandlerType.PATCH, "/volumes/{volume}", "the volume was not changed", this::change),
         new Route(
@@ -103,8 +106,11 @@ public final class VolumesResource implements Resource {
             context.cluster().volumes().cached().all(),
             Requests.pageSize(exchange),
             Requests.query(exchange, "after").orElse(""),
-            inState(exchange).and(onNode(exchange)).and(inNamespace(exchange)));
-    VolumeDetails details = new VolumeDetails(context, page.entries());
+            inState(exchange)
+                .and(Scope.of(exchange)::sees)
+                .and(onNode(exchange))
+                .and(inNamespace(exchange)));
+    VolumeDetails details = new VolumeDetails(context, Scope.of(exchange), page.entries());
     List<VolumeJson> items =
         page.entries().stream()
             .map(volume -> VolumeJson.of(volume, details, details.resyncs(volume.value())))
@@ -163,17 +169,21 @@ public final class VolumesResource implements Resource {
       boolean userIsGone = Boolean.TRUE.equals(wanted.userIsGone());
       NodeId node = new NodeId(wanted.promote());
       unlessStale(
-          volumeId, () -> volumes.promote(volumeId, node, userIsGone, Requests.revision(exchange)));
+          exchange,
+          volumeId,
+          () -> volumes.promote(volumeId, node, userIsGone, Requests.revision(exchange)));
     } else if (wanted.rollbackTo() == null && wanted.promote() == null) {
       VolumeUpdate update = wanted.toUpdate();
       unlessStale(
+          exchange,
           volumeId,
           () ->
               volumes.update(
                   volumeId, update, Requests.revision(exchange), context.services().deadline()));
     } else if (wanted.promote() == null && !wanted.isOfSpec()) {
       TakenSnapshot to = snapshots.requireRollbackTarget(volumeId, wanted.rollbackTo());
-      unlessStale(volumeId, () -> volumes.rollBack(volumeId, to, Requests.revision(exchange)));
+      unlessStale(
+          exchange, volumeId, () -> volumes.rollBack(volumeId, to, Requests.revision(exchange)));
     } else {
       throw new RefusedException(
           Kind.INVALID, "with rollbackTo or promote nothing else can be changed");
@@ -185,13 +195,16 @@ public final class VolumesResource implements Resource {
     String volumeId = id(exchange);
     boolean force = Boolean.TRUE.equals(Json.read(exchange, Cancellation.class).force());
     unlessStale(
-        volumeId, () -> volumes.cancelRollback(volumeId, force, Requests.revision(exchange)));
+        exchange,
+        volumeId,
+        () -> volumes.cancelRollback(volumeId, force, Requests.revision(exchange)));
     answer(exchange, volumeId);
   }
 
   private void acknowledgeLoss(Context exchange) {
     String volumeId = id(exchange);
-    unlessStale(volumeId, () -> volumes.acknowledgeLoss(volumeId, Requests.revision(exchange)));
+    unlessStale(
+        exchange, volumeId, () -> volumes.acknowledgeLoss(volumeId, Requests.revision(exchange)));
     answer(exchange, volumeId);
   }
 
@@ -199,25 +212,26 @@ public final class VolumesResource implements Resource {
     String volumeId = id(exchange);
     OptionalLong revision = Requests.revision(exchange);
     unlessStale(
+        exchange,
         volumeId,
         () -> volumes.deleteEvenIfStale(volumeId, revision, context.services().deadline()));
     exchange.status(204);
   }
 
   /** A client with a stale revision gets the current volume along with the refusal. */
-  private void unlessStale(String volumeId, Runnable change) {
+  private void unlessStale(Context exchange, String volumeId, Runnable change) {
     try {
       change.run();
     } catch (RefusedException refused) {
       if (refused.kind() != Kind.STALE) {
         throw refused;
       }
-      throw new StaleException(refused, json(require(volumeId), List.of()));
+      throw new StaleException(refused, json(exchange, require(volumeId), List.of()));
     }
   }
 
   private String id(Context exchange) {
-    VolumeRecord volume = require(exchange.pathParam(VOLUME)).value();
+    VolumeRecord volume = Scope.of(exchange).volume(exchange.pathParam(VOLUME)).value();
     String id = volume.id().value();
     AuditLog.noteName(exchange, VOLUME, volume.spec().name());
     AuditLog.noteVolume(exchange, id);
@@ -231,11 +245,12 @@ public final class VolumesResource implements Resource {
   private void answer(Context exchange, String volumeId) {
     Versioned<VolumeRecord> volume = require(volumeId);
     exchange.header("ETag", "\"" + volume.revision() + "\"");
-    Json.respond(exchange, 200, Json.TYPE, json(volume, resyncs(volume.value())));
+    Json.respond(exchange, 200, Json.TYPE, json(exchange, volume, resyncs(volume.value())));
   }
 
-  private VolumeJson json(Versioned<VolumeRecord> volume, List<Resync> resyncs) {
-    return VolumeJson.of(volume, new VolumeDetails(context, List.of(volume)), resyncs);
+  private VolumeJson json(Context exchange, Versioned<VolumeRecord> volume, List<Resync> resyncs) {
+    return VolumeJson.of(
+        volume, new VolumeDetails(context, Scope.of(exchange), List.of(volume)), resyncs);
   }
 
   /** From the coordinator, if there may be any and it can be asked. */

@@ -1,0 +1,27 @@
+package io.ashlar.controller.access.internal;
+
+import java.util.Set;
+
+/** What a user may do with the claims of each namespace. Thread-safe; may block. */
+public interface ClaimRights {
+  ClaimRights NONE = new Fixed(Set.of());
+
+  /** Lets the user see the namespace's volumes, snapshots and backups. */
+  boolean mayView(String namespace);
+
+  /** Lets the user also snapshot, rewind and restore them. */
+  boolean mayChange(String namespace);
+
+  /** Both rights, in these namespaces. */
+  record Fixed(Set<String> namespaces) implements ClaimRights {
+    @Override
+    public boolean mayView(String namespace) {
+      return namespaces.contains(namespace);
+    }
+
+    @Override
+    public boolean mayChange(String namespace) {
+      return namespaces.contains(namespace);
+    }
+  }
+}
