@@ -5,10 +5,10 @@ import io.ashlar.controller.admission.ReplicaLocations;
 import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.backup.StandaloneEnvironment;
 import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.internal.trust.TrustStore;
 import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.keys.ClusterKeyStore;
 import io.ashlar.controller.kubernetes.PodPlacement;
-import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.nodes.VolumeHealthView;
 import io.ashlar.controller.orchestrator.ClaimUsers;
 import io.ashlar.controller.orchestrator.Orchestrator;
@@ -31,7 +31,7 @@ interface Backend extends AutoCloseable {
   ClaimSource claims();
 
   /** None where daemons talk in plain text. */
-  Optional<Trust> trust();
+  Optional<TrustStore> trust();
 
   default Optional<Orchestrator> orchestrator() {
     return Optional.empty();

@@ -61,6 +61,7 @@ final class ControlPlane {
   final NodeStats stats;
   final PeriodicTasks tasks;
   final LeaderRole leader;
+  final IntegrationTasks integrations;
   final WrappingKeys keys;
 
   /**
@@ -136,7 +137,8 @@ final class ControlPlane {
     nodesService = nodesService(store);
     leader = leaderRole();
     election = backend.election();
-    keys = parts.add(new IntegrationTasks(config, backend, cluster, leader::leads)).keys();
+    integrations = parts.add(new IntegrationTasks(config, backend, cluster, leader::leads));
+    keys = integrations.keys();
     volumesService = new VolumesService(metadata.volumes, nodes, storeClock, keys.cluster());
     services =
         Services.create(

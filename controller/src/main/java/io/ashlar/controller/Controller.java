@@ -10,11 +10,11 @@ import io.ashlar.controller.csi.SnapshotMetadataService;
 import io.ashlar.controller.csi.StatusMapper;
 import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.internal.ports.Platform;
+import io.ashlar.controller.internal.trust.TrustService;
 import io.ashlar.controller.nodes.CertificatesService;
 import io.ashlar.controller.nodes.ControlServer;
 import io.ashlar.controller.nodes.GrpcNodeAgents;
 import io.ashlar.controller.nodes.NodeDirectory;
-import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.share.ShareDirectoryService;
 import io.ashlar.controller.telemetry.ControllerReports;
@@ -28,7 +28,6 @@ import io.grpc.BindableService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -73,8 +72,9 @@ public final class Controller implements AutoCloseable {
   private void open(ControllerConfig config) throws IOException {
     log.info("controller starts version={} config={}", version(), config);
     Backend backend = parts.add(backend(config));
-    Optional<Trust> trust = backend.trust();
-    Optional<Tls> tls = trust.map(it -> parts.add(new OwnCertificate(it.authority())).tls());
+    Optional<TrustTasks> security =
+        backend.trust().map(it -> parts.add(new TrustTasks(it, backend.store())));
+    Optional<Tls> tls = security.map(TrustTasks::tls);
     ControlPlane plane =
         new ControlPlane(
             config, backend, Platform.SYSTEM, nodes -> connect(config, nodes, tls), parts);
@@ -85,6 +85,7 @@ public final class Controller implements AutoCloseable {
                 plane.leader::problems,
                 () -> peers(config, plane.controllers.get()),
                 tls));
+    Optional<TrustService> trust = security.map(it -> it.attach(plane, reports));
     control =
         parts.add(
             new ControlServer(
@@ -101,6 +102,7 @@ public final class Controller implements AutoCloseable {
                 ready::get));
     serveCsi(config, plane);
     serveApi(config, backend, plane, reports, trust);
+    security.ifPresent(it -> it.start(trust.orElseThrow(), plane, api));
     ready.set(true);
     log.info(
         "controller ready control={} http={} api={}",
@@ -117,7 +119,7 @@ public final class Controller implements AutoCloseable {
   }
 
   private static List<BindableService> controlServices(
-      ControlPlane plane, ControllerReports reports, Optional<Trust> trust) {
+      ControlPlane plane, ControllerReports reports, Optional<TrustService> trust) {
     List<BindableService> services =
         new ArrayList<>(
             List.of(
@@ -125,9 +127,7 @@ public final class Controller implements AutoCloseable {
                 reports,
                 new ShareDirectoryService(plane.cluster),
                 plane.volumesService));
-    trust
-        .map(it -> new CertificatesService(it.authority(), it.tokens(), Instant::now))
-        .ifPresent(services::add);
+    trust.map(it -> new CertificatesService(it.trust())).ifPresent(services::add);
     return services;
   }
 
@@ -152,7 +152,7 @@ public final class Controller implements AutoCloseable {
       Backend backend,
       ControlPlane plane,
       ControllerReports reports,
-      Optional<Trust> trust)
+      Optional<TrustService> trust)
       throws IOException {
     Files.createDirectories(config.api().socket().getParent());
     ApiServices context =

@@ -1,8 +1,8 @@
 package io.ashlar.controller;
 
 import io.ashlar.controller.ControllerConfig.BackendConfig;
+import io.ashlar.controller.internal.trust.TrustStore;
 import io.ashlar.controller.internal.volume.ClaimSource;
-import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.LeaderElection;
 import io.ashlar.controller.store.etcd.EtcdClients;
@@ -42,7 +42,7 @@ final class EtcdBackend implements Backend {
   }
 
   @Override
-  public Optional<Trust> trust() {
+  public Optional<TrustStore> trust() {
     return tls ? Optional.of(StoredTrust.of(store)) : Optional.empty();
   }
 

@@ -2,6 +2,7 @@ package io.ashlar.controller;
 
 import io.ashlar.controller.admission.ReplicaLocations;
 import io.ashlar.controller.internal.ports.Periodic;
+import io.ashlar.controller.internal.trust.Authorities;
 import io.ashlar.controller.keys.ClusterKey;
 import io.ashlar.controller.keys.WrappingKeys;
 import io.ashlar.controller.kubernetes.PodPlacement;
@@ -48,6 +49,19 @@ final class IntegrationTasks implements AutoCloseable {
         .forEach((name, task) -> periodic.every(Duration.ofSeconds(5), name, task));
     // After a restart, no CSI request may bring a token before it expires.
     periodic.every(HOURLY, "vault-tokens", () -> backend.namedSecrets().forEach(this::keepAlive));
+  }
+
+  /** A webhook that cannot be configured does not hold a rotation up; the periodic task retries. */
+  void use(Authorities authorities) {
+    placement.ifPresent(
+        pods -> {
+          pods.use(authorities);
+          try {
+            pods.publishAuthority();
+          } catch (RuntimeException failed) {
+            log.warn("the webhook's authority is not published yet: {}", failed.toString());
+          }
+        });
   }
 
   WrappingKeys keys() {

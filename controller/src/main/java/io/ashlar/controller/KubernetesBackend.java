@@ -5,6 +5,7 @@ import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.admission.ReplicaLocations;
 import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.internal.trust.TrustStore;
 import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.keys.ClusterKeyStore;
 import io.ashlar.controller.kubernetes.AuthoritySecret;
@@ -20,7 +21,6 @@ import io.ashlar.controller.kubernetes.ServiceAccountTokens;
 import io.ashlar.controller.kubernetes.internal.ApiOutages;
 import io.ashlar.controller.kubernetes.internal.DefaultClass;
 import io.ashlar.controller.kubernetes.internal.RetainedPods;
-import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.nodes.VolumeHealthView;
 import io.ashlar.controller.orchestrator.ClaimUsers;
 import io.ashlar.controller.orchestrator.Orchestrator;
@@ -50,7 +50,7 @@ final class KubernetesBackend implements Backend {
   private final KubernetesStore store = new KubernetesStore(client);
   private final PodsByClaim pods = new PodsByClaim(client);
   private final BackendConfig.Kubernetes config;
-  private final Optional<Trust> trust;
+  private final Optional<TrustStore> trust;
   private final KubernetesOrchestrator orchestrator;
 
   KubernetesBackend(
@@ -85,10 +85,10 @@ final class KubernetesBackend implements Backend {
     }
   }
 
-  private Trust trust(String secret) {
-    return new Trust(
-        new AuthoritySecret(client, config.namespace(), secret).open(),
-        new ServiceAccountTokens(client, config.namespace(), config.nodeServiceAccount()));
+  private TrustStore trust(String secret) {
+    return new AuthoritySecret(client, config.namespace(), secret)
+        .openStore(
+            new ServiceAccountTokens(client, config.namespace(), config.nodeServiceAccount()));
   }
 
   @Override
@@ -107,7 +107,7 @@ final class KubernetesBackend implements Backend {
   }
 
   @Override
-  public Optional<Trust> trust() {
+  public Optional<TrustStore> trust() {
     return trust;
   }
 
@@ -143,20 +143,12 @@ final class KubernetesBackend implements Backend {
     return trust.map(
         it ->
             orchestrator.startWebhooks(
-                client, config.namespace(), it.authority(), options, locations::of));
+                client, config.namespace(), it.read().signer(), options, locations::of));
   }
 
   @Override
   public Map<String, Runnable> installationTasks() {
     return Map.of(
-        "authority",
-            () ->
-                config
-                    .tlsSecret()
-                    .ifPresent(
-                        secret ->
-                            new AuthoritySecret(client, config.namespace(), secret)
-                                .repair(trust.orElseThrow().authority())),
         "default-class", new DefaultClass(client, config.namespace())::decide,
         "retained-pods", new RetainedPods(client, config.namespace())::markUpToDate);
   }

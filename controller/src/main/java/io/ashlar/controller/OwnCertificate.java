@@ -1,7 +1,9 @@
 package io.ashlar.controller;
 
+import io.ashlar.controller.internal.trust.Authorities;
 import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.tls.Tls;
+import io.ashlar.tls.TlsIdentity;
 import io.ashlar.tls.TlsNames;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -20,31 +22,41 @@ final class OwnCertificate implements AutoCloseable {
   private static final Duration LEFT_MIN = CertificateAuthority.VALID.dividedBy(3);
   private static final Duration LOOK = Duration.ofSeconds(5);
 
-  private final CertificateAuthority authority;
+  private Authorities authorities;
   private final Supplier<Instant> clock;
   private final Tls tls;
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("certificate").factory());
 
-  OwnCertificate(CertificateAuthority authority) {
-    this(authority, Instant::now, LOOK);
+  OwnCertificate(Authorities authorities) {
+    this(authorities, Instant::now, LOOK);
   }
 
-  OwnCertificate(CertificateAuthority authority, Supplier<Instant> clock, Duration look) {
-    this.authority = authority;
+  OwnCertificate(Authorities authorities, Supplier<Instant> clock, Duration look) {
+    this.authorities = authorities;
     this.clock = clock;
-    this.tls = new Tls(authority.identity(TlsNames.CONTROLLER, clock.get()));
+    this.tls = new Tls(identity());
     var _ =
         timer.scheduleWithFixedDelay(
             this::renewIfDue, look.toMillis(), look.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private void renewIfDue() {
+  synchronized void use(Authorities next) {
+    authorities = next;
+    tls.replace(identity());
+  }
+
+  private TlsIdentity identity() {
+    TlsIdentity signed = authorities.signer().identity(TlsNames.CONTROLLER, clock.get());
+    return new TlsIdentity(signed.key(), signed.chain(), authorities.trusted());
+  }
+
+  private synchronized void renewIfDue() {
     X509Certificate current = tls.identity().chain().getFirst();
     Instant now = clock.get();
     if (now.isBefore(current.getNotBefore().toInstant())
         || now.isAfter(current.getNotAfter().toInstant().minus(LEFT_MIN))) {
-      tls.replace(authority.identity(TlsNames.CONTROLLER, now));
+      tls.replace(identity());
     }
   }
 

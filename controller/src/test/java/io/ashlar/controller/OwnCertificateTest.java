@@ -2,6 +2,7 @@ package io.ashlar.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.controller.internal.trust.Authorities;
 import io.ashlar.controller.tls.CertificateAuthority;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -18,7 +19,8 @@ final class OwnCertificateTest {
   @Test
   void theCertificateIsGoodWhateverTheClockDoes() throws Exception {
     CertificateAuthority authority = CertificateAuthority.create(BEGIN);
-    try (OwnCertificate own = new OwnCertificate(authority, now::get, Duration.ofMillis(10))) {
+    try (OwnCertificate own =
+        new OwnCertificate(Authorities.of(authority), now::get, Duration.ofMillis(10))) {
       X509Certificate first = current(own);
       now.set(BEGIN.plus(Duration.ofDays(50)));
       Thread.sleep(100);

@@ -4,11 +4,11 @@ import io.ashlar.control.HostPort;
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.ports.Platform;
+import io.ashlar.controller.internal.trust.TrustStore;
 import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.nodes.NodeAgents;
 import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.nodes.NodesService;
-import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.nodes.VolumesService;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.placement.SpacePolicy;
@@ -79,7 +79,7 @@ public final class SimController {
     }
 
     @Override
-    public Optional<Trust> trust() {
+    public Optional<TrustStore> trust() {
       return Optional.empty();
     }
 

@@ -2,7 +2,8 @@ package io.ashlar.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.controller.nodes.Trust;
+import io.ashlar.controller.internal.trust.Authorities;
+import io.ashlar.controller.internal.trust.TrustStore;
 import io.ashlar.controller.store.embedded.EmbeddedStore;
 import io.ashlar.model.NodeId;
 import java.nio.file.Path;
@@ -16,16 +17,16 @@ final class StoredTrustTest {
   void everyControllerOfAStoreHasTheSameAuthorityAndTokens() {
     NodeId node = new NodeId("n1");
     String token;
-    Trust first;
+    Authorities first;
     try (EmbeddedStore store = new EmbeddedStore(folder.resolve("cluster.db"))) {
-      first = StoredTrust.of(store);
-      token = first.tokens().tokenOf(node).orElseThrow();
-      assertThat(StoredTrust.of(store).authority()).isEqualTo(first.authority());
+      first = StoredTrust.of(store).read();
+      token = StoredTrust.of(store).tokens().tokenOf(node).orElseThrow();
+      assertThat(StoredTrust.of(store).read()).isEqualTo(first);
     }
     try (EmbeddedStore store = new EmbeddedStore(folder.resolve("cluster.db"))) {
-      Trust later = StoredTrust.of(store);
+      TrustStore later = StoredTrust.of(store);
 
-      assertThat(later.authority()).isEqualTo(first.authority());
+      assertThat(later.read()).isEqualTo(first);
       assertThat(later.tokens().nodeOf(token)).contains(node);
     }
   }

@@ -5,6 +5,7 @@ import io.ashlar.control.v1.NodeAddress;
 import io.ashlar.net.NettyTransport;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.agent.Enrolment;
+import io.ashlar.node.agent.HeartbeatListener;
 import io.ashlar.node.agent.SeenStoreAge;
 import io.ashlar.node.gateway.GatewayFiles;
 import io.ashlar.node.internal.network.StorageNetwork;
@@ -44,7 +45,11 @@ final class ClusterConnections implements AutoCloseable {
             telemetry.sampler::pools,
             peers.andThen(network::learn),
             new SeenStoreAge(node.stateDir.path().resolve("store-age")),
-            telemetry.status.and(telemetry.claims).and(network));
+            telemetry
+                .status
+                .and(telemetry.claims)
+                .and(network)
+                .and(enrolment.isPresent() ? enrolment.get() : HeartbeatListener.NONE));
     controller.start();
   }
 

@@ -14,6 +14,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -27,20 +28,22 @@ final class LinkTls {
   /** Name of the node that has connected, as it has proved it. */
   private static final AttributeKey<String> PEER = AttributeKey.valueOf("ashlar.peer");
 
-  private final SslContext client;
-  private final SslContext server;
+  private final Tls tls;
+  private final Supplier<SslContext> client;
+  private final Supplier<SslContext> server;
 
   LinkTls(Tls tls) {
-    this.client = Tls.built(tls.client());
-    this.server = Tls.built(tls.server(ClientAuth.REQUIRE));
+    this.tls = tls;
+    this.client = tls.context(Tls::client);
+    this.server = tls.context(it -> it.server(ClientAuth.REQUIRE));
   }
 
   void connects(Channel channel, NodeId node) {
-    add(channel, client.newHandler(channel.alloc(), TlsNames.node(node.value()), 0));
+    add(channel, client.get().newHandler(channel.alloc(), TlsNames.node(node.value()), 0));
   }
 
   void accepts(Channel channel) {
-    add(channel, server.newHandler(channel.alloc()));
+    add(channel, server.get().newHandler(channel.alloc()));
     channel.pipeline().addLast(new NodesOnly());
   }
 
@@ -50,9 +53,9 @@ final class LinkTls {
     return peer == null || peer.equals(TlsNames.node(node.value()));
   }
 
-  private static void add(Channel channel, SslHandler handler) {
+  private void add(Channel channel, SslHandler handler) {
     handler.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
-    channel.pipeline().addLast(handler);
+    channel.pipeline().addLast(handler, tls.revocationGuard());
   }
 
   /** The handshake ends before the first message is read, but perhaps in the same turn. */

@@ -1,14 +1,21 @@
 package io.ashlar.tls;
 
+import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -25,6 +32,7 @@ public final class Tls {
   private static final int DNS_NAME = 2;
 
   private final CurrentManagers managers;
+  private volatile Map<String, Instant> revocations = Map.of();
 
   public Tls(TlsIdentity identity) {
     this.managers = new CurrentManagers(identity);
@@ -46,6 +54,56 @@ public final class Tls {
 
   public TlsIdentity identity() {
     return managers.identity();
+  }
+
+  /**
+   * Replaces the revocations.
+   *
+   * @param latestStarts by name: its certificates whose validity starts then or earlier are revoked
+   */
+  public void revoke(Map<String, Instant> latestStarts) {
+    if (!revocations.equals(latestStarts)) {
+      revocations = Map.copyOf(latestStarts);
+    }
+  }
+
+  Map<String, Instant> revocations() {
+    return revocations;
+  }
+
+  /** The handshake does not check this: a resumed session skips the trust manager. */
+  public boolean isRevoked(SSLSession session) {
+    Map<String, Instant> known = revocations;
+    return !known.isEmpty()
+        && certificate(session)
+            .filter(
+                it ->
+                    nameIn(it)
+                        .map(known::get)
+                        .filter(latest -> !it.getNotBefore().toInstant().isAfter(latest))
+                        .isPresent())
+            .isPresent();
+  }
+
+  /** Goes behind a connection's TLS handler, and closes it once the peer is revoked. */
+  public ChannelHandler revocationGuard() {
+    return new RevocationGuard(this);
+  }
+
+  /**
+   * A context that is rebuilt with each identity, so that no session of an older one is resumed.
+   */
+  public Supplier<SslContext> context(Function<Tls, SslContextBuilder> builder) {
+    record Built(TlsIdentity identity, SslContext context) {}
+    AtomicReference<Built> last =
+        new AtomicReference<>(new Built(identity(), built(builder.apply(this))));
+    return () ->
+        last.updateAndGet(
+                it ->
+                    it.identity().equals(identity())
+                        ? it
+                        : new Built(identity(), built(builder.apply(this))))
+            .context();
   }
 
   /** For a server; gRPC adds its protocol's name. */
@@ -87,8 +145,21 @@ public final class Tls {
 
   /** Name of the other side, if it has said who it is and that was proved. */
   public static Optional<String> peer(SSLSession session) {
+    return certificate(session).flatMap(Tls::nameIn);
+  }
+
+  /** The other side's, if it has proved one. */
+  public static Optional<X509Certificate> certificate(SSLSession session) {
     try {
-      X509Certificate certificate = (X509Certificate) session.getPeerCertificates()[0];
+      return Optional.of((X509Certificate) session.getPeerCertificates()[0]);
+    } catch (SSLPeerUnverifiedException anonymous) {
+      return Optional.empty();
+    }
+  }
+
+  /** Its DNS name. */
+  public static Optional<String> nameIn(X509Certificate certificate) {
+    try {
       if (certificate.getSubjectAlternativeNames() == null) {
         return Optional.empty();
       }
@@ -98,8 +169,21 @@ public final class Tls {
         }
       }
       return Optional.empty();
-    } catch (SSLPeerUnverifiedException | CertificateParsingException unknown) {
+    } catch (CertificateParsingException unknown) {
       return Optional.empty();
     }
+  }
+
+  /** Whether one of these authorities has signed the certificate. */
+  public static boolean isSignedBy(X509Certificate certificate, List<X509Certificate> authorities) {
+    for (X509Certificate authority : authorities) {
+      try {
+        certificate.verify(authority.getPublicKey());
+        return true;
+      } catch (GeneralSecurityException another) {
+        // Try the next.
+      }
+    }
+    return false;
   }
 }

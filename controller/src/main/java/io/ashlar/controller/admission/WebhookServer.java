@@ -29,7 +29,7 @@ public final class WebhookServer implements AutoCloseable {
   private static final String PASSWORD = "in-memory";
   private static final int WARM_UP_MILLIS = 10_000;
 
-  private final CertificateAuthority authority;
+  private volatile CertificateAuthority authority;
   private final String dnsName;
   private final SslContextFactory.Server tls = new SslContextFactory.Server();
   private final GuardedHttp server;
@@ -126,6 +126,12 @@ public final class WebhookServer implements AutoCloseable {
     } catch (GeneralSecurityException | IOException failed) {
       throw new IllegalStateException("cannot create the webhook's key store", failed);
     }
+  }
+
+  /** The same, from another authority. */
+  public void renewCertificate(CertificateAuthority signer) {
+    authority = signer;
+    renewCertificate();
   }
 
   /** New connections get a new certificate. */

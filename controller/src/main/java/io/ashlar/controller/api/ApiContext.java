@@ -6,6 +6,8 @@ import io.ashlar.controller.csi.VolumeWork;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.status.MetadataStatus;
 import io.ashlar.controller.internal.status.StatusService;
+import io.ashlar.controller.internal.trust.ClusterTrust;
+import io.ashlar.controller.internal.trust.TrustService;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.nodes.Trust;
@@ -14,6 +16,7 @@ import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.telemetry.ControllerReports;
 import io.ashlar.controller.telemetry.EventLog;
 import io.ashlar.controller.telemetry.NodeStats;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +68,19 @@ public record ApiContext(
             List::of,
             List::of);
     return new ApiServices(
-        services, statusService, status, trust, channels, stats, reports, claims, pods, served);
+        services,
+        statusService,
+        status,
+        trust.map(
+            it ->
+                new TrustService(
+                    ClusterTrust.fixed(it, Instant::now), work.cluster(), _ -> List.of())),
+        channels,
+        stats,
+        reports,
+        claims,
+        pods,
+        served);
   }
 
   private MetadataStatus metadataStatus() {

@@ -8,6 +8,7 @@ import io.ashlar.controller.api.internal.backup.ImagesResource;
 import io.ashlar.controller.api.internal.backup.RestoresResource;
 import io.ashlar.controller.api.internal.backup.SchedulesResource;
 import io.ashlar.controller.api.internal.backup.TargetsResource;
+import io.ashlar.controller.api.internal.cluster.AuthorityResource;
 import io.ashlar.controller.api.internal.cluster.ClusterResource;
 import io.ashlar.controller.api.internal.cluster.EventsResource;
 import io.ashlar.controller.api.internal.cluster.RecoveryResource;
@@ -36,10 +37,12 @@ import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.csi.VolumeWork;
 import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.telemetry.EventLog;
+import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.http.GuardedHttp;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +78,7 @@ public final class ApiServer implements AutoCloseable {
       throws IOException {
     this(
         new Router(resources(api), admission(api), new AuditLog(api.reports().localEvents())),
-        api.trust(),
+        api.trust().map(it -> () -> it.authorities().signer()),
         users,
         socket,
         remote);
@@ -91,7 +94,7 @@ public final class ApiServer implements AutoCloseable {
       throws IOException {
     this(
         coreRouter(ApiContext.withoutTelemetry(work, trust, null).services()),
-        trust,
+        trust.map(it -> it::authority),
         Optional.empty(),
         socket,
         remote);
@@ -125,7 +128,7 @@ public final class ApiServer implements AutoCloseable {
 
   private ApiServer(
       Router router,
-      Optional<Trust> trust,
+      Optional<Supplier<CertificateAuthority>> signer,
       Optional<Authenticator> users,
       Path socket,
       Optional<Remote> remote)
@@ -134,7 +137,7 @@ public final class ApiServer implements AutoCloseable {
     try {
       this.remote =
           remote.isPresent()
-              ? Optional.of(new HttpsListener(remote.get(), trust, users, router))
+              ? Optional.of(new HttpsListener(remote.get(), signer, users, router))
               : Optional.empty();
     } catch (IOException | RuntimeException failed) {
       local.close();
@@ -145,6 +148,7 @@ public final class ApiServer implements AutoCloseable {
   static List<Resource> resources(ApiServices context) {
     List<Resource> all = new ArrayList<>(coreResources(context));
     all.add(new ClusterResource(context.clusterStatus()));
+    all.add(new AuthorityResource(context));
     all.add(new RecoveryResource(context));
     all.add(new StatusResource(context.status()));
     all.add(new WhatIfResource(context));
@@ -186,6 +190,11 @@ public final class ApiServer implements AutoCloseable {
   /** New connections get the current certificate. */
   public void reloadCertificate() {
     remote.ifPresent(HttpsListener::reloadCertificate);
+  }
+
+  /** That of the HTTPS port, if there is one. */
+  public Optional<X509Certificate> certificate() {
+    return remote.map(HttpsListener::certificate);
   }
 
   /** The HTTPS port; 0 if there is none. */

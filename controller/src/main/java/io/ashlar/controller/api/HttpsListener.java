@@ -4,31 +4,33 @@ import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.access.TokenFile;
 import io.ashlar.controller.api.internal.http.Router;
 import io.ashlar.controller.api.internal.http.Session;
-import io.ashlar.controller.nodes.Trust;
+import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.http.GuardedHttp;
 import java.io.IOException;
 import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
 /** The API's network port, with its certificate and its sources of users. */
 final class HttpsListener implements AutoCloseable {
   private final ApiServer.Remote options;
-  private final Optional<Trust> trust;
+  private final Optional<Supplier<CertificateAuthority>> signer;
   private final SslContextFactory.Server tls = new SslContextFactory.Server();
   private final GuardedHttp server;
 
   HttpsListener(
       ApiServer.Remote options,
-      Optional<Trust> trust,
+      Optional<Supplier<CertificateAuthority>> signer,
       Optional<Authenticator> orchestrator,
       Router router)
       throws IOException {
     this.options = options;
-    this.trust = trust;
+    this.signer = signer;
     List<Authenticator> authenticators = new ArrayList<>();
     if (options.tokenFile() != null) {
       authenticators.add(TokenFile.ofAdmin(options.tokenFile()));
@@ -53,7 +55,7 @@ final class HttpsListener implements AutoCloseable {
 
   private KeyStore keyStore() throws IOException {
     return options.tlsFolder() == null
-        ? ServerIdentity.issue(trust.orElseThrow().authority(), options.dnsName())
+        ? ServerIdentity.issue(signer.orElseThrow().get(), options.dnsName())
         : ServerIdentity.read(options.tlsFolder());
   }
 
@@ -64,6 +66,10 @@ final class HttpsListener implements AutoCloseable {
     } catch (Exception failed) {
       throw new IllegalStateException("cannot reload the API's certificate: " + failed, failed);
     }
+  }
+
+  X509Certificate certificate() {
+    return ServerIdentity.certificateIn(tls.getKeyStore());
   }
 
   int port() {

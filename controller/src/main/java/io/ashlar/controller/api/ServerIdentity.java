@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.KeyStoreException;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
@@ -56,6 +57,14 @@ final class ServerIdentity {
     store.load(null, null);
     store.setKeyEntry("api", key, PASSWORD.toCharArray(), chain.toArray(Certificate[]::new));
     return store;
+  }
+
+  static X509Certificate certificateIn(KeyStore store) {
+    try {
+      return (X509Certificate) store.getCertificate("api");
+    } catch (KeyStoreException unloaded) {
+      throw new IllegalStateException(unloaded);
+    }
   }
 
   private static PrivateKey key(Path file) throws IOException {

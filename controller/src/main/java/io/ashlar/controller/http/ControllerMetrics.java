@@ -3,6 +3,7 @@ package io.ashlar.controller.http;
 import io.ashlar.controller.failover.FenceObserver;
 import io.ashlar.controller.internal.space.SpaceGauges;
 import io.ashlar.controller.internal.space.SpaceView;
+import io.ashlar.controller.internal.trust.CertificateExpiry;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.nodes.VolumeHealthView;
@@ -20,6 +21,7 @@ import io.micrometer.core.instrument.Timer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +44,12 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
       MultiGauge.builder("ashlar.node.unreachable.peers")
           .description("Live nodes that this one needs and cannot reach over the storage network")
           .register(registry);
+  private final MultiGauge certificateExpiry =
+      MultiGauge.builder("ashlar.certificate.expiry")
+          .baseUnit("seconds")
+          .description("Time until a certificate expires")
+          .register(registry);
+  private volatile Supplier<List<CertificateExpiry>> certificates = List::of;
   private final NodeDirectory nodes;
   private final VolumeGauges volumeGauges;
   private volatile List<VolumeRecord> volumes = List.of();
@@ -70,6 +78,17 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
     Gauge.builder("ashlar.records.unreadable", unreadableRecords)
         .description("Records of the metadata store that cannot be decoded")
         .register(registry);
+  }
+
+  /** Exports the time that certificates have left. */
+  public void showCertificates(Supplier<List<CertificateExpiry>> expiries) {
+    certificates = expiries;
+  }
+
+  private static Row<?> timeLeft(CertificateExpiry expiry) {
+    return Row.of(
+        Tags.of("certificate", expiry.kind().text(), "node", expiry.node()),
+        Duration.between(Instant.now(), expiry.time()).toSeconds());
   }
 
   /** Exports the space that rebuilds lack. */
@@ -131,6 +150,8 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
     List<VolumeRecord> current = volumes;
     volumeGauges.update(current);
     spaceGauges.ifPresent(SpaceGauges::update);
+    certificateExpiry.register(
+        certificates.get().stream().map(ControllerMetrics::timeLeft).toList(), true);
     nodeReachable.register(
         nodes.all().stream().map(ControllerMetrics::reachability).toList(), true);
     unreachablePeers.register(

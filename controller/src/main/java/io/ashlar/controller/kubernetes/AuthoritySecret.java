@@ -3,7 +3,11 @@ package io.ashlar.controller.kubernetes;
 import static java.net.HttpURLConnection.HTTP_CONFLICT;
 import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 
+import com.google.common.collect.Maps;
+import io.ashlar.controller.internal.trust.Authorities;
+import io.ashlar.controller.internal.trust.TrustStore;
 import io.ashlar.controller.kubernetes.internal.ApiOutages;
+import io.ashlar.controller.nodes.NodeTokens;
 import io.ashlar.controller.store.ClusterStore.StoreException;
 import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.tls.Pem;
@@ -18,8 +22,11 @@ import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +48,9 @@ public final class AuthoritySecret {
   private final String namespace;
   private final String name;
 
+  /** What was last read or written; empty until the Secret is opened. */
+  private volatile Optional<Authorities> known = Optional.empty();
+
   /** The Secret that holds the copy of the authority in the named one. */
   public static String copyOf(String name) {
     return name + "-copy";
@@ -61,7 +71,7 @@ public final class AuthoritySecret {
   public CertificateAuthority open() {
     while (true) {
       try {
-        return synchronize(() -> CertificateAuthority.create(Instant.now()));
+        return synchronize(UnaryOperator.identity()).signer();
       } catch (KubernetesClientException failed) {
         if (!ApiOutages.waitOut(failed)) {
           throw new StoreException("secret " + namespace + "/" + name + " cannot be used", failed);
@@ -74,25 +84,59 @@ public final class AuthoritySecret {
     }
   }
 
+  /** Opens it. Each read also refills what was emptied. */
+  public TrustStore openStore(NodeTokens tokens) {
+    var _ = open();
+    return new TrustStore() {
+      @Override
+      public Authorities read() {
+        return update(UnaryOperator.identity());
+      }
+
+      @Override
+      public void advanceTo(Authorities next) {
+        var _ = update(old -> old.generation() == next.generation() - 1 ? next : old);
+      }
+
+      @Override
+      public NodeTokens tokens() {
+        return tokens;
+      }
+    };
+  }
+
   /** Refills what was emptied since the start. Never overwrites another authority in the Secret. */
   public void repair(CertificateAuthority inUse) {
+    known = known.or(() -> Optional.of(Authorities.of(inUse)));
+    var _ = update(UnaryOperator.identity());
+  }
+
+  private Authorities update(UnaryOperator<Authorities> change) {
     try {
-      var _ = synchronize(() -> inUse);
+      return synchronize(change);
+    } catch (KubernetesClientException failed) {
+      throw new StoreException("secret " + namespace + "/" + name + " cannot be used", failed);
     } catch (GeneralSecurityException broken) {
       throw new StoreException(
           "secret " + namespace + "/" + name + " holds no authority of ours", broken);
     }
   }
 
-  private CertificateAuthority synchronize(Supplier<CertificateAuthority> otherwise)
+  private Authorities synchronize(UnaryOperator<Authorities> change)
       throws GeneralSecurityException {
     while (true) {
       try {
         Optional<Secret> copy = copy();
-        CertificateAuthority authority = readOrFill(copy, otherwise);
-        copy.ifPresent(it -> store(it, authority));
-        publish(authority);
-        return authority;
+        Secret secret = client.secrets().inNamespace(namespace).withName(name).get();
+        if (secret == null) {
+          throw new GeneralSecurityException("there is no such secret: the installation makes it");
+        }
+        Authorities authorities = change.apply(isFilled(secret) ? read(secret) : refill(copy));
+        store(secret, authorities);
+        known = Optional.of(authorities);
+        copy.ifPresent(it -> store(it, authorities));
+        publish(authorities);
+        return authorities;
       } catch (KubernetesClientException refused) {
         if (refused.getCode() != HTTP_CONFLICT) { // else another controller was faster
           throw refused;
@@ -125,33 +169,27 @@ public final class AuthoritySecret {
     }
   }
 
-  private CertificateAuthority readOrFill(
-      Optional<Secret> copy, Supplier<CertificateAuthority> otherwise)
-      throws GeneralSecurityException {
-    Secret secret = client.secrets().inNamespace(namespace).withName(name).get();
-    if (secret == null) {
-      throw new GeneralSecurityException("there is no such secret: the installation makes it");
+  /** The copy can be one step of a rotation behind this process. */
+  private Authorities refill(Optional<Secret> copy) throws GeneralSecurityException {
+    if (copy.filter(AuthoritySecret::isFilled).isEmpty()) {
+      return known.orElseGet(() -> Authorities.of(CertificateAuthority.create(Instant.now())));
     }
-    if (isFilled(secret)) {
-      return read(secret);
-    }
-    Optional<Secret> kept = copy.filter(AuthoritySecret::isFilled);
-    CertificateAuthority authority = kept.isPresent() ? read(kept.get()) : otherwise.get();
-    store(secret, authority);
-    return authority;
+    Authorities kept = read(copy.get());
+    return known.filter(it -> it.generation() > kept.generation()).orElse(kept);
   }
 
   private static boolean isFilled(Secret secret) {
     return secret.getData() != null && secret.getData().containsKey(KEY);
   }
 
-  private static CertificateAuthority read(Secret secret) throws GeneralSecurityException {
-    return CertificateAuthority.of(
-        text(secret.getData().get(CERTIFICATE)), text(secret.getData().get(KEY)));
+  private static Authorities read(Secret secret) throws GeneralSecurityException {
+    Map<String, String> entries = Maps.transformValues(secret.getData(), AuthoritySecret::text);
+    return Authorities.of(
+        CertificateAuthority.of(entries.getOrDefault(CERTIFICATE, ""), entries.get(KEY)), entries);
   }
 
-  private void store(Secret secret, CertificateAuthority authority) {
-    Secret filled = with(secret, authority);
+  private void store(Secret secret, Authorities authorities) {
+    Secret filled = with(secret, authorities);
     if (!filled.getData().equals(secret.getData())) {
       client.secrets().inNamespace(namespace).resource(filled).update();
       log.info(
@@ -159,15 +197,18 @@ public final class AuthoritySecret {
     }
   }
 
-  private static Secret with(Secret secret, CertificateAuthority made) {
-    return new SecretBuilder(secret)
-        .addToData(CERTIFICATE, base64(Pem.of(List.of(made.certificate()))))
-        .addToData(KEY, base64(Pem.of(made.key())))
-        .build();
+  private static Secret with(Secret secret, Authorities authorities) {
+    Map<String, String> data =
+        new TreeMap<>(Objects.requireNonNullElse(secret.getData(), Map.of()));
+    data.keySet().removeAll(Authorities.ROTATION_KEYS);
+    authorities.rotationEntries().forEach((key, value) -> data.put(key, base64(value)));
+    data.put(CERTIFICATE, base64(Pem.of(List.of(authorities.signer().certificate()))));
+    data.put(KEY, base64(Pem.of(authorities.signer().key())));
+    return new SecretBuilder(secret).withData(data).build();
   }
 
-  private void publish(CertificateAuthority authority) {
-    String certificate = Pem.of(List.of(authority.certificate()));
+  private void publish(Authorities authorities) {
+    String certificate = Pem.of(authorities.trusted());
     ConfigMap map = client.configMaps().inNamespace(namespace).withName(name).get();
     if (map == null
         || certificate.equals(map.getData() == null ? "" : map.getData().get(PUBLISHED))) {

@@ -4,6 +4,7 @@ import io.ashlar.control.HostPort;
 import io.ashlar.controller.admission.PluginNodes;
 import io.ashlar.controller.admission.PodAdmission;
 import io.ashlar.controller.admission.WebhookServer;
+import io.ashlar.controller.internal.trust.Authorities;
 import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.model.VolumeId;
 import io.ashlar.tls.Pem;
@@ -13,6 +14,7 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -26,7 +28,7 @@ public final class PodPlacement implements AutoCloseable {
   private static final String NAME = "ashlar-pod-placement";
 
   private final KubernetesClient client;
-  private final String caBundle;
+  private volatile String caBundle;
   private final CachedClaims claims;
   private final WebhookServer server;
   private final Optional<StrandedPods> stranded;
@@ -56,10 +58,7 @@ public final class PodPlacement implements AutoCloseable {
       Optional<KubernetesDrainGuards> guards) {
     this.client = client;
     this.guards = guards;
-    caBundle =
-        Base64.getEncoder()
-            .encodeToString(
-                Pem.of(List.of(authority.certificate())).getBytes(StandardCharsets.US_ASCII));
+    caBundle = bundle(List.of(authority.certificate()));
     claims = new CachedClaims(client, locations);
     stranded =
         options.plugin().selector().isEmpty()
@@ -72,6 +71,17 @@ public final class PodPlacement implements AutoCloseable {
             NAME + "." + namespace + ".svc",
             new PodAdmission(claims, options.plugin()),
             pod -> guards.ifPresent(it -> it.noteEviction(pod)));
+  }
+
+  private static String bundle(List<X509Certificate> authorities) {
+    return Base64.getEncoder()
+        .encodeToString(Pem.of(authorities).getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /** Follows a step of a rotation. The API server learns of it with {@link #publishAuthority}. */
+  public void use(Authorities authorities) {
+    caBundle = bundle(authorities.trusted());
+    server.renewCertificate(authorities.signer());
   }
 
   public WebhookServer server() {

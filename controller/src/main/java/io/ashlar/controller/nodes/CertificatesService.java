@@ -3,11 +3,12 @@ package io.ashlar.controller.nodes;
 import io.ashlar.control.v1.CertificatesGrpc;
 import io.ashlar.control.v1.IssueReply;
 import io.ashlar.control.v1.IssueRequest;
+import io.ashlar.controller.internal.trust.ClusterTrust;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.tls.CertificateAuthority;
+import io.ashlar.grpc.PeerCheck;
 import io.ashlar.tls.Pem;
-import io.ashlar.tls.TlsNames;
 import io.grpc.stub.StreamObserver;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -26,32 +27,30 @@ public final class CertificatesService extends CertificatesGrpc.CertificatesImpl
   private static final int KEY_BYTES_MAX = 256;
   private static final int TOKEN_CHARACTERS_MAX = 16 << 10;
 
-  private final CertificateAuthority authority;
-  private final NodeTokens tokens;
-  private final Supplier<Instant> now;
+  private final ClusterTrust trust;
 
   public CertificatesService(
       CertificateAuthority authority, NodeTokens tokens, Supplier<Instant> now) {
-    this.authority = authority;
-    this.tokens = tokens;
-    this.now = now;
+    this(ClusterTrust.fixed(new Trust(authority, tokens), now));
+  }
+
+  public CertificatesService(ClusterTrust trust) {
+    this.trust = trust;
   }
 
   @Override
   public void issue(IssueRequest request, StreamObserver<IssueReply> observer) {
     PublicKey key = key(request);
-    requireToken(request);
-    X509Certificate certificate =
-        authority.issue(key, TlsNames.node(request.getNodeId()), now.get());
+    String token = request.getToken().length() <= TOKEN_CHARACTERS_MAX ? request.getToken() : "";
+    List<X509Certificate> chain =
+        trust.issue(request.getNodeId(), key, token, PeerCheck.certificate());
+    X509Certificate certificate = chain.getFirst();
     log.info(
         "certificate issued node={} serial={} until={}",
         request.getNodeId(),
         certificate.getSerialNumber().toString(16),
         certificate.getNotAfter().toInstant());
-    observer.onNext(
-        IssueReply.newBuilder()
-            .setChain(Pem.of(List.of(certificate, authority.certificate())))
-            .build());
+    observer.onNext(IssueReply.newBuilder().setChain(Pem.of(chain)).build());
     observer.onCompleted();
   }
 
@@ -64,21 +63,6 @@ public final class CertificatesService extends CertificatesGrpc.CertificatesImpl
           .generatePublic(new X509EncodedKeySpec(request.getPublicKey().toByteArray()));
     } catch (GeneralSecurityException wrong) {
       throw new RefusedException(Kind.INVALID, "public_key is no EC key: %s", wrong.getMessage());
-    }
-  }
-
-  private void requireToken(IssueRequest request) {
-    boolean right =
-        request.getToken().length() <= TOKEN_CHARACTERS_MAX
-            && tokens
-                .nodeOf(request.getToken())
-                .filter(node -> node.value().equals(request.getNodeId()))
-                .isPresent();
-    if (!right) {
-      throw new RefusedException(
-          Kind.FORBIDDEN,
-          "the token does not prove to be node '%s'",
-          request.getNodeId().length() > 253 ? "..." : request.getNodeId());
     }
   }
 }

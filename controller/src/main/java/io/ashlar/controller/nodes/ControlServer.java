@@ -49,7 +49,7 @@ public final class ControlServer implements AutoCloseable {
             .executor(handlers)
             .intercept(interceptor);
     if (tls.isPresent()) {
-      builder.intercept(new PeerCheck(ControlServer::mayCall));
+      builder.intercept(new PeerCheck(ControlServer::mayCall, tls.get()::isRevoked));
     }
     services.forEach(builder::addService);
     server = builder.build().start();

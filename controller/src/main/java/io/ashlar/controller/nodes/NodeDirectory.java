@@ -72,6 +72,7 @@ public final class NodeDirectory implements NodeLiveness {
   private volatile long heardAllAtNanos;
   private final CountDownLatch allHeard = new CountDownLatch(1);
   private volatile Consumer<NodeId> onReturn = node -> {};
+  private volatile Consumer<NodeId> beforeDeletion = node -> {};
 
   /** Whoever is alive speaks within this time after the start of a controller. */
   private static final Duration TIME_TO_BE_HEARD = Duration.ofSeconds(5);
@@ -124,6 +125,11 @@ public final class NodeDirectory implements NodeLiveness {
   /** Told, on the caller's thread, when a node registers or speaks again after a silence. */
   public void onReturn(Consumer<NodeId> listener) {
     onReturn = listener;
+  }
+
+  /** If it throws, the node is not deleted. */
+  public void beforeDeletion(Consumer<NodeId> listener) {
+    beforeDeletion = listener;
   }
 
   /**
@@ -215,6 +221,7 @@ public final class NodeDirectory implements NodeLiveness {
           "node %s is alive: stop its daemon first, and wait until the node counts as unreachable",
           id);
     }
+    beforeDeletion.accept(id);
     records.get(id.value()).ifPresent(records::delete);
     log.info("node deleted node={}", id);
     readScheduling();

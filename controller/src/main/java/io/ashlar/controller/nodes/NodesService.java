@@ -19,6 +19,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -30,6 +31,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
 
   private final NodeDirectory nodes;
   private final StoreClock clock;
+  private volatile BiConsumer<HeartbeatRequest, HeartbeatReply.Builder> participant = (_, _) -> {};
   private final ClusterIdentity cluster;
   private final Supplier<List<String>> controllers;
   private final Optional<FeatureGate> features;
@@ -76,6 +78,11 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     this.controllers = controllers;
   }
 
+  /** Takes part in the heartbeats of registered nodes; must not block. */
+  public void onHeartbeat(BiConsumer<HeartbeatRequest, HeartbeatReply.Builder> listener) {
+    participant = listener;
+  }
+
   @Override
   public void register(RegisterRequest request, StreamObserver<RegisterReply> observer) {
     Speaker.requireIs(new NodeId(request.getNodeId()));
@@ -118,6 +125,9 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
             .setRegister(!known || !isAdmitted(caller, request.getInstance()))
             .addAllControllers(controllers.get());
     features.ifPresent(gate -> reply.setFeatureLevel(gate.level()));
+    if (known) {
+      participant.accept(request, reply);
+    }
     notReadyReason.apply(caller).ifPresent(reply::setNotReadyReason);
     for (String id : request.getClaimsWantedList()) {
       claimOf(id).ifPresent(claim -> reply.putClaims(id, claim));

@@ -12,8 +12,8 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Tokens that controllers hand out themselves: a node's name, and a code that only who has their
- * secret can make (HMAC-SHA256, RFC 2104). They have no end; a new secret ends all of them.
- * Thread-safe.
+ * secret can make (HMAC-SHA256, RFC 2104). This is their first form; {@code ClusterTrust} adds
+ * expiry and revocation. Thread-safe.
  */
 public final class SignedNames implements NodeTokens {
   /** Of a secret, at least; as many as the code has (RFC 2104, 3). */
@@ -37,13 +37,16 @@ public final class SignedNames implements NodeTokens {
   }
 
   private String token(NodeId node) {
+    return node.value() + SEPARATOR + signature(node.value());
+  }
+
+  /** In URL-safe Base64. */
+  public String signature(String text) {
     try {
       Mac mac = Mac.getInstance(ALGORITHM);
       mac.init(secret);
-      byte[] code = mac.doFinal(node.value().getBytes(UTF_8));
-      return node.value()
-          + SEPARATOR
-          + Base64.getUrlEncoder().withoutPadding().encodeToString(code);
+      byte[] code = mac.doFinal(text.getBytes(UTF_8));
+      return Base64.getUrlEncoder().withoutPadding().encodeToString(code);
     } catch (GeneralSecurityException broken) {
       throw new IllegalStateException("every JDK has HMAC-SHA256", broken);
     }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -40,6 +41,7 @@ public final class ControllerReports extends ControllerReportsGrpc.ControllerRep
   private final Supplier<Map<String, String>> problems;
   private final Supplier<List<String>> peers;
   private final Optional<Tls> tls;
+  private volatile LongSupplier trustGeneration = () -> 0;
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final OnDemand<String, ControllerReport> reports = new OnDemand<>(this::query);
 
@@ -65,7 +67,9 @@ public final class ControllerReports extends ControllerReportsGrpc.ControllerRep
   @Override
   public void get(ControllerReportRequest request, StreamObserver<ControllerReport> observer) {
     ControllerReport.Builder report =
-        ControllerReport.newBuilder().addAllEvents(events.newestFirst());
+        ControllerReport.newBuilder()
+            .addAllEvents(events.newestFirst())
+            .setTrustGeneration(trustGeneration.getAsLong());
     problems.get().entrySet().stream()
         .limit(PROBLEMS_MAX)
         .forEach(
@@ -88,6 +92,20 @@ public final class ControllerReports extends ControllerReportsGrpc.ControllerRep
     Map<String, String> all = new HashMap<>();
     fromPeers().forEach(report -> all.putAll(report.getProblemsMap()));
     return all;
+  }
+
+  /** Tells the other controllers which authorities this one uses. */
+  public void reportTrust(LongSupplier generation) {
+    trustGeneration = generation;
+  }
+
+  /** The addresses of the other controllers that do not confirm this generation of authorities. */
+  public List<String> behind(long generation) {
+    List<String> current = peers.get();
+    Map<String, ControllerReport> known = reports.get(current);
+    return current.stream()
+        .filter(it -> !known.containsKey(it) || known.get(it).getTrustGeneration() < generation)
+        .toList();
   }
 
   private Stream<ControllerReport> fromPeers() {

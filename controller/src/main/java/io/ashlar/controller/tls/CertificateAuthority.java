@@ -51,7 +51,8 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
   /** A new one, of a new cluster. */
   public static CertificateAuthority create(Instant now) {
     KeyPair keys = newKeys();
-    X500Name name = new X500Name("CN=Ashlar cluster authority");
+    // Distinct, because two authorities are trusted during a rotation.
+    X500Name name = new X500Name("CN=Ashlar cluster authority %08x".formatted(RANDOM.nextInt()));
     X509v3CertificateBuilder builder = builder(name, name, keys.getPublic(), now, AUTHORITY_VALID);
     try {
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
@@ -69,6 +70,11 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
   public static CertificateAuthority of(String certificatePem, String keyPem)
       throws GeneralSecurityException {
     return new CertificateAuthority(Pem.certificates(certificatePem).getFirst(), Pem.key(keyPem));
+  }
+
+  /** When the validity of a certificate starts that is issued at this time. */
+  public static Instant startOf(Instant issued) {
+    return issued.minus(SKEW);
   }
 
   public static KeyPair newKeys() {
@@ -118,7 +124,7 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
     return new JcaX509v3CertificateBuilder(
         issuer,
         new BigInteger(127, RANDOM).add(BigInteger.ONE),
-        Date.from(now.minus(SKEW)),
+        Date.from(startOf(now)),
         Date.from(now.plus(valid)),
         subject,
         key);

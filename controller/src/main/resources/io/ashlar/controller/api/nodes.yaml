@@ -41,7 +41,7 @@ paths:
       operationId: deleteNode
       summary: Forgets a node that is gone for good, with no copy and no volume attached there.
       responses:
-        "204": {description: It is forgotten. Should it come back it registers as a new one.}
+        "204": {description: "It is forgotten, and its certificates and join tokens are revoked."}
         default: {$ref: "#/components/responses/Problem"}
   /nodes/{node}/token:
     parameters:
@@ -49,9 +49,11 @@ paths:
     post:
       operationId: makeNodeToken
       summary: What the daemon of this node, new or not, proves by who it is, where daemons talk TLS without Kubernetes.
+      parameters:
+        - {name: ttl, in: query, description: "How long the token is valid, as in 24h. Default: never, which is until it is revoked.", schema: {type: string}}
       responses:
         "200":
-          description: The token, which is the same each time.
+          description: The token.
           content: {application/json: {schema: {$ref: "#/components/schemas/NodeToken"}}}
         default: {$ref: "#/components/responses/Problem"}
 components:

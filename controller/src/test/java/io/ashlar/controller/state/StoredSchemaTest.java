@@ -2,6 +2,7 @@ package io.ashlar.controller.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.controller.internal.trust.Revocations;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.TargetRecord;
@@ -45,6 +46,7 @@ final class StoredSchemaTest {
     describe("schedule", ScheduleRecord.class, lines);
     describe("age", StoreAge.class, lines);
     describe("features", FeatureRecord.class, lines);
+    describe("revocations", Revocations.class, lines);
     describe("defaults", Class.forName("io.ashlar.controller.StoredDefaults"), lines);
     describe("trust", Class.forName("io.ashlar.controller.StoredTrust"), lines);
     describe("cluster", Class.forName("io.ashlar.controller.nodes.ClusterIdentity$Named"), lines);

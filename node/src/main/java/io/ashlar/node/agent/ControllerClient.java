@@ -148,6 +148,11 @@ public final class ControllerClient implements AutoCloseable {
     }
 
     @Override
+    public void certificateRefused() {
+      listener.certificateRefused();
+    }
+
+    @Override
     public void answered(HeartbeatReply reply, List<NodeAddress> addresses) {
       var _ = ages.apply(reply.getStoreAge());
       connectTo(reply.getControllersList());
@@ -215,7 +220,8 @@ public final class ControllerClient implements AutoCloseable {
   private void open(String address) {
     connections.computeIfAbsent(
         address,
-        absent -> new ControllerConnection(address, channels.apply(address), reports).start());
+        absent ->
+            new ControllerConnection(address, () -> channels.apply(address), reports).start());
   }
 
   /** All that were told of may have been replaced. */

@@ -19,6 +19,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +51,8 @@ final class ControllerConnection implements AutoCloseable {
   }
 
   private final String address;
-  private final ManagedChannel channel;
+  private final Supplier<ManagedChannel> channels;
+  private volatile ManagedChannel channel;
   private final Reports reports;
   private final ScheduledExecutorService heart =
       Executors.newSingleThreadScheduledExecutor(
@@ -65,12 +67,10 @@ final class ControllerConnection implements AutoCloseable {
 
   private volatile boolean answering;
 
-  /**
-   * @param channel taken over
-   */
-  ControllerConnection(String address, ManagedChannel channel, Reports reports) {
+  ControllerConnection(String address, Supplier<ManagedChannel> channels, Reports reports) {
     this.address = address;
-    this.channel = channel;
+    this.channels = channels;
+    this.channel = channels.get();
     this.reports = reports;
   }
 
@@ -140,9 +140,21 @@ final class ControllerConnection implements AutoCloseable {
             e.getStatus().getCode(),
             e.getStatus().getDescription());
       }
+      if (e.getStatus().getCode() == Status.Code.UNAUTHENTICATED) {
+        reports.certificateRefused();
+        reopen();
+      }
       reports.unanswered();
     } catch (RuntimeException e) {
       LOG.error("event=heartbeat_failed address={}", address, e);
+    }
+  }
+
+  /** A reconnecting channel would resume the TLS session of the revoked certificate. */
+  private synchronized void reopen() {
+    if (!heart.isShutdown()) {
+      channel.shutdownNow();
+      channel = channels.get();
     }
   }
 
@@ -170,7 +182,7 @@ final class ControllerConnection implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     answering = false;
     heart.shutdownNow().forEach(ControllerConnection::cancel);
     channel.shutdownNow();

@@ -15,7 +15,22 @@ public interface HeartbeatListener {
    */
   Consumer<HeartbeatReply> sending(HeartbeatRequest.Builder request);
 
+  /** A controller has refused this node's certificate as revoked. */
+  default void certificateRefused() {}
+
   default HeartbeatListener and(HeartbeatListener other) {
-    return request -> sending(request).andThen(other.sending(request));
+    HeartbeatListener first = this;
+    return new HeartbeatListener() {
+      @Override
+      public Consumer<HeartbeatReply> sending(HeartbeatRequest.Builder request) {
+        return first.sending(request).andThen(other.sending(request));
+      }
+
+      @Override
+      public void certificateRefused() {
+        first.certificateRefused();
+        other.certificateRefused();
+      }
+    };
   }
 }

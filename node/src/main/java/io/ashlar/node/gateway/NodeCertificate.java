@@ -1,5 +1,6 @@
 package io.ashlar.node.gateway;
 
+import io.ashlar.node.internal.trust.NodeTrust;
 import io.ashlar.tls.Pem;
 import io.ashlar.tls.Tls;
 import io.ashlar.tls.TlsIdentity;
@@ -7,20 +8,23 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.List;
 import java.util.Optional;
 
 /** The node's TLS identity, from the file that the node daemon keeps and renews. */
 final class NodeCertificate {
-  private final Path file;
+  private final Path stateDir;
   private final Path authorities;
   private final Tls tls;
-  private String loaded;
+  private List<Object> loaded;
 
   NodeCertificate(Path stateDir, Path authorities) throws IOException {
-    this.file = stateDir.resolve("tls.pem");
+    this.stateDir = stateDir;
     this.authorities = authorities;
-    this.loaded = Files.readString(file);
-    this.tls = new Tls(parse(loaded));
+    this.loaded = versions();
+    NodeTrust trust = NodeTrust.read(stateDir, authorities);
+    this.tls = new Tls(identity(trust));
+    tls.revoke(trust.revocations());
   }
 
   Tls tls() {
@@ -28,23 +32,36 @@ final class NodeCertificate {
   }
 
   void reloadIfRenewed() throws IOException {
-    String text = Files.readString(file);
-    if (!text.equals(loaded)) {
-      tls.replace(parse(text));
-      loaded = text;
+    List<Object> now = versions();
+    if (!now.equals(loaded)) {
+      NodeTrust trust = NodeTrust.read(stateDir, authorities);
+      tls.replace(identity(trust));
+      tls.revoke(trust.revocations());
+      loaded = now;
     }
   }
 
-  private TlsIdentity parse(String text) throws IOException {
+  /** Differs whenever the daemon has replaced one of its two files. */
+  private List<Object> versions() throws IOException {
+    Path trust = stateDir.resolve(NodeTrust.FILE);
+    return List.of(
+        Files.readString(file()), Files.exists(trust) ? Files.getLastModifiedTime(trust) : "");
+  }
+
+  private Path file() {
+    return stateDir.resolve("tls.pem");
+  }
+
+  private TlsIdentity identity(NodeTrust trust) throws IOException {
+    String text = Files.readString(file());
     int key = Math.max(0, text.indexOf(Pem.KEY_BEGIN));
     try {
       return new TlsIdentity(
           Optional.of(Pem.key(text.substring(key))),
           Pem.certificates(text.substring(0, key)),
-          Pem.certificates(Files.readString(authorities)));
+          trust.authorities());
     } catch (GeneralSecurityException invalid) {
-      throw new IOException(
-          "cannot load " + file + " with " + authorities + ": " + invalid.getMessage(), invalid);
+      throw new IOException("cannot load " + file() + ": " + invalid.getMessage(), invalid);
     }
   }
 }

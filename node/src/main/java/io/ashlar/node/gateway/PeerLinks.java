@@ -10,15 +10,22 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Connections between gateways: mutual TLS with the nodes' certificates, then a {@link Hello}. */
 final class PeerLinks {
-  private final Optional<SslContext> clientTls;
-  private final Optional<SslContext> serverTls;
+  private final Optional<Tls> identity;
+  private final Optional<Supplier<SslContext>> clientTls;
+  private final Optional<Supplier<SslContext>> serverTls;
 
   PeerLinks(Optional<Tls> tls) {
-    clientTls = tls.map(it -> Tls.built(it.client()));
-    serverTls = tls.map(it -> Tls.built(it.server(ClientAuth.REQUIRE)));
+    identity = tls;
+    clientTls = tls.map(it -> it.context(Tls::client));
+    serverTls = tls.map(it -> it.context(own -> own.server(ClientAuth.REQUIRE)));
+  }
+
+  private void guard(Channel channel) {
+    identity.ifPresent(it -> channel.pipeline().addLast(it.revocationGuard()));
   }
 
   /** Completes on the loop, once the server has accepted. */
@@ -32,8 +39,10 @@ final class PeerLinks {
                       channel
                           .pipeline()
                           .addLast(
-                              tls.newHandler(
-                                  channel.alloc(), TlsNames.node(server), address.port())));
+                              tls.get()
+                                  .newHandler(
+                                      channel.alloc(), TlsNames.node(server), address.port())));
+              guard(channel);
               CompletableFuture<String> response = Handshake.receive(channel);
               Handshake.send(channel, hello.line());
               return response.thenApply(line -> requireAccepted(channel, line));
@@ -51,8 +60,9 @@ final class PeerLinks {
   /** The request on an accepted channel. Fails unless the peer is the node that it names. */
   CompletableFuture<Hello> authenticate(Channel channel) {
     Sockets.closeWhenUnreachable(channel);
-    Optional<SslHandler> tls = serverTls.map(it -> it.newHandler(channel.alloc()));
+    Optional<SslHandler> tls = serverTls.map(it -> it.get().newHandler(channel.alloc()));
     tls.ifPresent(channel.pipeline()::addLast);
+    guard(channel);
     return Handshake.receive(channel)
         .thenApply(
             line ->

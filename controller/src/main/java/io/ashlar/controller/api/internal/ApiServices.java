@@ -5,10 +5,10 @@ import io.ashlar.controller.api.ClusterStatus;
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.status.StatusService;
+import io.ashlar.controller.internal.trust.TrustService;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.nodes.NodeStatus;
-import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.orchestrator.ClaimUsers;
 import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.reconcile.Cluster;
@@ -30,7 +30,7 @@ public record ApiServices(
     Services services,
     StatusService status,
     Supplier<ClusterStatus> clusterStatus,
-    Optional<Trust> trust,
+    Optional<TrustService> trust,
     NodeChannels channels,
     NodeStats stats,
     ControllerReports reports,

@@ -39,6 +39,7 @@ public final class StatusService {
   private final Optional<BackupContext> backups;
   private final Supplier<List<NodeId>> unguarded;
   private final Supplier<List<VolumeRecord>> filling;
+  private volatile Supplier<List<Finding>> certificates = List::of;
 
   /**
    * @param lookups gives a new lookup for each report
@@ -60,6 +61,11 @@ public final class StatusService {
     this.backups = backups;
     this.unguarded = unguarded;
     this.filling = filling;
+  }
+
+  /** Call before the first report. */
+  public void includeCertificates(Supplier<List<Finding>> findings) {
+    certificates = findings;
   }
 
   public Status report() {
@@ -174,6 +180,7 @@ public final class StatusService {
     nodes.forEach(
         node -> all.addAll(Findings.ofNode(node, !cluster.volumesOn(node.id()).isEmpty())));
     all.addAll(network.all());
+    all.addAll(certificates.get());
     all.addAll(NodePoolFindings.of(nodes, unguarded.get(), this::holdsReplicas));
     samples.forEach(
         (node, sample) -> {

@@ -69,6 +69,7 @@ public record AuditLog(EventLog events) {
           "keySecret",
           "claim",
           "storageClass",
+          "tokensOnly",
           "lostNodes");
 
   static void noteBody(Context exchange, ObjectNode body) {

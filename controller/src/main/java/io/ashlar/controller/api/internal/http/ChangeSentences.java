@@ -44,6 +44,10 @@ final class ChangeSentences {
           entry("DELETE /snapshots/{snapshot}", "Deleted snapshot {snapshot}"),
           entry("PATCH /nodes/{node}", "Set node {node} to {scheduling}"),
           entry("DELETE /nodes/{node}", "Deleted node {node}"),
+          entry(
+              "POST /nodes/{node}/revoke",
+              "Revoked the credentials of node {node}[, except its certificate{?tokensOnly}]"),
+          entry("POST /authority/rotate", "Started to replace the certificate authority"),
           entry("POST /nodes/{node}/token", "Issued a token for node {node}"),
           entry(
               "POST /nodes/{node}/disks", "Added disk {path} to node {node}[, erasing it{?erase}]"),

@@ -7,8 +7,8 @@ import io.ashlar.controller.api.internal.http.Requests;
 import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.api.internal.http.Resource.Route;
 import io.ashlar.controller.internal.node.NodeOperations;
+import io.ashlar.controller.internal.trust.TrustService;
 import io.ashlar.controller.nodes.NodeStatus;
-import io.ashlar.controller.nodes.Trust;
 import io.ashlar.controller.placement.Candidates;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
@@ -16,10 +16,12 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.telemetry.NodeStats;
+import io.ashlar.model.Durations;
 import io.ashlar.model.NodeId;
 import io.ashlar.tls.Pem;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,7 @@ import java.util.Set;
 /** {@code /nodes}. */
 public final class NodesResource implements Resource {
   private final Cluster cluster;
-  private final Optional<Trust> trust;
+  private final Optional<TrustService> trust;
   private final NodeStats stats;
   private final NodeOperations operations;
 
@@ -81,16 +83,16 @@ public final class NodesResource implements Resource {
 
   private void token(Context exchange) {
     NodeId node = new NodeId(exchange.pathParam("node"));
+    Requests.requireOnly(exchange, Set.of("ttl"));
+    Optional<Duration> lifetime =
+        Requests.query(exchange, "ttl").filter(it -> !it.equals("never")).map(Durations::parse);
     NodeToken made =
         trust
             .flatMap(
                 it ->
-                    it.tokens()
-                        .tokenOf(node)
-                        .map(
-                            token ->
-                                new NodeToken(
-                                    token, Pem.of(List.of(it.authority().certificate())))))
+                    it.trust()
+                        .joinToken(node, lifetime)
+                        .map(token -> new NodeToken(token, Pem.of(it.authorities().trusted()))))
             .orElseThrow(
                 () ->
                     new RefusedException(

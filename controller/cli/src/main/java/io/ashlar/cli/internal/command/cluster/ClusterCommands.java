@@ -12,7 +12,12 @@ import picocli.CommandLine.Command;
     name = "cluster",
     mixinStandardHelpOptions = true,
     description = "The cluster as a whole.",
-    subcommands = {ClusterCommands.Get.class, ClusterRecover.class, ClusterDiscard.class})
+    subcommands = {
+      ClusterCommands.Get.class,
+      ClusterRecover.class,
+      ClusterDiscard.class,
+      ClusterRotateCa.class
+    })
 public final class ClusterCommands {
   @Command(
       name = "get",

@@ -29,7 +29,8 @@ import picocli.CommandLine.Parameters;
       NodeCommands.Uncordon.class,
       NodeCommands.Drain.class,
       NodeCommands.Delete.class,
-      NodeTokenCommand.class
+      NodeTokenCommand.class,
+      NodeRevokeCommand.class
     })
 public final class NodeCommands {
   private static final View<Node> VIEW = new NodeView();

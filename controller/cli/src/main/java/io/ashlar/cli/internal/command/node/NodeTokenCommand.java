@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ashlar node token}: the files of a new node. */
@@ -29,9 +30,17 @@ final class NodeTokenCommand extends NodeCommands.NodeVerb {
   @Parameters(paramLabel = "DIR", description = "The output directory; created if missing.")
   private Path folder;
 
+  @Option(
+      names = "--ttl",
+      paramLabel = "TIME",
+      defaultValue = "24h",
+      description =
+          "How long a node can join with the token, or 'never' for no expiry. Default: 24h.")
+  private String ttl;
+
   @Override
   protected void run(Api api) throws Failure, InterruptedException {
-    NodeToken issued = api.call(Operations.makeNodeToken(name));
+    NodeToken issued = api.call(Operations.makeNodeToken(name).ttl(ttl));
     Path token = folder.resolve("token");
     try {
       Files.createDirectories(folder);
