@@ -48,6 +48,12 @@ final class SimImage {
       int index = (int) ((offset + done) / CHUNK_BYTES);
       int inChunk = (int) ((offset + done) % CHUNK_BYTES);
       int part = Math.min(length - done, CHUNK_BYTES - inChunk);
+      // Formatting zeroes the start of every segment, which would fill the tests' heap.
+      if (chunks[index] == null
+          && Arrays.equals(from, start + done, start + done + part, ZEROS, 0, part)) {
+        done += part;
+        continue;
+      }
       if (!own[index]) {
         chunks[index] = chunks[index] == null ? new byte[CHUNK_BYTES] : chunks[index].clone();
         own[index] = true;
