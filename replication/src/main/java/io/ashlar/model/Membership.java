@@ -353,10 +353,18 @@ public record Membership(
   }
 
   public Optional<Snapshot> snapshot(int number) {
-    // No stream: callers do this for each of hundreds of snapshots.
-    for (int i = 0; i < snapshots.size(); i++) {
-      if (snapshots.get(i).number() == number) {
-        return Optional.of(snapshots.get(i));
+    // A binary search: callers do this for each of hundreds of snapshots.
+    int low = 0;
+    int high = snapshots.size() - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      Snapshot found = snapshots.get(middle);
+      if (found.number() == number) {
+        return Optional.of(found);
+      } else if (found.number() < number) {
+        low = middle + 1;
+      } else {
+        high = middle - 1;
       }
     }
     return Optional.empty();

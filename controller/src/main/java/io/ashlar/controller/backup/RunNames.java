@@ -2,10 +2,11 @@ package io.ashlar.controller.backup;
 
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
+import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -32,12 +33,22 @@ final class RunNames {
     }
     Matcher suffix = SUFFIX.matcher(name.substring(schedule.length()));
     try {
-      return suffix.matches()
-          ? Optional.of(STAMP.parse(suffix.group(1), Instant::from))
-          : Optional.empty();
-    } catch (DateTimeParseException noDate) {
+      return suffix.matches() ? Optional.of(instant(suffix.group(1))) : Optional.empty();
+    } catch (DateTimeException noDate) {
       return Optional.empty();
     }
+  }
+
+  /** Retention parses every snapshot's name, for which a formatter is too slow. */
+  private static Instant instant(String stamp) {
+    return LocalDateTime.of(
+            Integer.parseInt(stamp, 0, 4, 10),
+            Integer.parseInt(stamp, 4, 6, 10),
+            Integer.parseInt(stamp, 6, 8, 10),
+            Integer.parseInt(stamp, 9, 11, 10),
+            Integer.parseInt(stamp, 11, 13, 10),
+            Integer.parseInt(stamp, 13, 15, 10))
+        .toInstant(ZoneOffset.UTC);
   }
 
   static Stream<VolumeSnapshot> snapshotsOf(String schedule, VolumeRecord volume) {

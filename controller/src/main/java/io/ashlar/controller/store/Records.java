@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
@@ -47,7 +49,15 @@ public final class Records<T> {
   private final Collection collection;
   private final RecordCodec<T> codec;
   private final IntPredicate levelReached;
+
+  /** A lower bound of the cluster's level, which only rises. */
+  private volatile int highestAllowed;
+
   private final CachedRecords<T> cached = new CachedRecords<>(this);
+
+  /** Writes in flight by their text's digest. The watch may deliver one before its call returns. */
+  private final Map<HashCode, Versioned<T>> writing = new ConcurrentHashMap<>();
+
   private final Map<String, UnreadableRecord> unreadable = new ConcurrentSkipListMap<>();
 
   /** For records that use no field above the first feature level. */
@@ -72,7 +82,11 @@ public final class Records<T> {
 
   /** Whether fields of this feature level may be written. */
   public boolean allowsLevel(int level) {
-    return levelReached.test(level);
+    boolean reached = levelReached.test(level);
+    if (reached && level > highestAllowed) {
+      highestAllowed = level;
+    }
+    return reached;
   }
 
   /**
@@ -165,7 +179,11 @@ public final class Records<T> {
         .flatMap(it -> it.decodedFrom(entry.key(), entry.revision(), digest))
         .orElseGet(
             () -> {
-              RecordCodec.Decoded<T> decoded = codec.decode(entry.value());
+              RecordCodec.Decoded<T> decoded =
+                  Optional.ofNullable(writing.get(digest))
+                      .filter(it -> it.key().equals(entry.key()))
+                      .map(it -> new RecordCodec.Decoded<>(it.value(), it.original()))
+                      .orElseGet(() -> codec.decode(entry.value()));
               Versioned<T> record =
                   new Versioned<>(
                       entry.key(), decoded.value(), entry.revision(), decoded.original());
@@ -187,7 +205,8 @@ public final class Records<T> {
   /** Empty if the key is taken. */
   public Optional<Versioned<T>> create(String key, T value) {
     requireLevel(value);
-    return written(key, value, Optional.empty(), store.create(collection, key, codec.write(value)));
+    String text = codec.write(value);
+    return write(new Versioned<>(key, value, 0), text, () -> store.create(collection, key, text));
   }
 
   /** Empty if the record has changed or is gone. */
@@ -195,11 +214,16 @@ public final class Records<T> {
     requireLevel(next);
     Optional<String> merged = old.original().map(original -> codec.rewrite(original, next));
     String text = merged.orElseGet(() -> codec.write(next));
-    return written(
-        old.key(), next, merged, store.compareAndSet(collection, old.key(), old.revision(), text));
+    return write(
+        new Versioned<>(old.key(), next, 0, merged),
+        text,
+        () -> store.compareAndSet(collection, old.key(), old.revision(), text));
   }
 
   private void requireLevel(T value) {
+    if (highestAllowed >= FeatureLevel.SUPPORTED) {
+      return; // spares a walk over every field
+    }
     int level = codec.requiredLevel(value);
     if (!allowsLevel(level)) {
       throw new RefusedException(
@@ -210,14 +234,29 @@ public final class Records<T> {
     }
   }
 
-  private Optional<Versioned<T>> written(
-      String key, T value, Optional<String> original, OptionalLong revision) {
-    if (revision.isEmpty()) {
-      return Optional.empty();
+  /** Remembers the value of the text, so that neither the watch nor the next read decodes it. */
+  private Optional<Versioned<T>> write(
+      Versioned<T> next, String text, Supplier<OptionalLong> call) {
+    HashCode digest = digest(text);
+    writing.put(digest, next);
+    try {
+      OptionalLong revision = call.get();
+      if (revision.isEmpty()) {
+        return Optional.empty();
+      }
+      Versioned<T> record =
+          new Versioned<>(next.key(), next.value(), revision.getAsLong(), next.original());
+      cached
+          .cache()
+          .ifPresent(
+              cache -> {
+                cache.observed(record);
+                cache.noteDecoded(record, digest);
+              });
+      return Optional.of(record);
+    } finally {
+      writing.remove(digest);
     }
-    Versioned<T> record = new Versioned<>(key, value, revision.getAsLong(), original);
-    cached.cache().ifPresent(cache -> cache.observed(record));
-    return Optional.of(record);
   }
 
   /**
