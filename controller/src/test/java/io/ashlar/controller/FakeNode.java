@@ -126,7 +126,9 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
   /** Registers again with the feature level that has a data mover. */
   public FakeMover enableMover() {
     featureLevel = FeatureLevel.SUPPORTED;
-    register();
+    if (controller != null) {
+      register();
+    }
     return mover;
   }
 

@@ -1,20 +1,26 @@
 package io.ashlar.node;
 
 import io.ashlar.control.HostPort;
+import io.ashlar.model.VolumeId;
 import io.ashlar.net.DataLoop;
 import io.ashlar.net.NettyTransport;
+import io.ashlar.net.internal.ReplicaGate;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.agent.ControllerRecords;
 import io.ashlar.node.agent.EngineEvents;
 import io.ashlar.node.agent.VolumeProblems;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.attach.VolumeLoop;
+import io.ashlar.node.internal.trust.PeerGate;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.loop.PooledLoop;
 import io.ashlar.runtime.NodePorts;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Runs the replicas on the store loops and the coordinators on the volume loops. Owns the disks.
@@ -26,6 +32,7 @@ final class Engine implements AutoCloseable {
   private final NodeResources node;
   private final NettyTransport transport;
   private final ControllerClient controller;
+  private final Optional<PeerGate> gate;
 
   Engine(
       NodeResources node,
@@ -45,6 +52,21 @@ final class Engine implements AutoCloseable {
     NodePorts ports = pools.first().replicas().ports();
     this.volumeLoops = node.loops.volumes().map(it -> volumeLoop(it, ports));
     this.coordinators = volumeLoops.map(VolumeLoop::coordinators);
+    this.gate =
+        cluster.tls.map(
+            _ ->
+                new PeerGate(
+                        node.stateDir.path().resolve("peers"),
+                        node.level::current,
+                        this::replicas,
+                        controller::peers)
+                    .start());
+  }
+
+  private Set<VolumeId> replicas() {
+    return pools.all().stream()
+        .flatMap(it -> it.replicas().volumes().stream())
+        .collect(Collectors.toSet());
   }
 
   /** Accepts replication connections, until the result is run. */
@@ -52,7 +74,11 @@ final class Engine implements AutoCloseable {
     List<NettyTransport> workers =
         node.loops.volumes().map(it -> transport.on(it.loop(), it.pool())).all();
     Channel listener =
-        transport.listen(address.address(), workers, pools.first().replicas()::incoming);
+        transport.listen(
+            address.address(),
+            workers,
+            pools.first().replicas()::incoming,
+            gate.isPresent() ? gate.get() : ReplicaGate.OPEN);
     return () -> {
       var _ = listener.close().addListener(_ -> workers.forEach(NettyTransport::closeAccepted));
     };
@@ -91,6 +117,7 @@ final class Engine implements AutoCloseable {
 
   @Override
   public void close() {
+    gate.ifPresent(PeerGate::close);
     pools.close();
   }
 }

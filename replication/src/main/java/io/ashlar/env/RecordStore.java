@@ -23,6 +23,11 @@ public interface RecordStore {
 
     /** There is no such volume any more. */
     void gone();
+
+    /** The record is withheld, because it no longer names this node in any role; linearizable. */
+    default void withheld() {
+      gone();
+    }
   }
 
   void read(VolumeId volume, Callback done);

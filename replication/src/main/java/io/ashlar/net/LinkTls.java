@@ -13,6 +13,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,11 @@ final class LinkTls {
   void accepts(Channel channel) {
     add(channel, server.get().newHandler(channel.alloc()));
     channel.pipeline().addLast(new NodesOnly());
+  }
+
+  /** The name of the node that has connected; empty without TLS. */
+  static Optional<String> peer(Channel channel) {
+    return Optional.ofNullable(channel.attr(PEER).get());
   }
 
   /** Whether who has connected may speak for this node; anybody may without TLS. */

@@ -4,6 +4,7 @@ import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Connector;
 import io.ashlar.env.Link;
 import io.ashlar.model.NodeId;
+import io.ashlar.net.internal.ReplicaGate;
 import io.ashlar.tls.Tls;
 import io.ashlar.wire.Message;
 import io.netty.bootstrap.Bootstrap;
@@ -144,13 +145,26 @@ public final class NettyTransport implements Connector<Message> {
       List<NettyTransport> workers,
       Function<DataLoop, Link.Handler<Message>> handlers)
       throws IOException {
+    return listen(address, workers, handlers, ReplicaGate.OPEN);
+  }
+
+  /** The same; with TLS, the gate decides who reaches a replica. */
+  public Channel listen(
+      InetSocketAddress address,
+      List<NettyTransport> workers,
+      Function<DataLoop, Link.Handler<Message>> handlers,
+      ReplicaGate gate)
+      throws IOException {
     ChannelHandler initializer =
         new ChannelInitializer<>() {
           @Override
           protected void initChannel(Channel channel) {
             NettyTransport worker =
                 workers.stream().filter(it -> it.loop.inLoop()).findFirst().orElseThrow();
-            worker.accept(channel, handlers.apply(worker.loop), CONNECTIONS_MAX / workers.size());
+            worker.accept(
+                channel,
+                worker.gated(channel, handlers.apply(worker.loop), gate),
+                CONNECTIONS_MAX / workers.size());
           }
         };
     try {
@@ -205,6 +219,27 @@ public final class NettyTransport implements Connector<Message> {
       var _ = worker.loop.group().register(channel); // closes it on failure
       var _ = channel.closeFuture().addListener(_ -> worker.assigned.decrementAndGet());
     }
+  }
+
+  private GatedLink gated(Channel channel, Link.Handler<Message> handler, ReplicaGate gate) {
+    GatedLink gated =
+        new GatedLink(
+            handler,
+            gate,
+            loop,
+            new GatedLink.Connection() {
+              @Override
+              public Optional<String> peer() {
+                return LinkTls.peer(channel);
+              }
+
+              @Override
+              public void refuse(String reason) {
+                Optional.ofNullable(accepted.get(channel)).ifPresent(it -> it.refuse(reason));
+              }
+            });
+    var _ = channel.closeFuture().addListener(_ -> gated.disconnected());
+    return gated;
   }
 
   private void accept(Channel channel, Link.Handler<Message> handler, int connectionsMax) {

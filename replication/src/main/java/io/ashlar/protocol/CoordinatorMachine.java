@@ -375,6 +375,10 @@ public final class CoordinatorMachine {
     if (status.isEnded()) {
       return;
     }
+    if (record.isWithheld()) {
+      end(shutdown.isPresent() ? "closed" : "the volume is no longer on this node");
+      return;
+    }
     if (record.isGone() && isDispensable()) {
       end("volume deleted");
       return;

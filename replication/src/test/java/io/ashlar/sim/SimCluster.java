@@ -48,6 +48,9 @@ public final class SimCluster {
   private static final VolumeKey KEY = VolumeKey.of(new DataKey(new byte[DataKey.BYTES]), VOLUME);
   private static final long QUIET_SECONDS_MAX = 300;
 
+  /** From this seed through the next range, a node gets the record only while that names it. */
+  static final long FIRST_WITHHOLDING_SEED = 200_000_000;
+
   /** From this seed to the next range, several nodes use the volume; odd ones have three loops. */
   static final long FIRST_MULTI_ATTACH_SEED = 250_000_000;
 
@@ -118,7 +121,13 @@ public final class SimCluster {
       int count = Math.max(balances() ? 2 : 1, 1 + ofDisks.nextInt(options.disks()));
       nodes.put(id, new SimNode(this, id, own, new SimDisks(this, ofDisks, count)));
     }
-    this.records = new SimRecordStore(events, rng.fork("store"), firstView(), this::changed);
+    this.records =
+        new SimRecordStore(
+            events,
+            rng.fork("store"),
+            firstView(),
+            seed >= FIRST_WITHHOLDING_SEED && seed < FIRST_BALANCING_SEED,
+            this::changed);
     this.operator = new SimOperator(this, rng.fork("operator"));
     this.multiAttach = new SimMultiAttach(this, operator, rng.fork("multi-attach"));
     this.ending = new EndingFaults(this, operator);

@@ -6,6 +6,7 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.internal.VolumeNodes;
 import io.ashlar.store.ReplicaStore.Callback;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,9 @@ public final class SimRecordStore {
 
   private boolean out;
 
+  /** Whether nodes that the record does not name are refused it, as from feature level 3. */
+  private final boolean withholds;
+
   /** No coordinator may change the record meanwhile. */
   private boolean fencing;
 
@@ -45,10 +49,13 @@ public final class SimRecordStore {
   private long lateLandings;
   private long outages;
   private long swaps;
+  private long withheld;
 
   private record Landing(long expectedRevision, Membership next) {}
 
-  SimRecordStore(SimEvents events, SimRng rng, VolumeView first, Runnable changed) {
+  SimRecordStore(
+      SimEvents events, SimRng rng, VolumeView first, boolean withholds, Runnable changed) {
+    this.withholds = withholds;
     this.changed = changed;
     this.events = events;
     this.rng = rng;
@@ -97,6 +104,10 @@ public final class SimRecordStore {
 
   long outages() {
     return outages;
+  }
+
+  long withheld() {
+    return withheld;
   }
 
   long swaps() {
@@ -180,6 +191,10 @@ public final class SimRecordStore {
       return out || node.cutFromStore();
     }
 
+    private boolean isWithheld() {
+      return withholds && !VolumeNodes.of(view.membership()).contains(node.id());
+    }
+
     private void answer(Runnable task) {
       events.after(delay(), () -> node.runOnVolumeLoop(life, task));
     }
@@ -191,6 +206,9 @@ public final class SimRecordStore {
           () -> {
             if (unreachable()) {
               answer(() -> done.unknown("the store does not answer"));
+            } else if (isWithheld()) {
+              withheld++;
+              answer(done::withheld);
             } else {
               VolumeView now = view;
               answer(() -> done.done(now));
@@ -214,7 +232,9 @@ public final class SimRecordStore {
             rng.between(1, LATE_NANOS_MAX),
             () -> {
               landings.remove(landing);
-              land(caller, expectedRevision, next);
+              if (!isWithheld()) {
+                land(caller, expectedRevision, next);
+              }
             });
         events.after(
             delay(),
@@ -228,6 +248,10 @@ public final class SimRecordStore {
         CoordinatorRef caller, long expectedRevision, Membership next, Callback done) {
       if (unreachable()) {
         answer(() -> done.unknown("the store does not answer"));
+        return;
+      }
+      if (isWithheld()) {
+        answer(() -> done.unknown("the record is withheld"));
         return;
       }
       boolean landed = land(caller, expectedRevision, next);

@@ -140,6 +140,22 @@ final class SimulationTest {
   }
 
   @Test
+  void aCoordinatorEndsOnceItsRecordIsWithheld() {
+    long withheld =
+        LongStream.range(0, Long.getLong("sim.seeds", 60) / 3)
+            .parallel()
+            .map(
+                i -> {
+                  SimCluster cluster = new SimCluster(SimCluster.FIRST_WITHHOLDING_SEED + i, false);
+                  cluster.run();
+                  return cluster.records().withheld();
+                })
+            .sum();
+
+    assertThat(withheld).isPositive();
+  }
+
+  @Test
   void aSeedRunTwiceHasOneTrace() {
     SimCluster first = new SimCluster(7, true);
     first.run();

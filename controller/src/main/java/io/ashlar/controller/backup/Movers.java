@@ -105,8 +105,12 @@ record Movers(NodeChannels channels, NodeDirectory nodes, Platform platform) {
         .toList();
   }
 
+  /** For jobs that need no replica. A job carries credentials, so compute-only nodes get none. */
   List<NodeId> all() {
-    return nodes.all().stream().filter(NodeStatus::reachable).map(NodeStatus::id).toList();
+    return nodes.all().stream()
+        .filter(it -> it.reachable() && !it.computeOnly())
+        .map(NodeStatus::id)
+        .toList();
   }
 
   /** Successive turns try different nodes. */

@@ -81,7 +81,8 @@ final class TargetSync {
     try {
       NodeId node =
           Movers.pick(context.movers().all(), turns.getOrDefault(name, 0))
-              .orElseThrow(() -> new RefusedException(Kind.UNREACHABLE, "no node is reachable"));
+              .orElseThrow(
+                  () -> new RefusedException(Kind.UNREACHABLE, "no storage node is reachable"));
       return target.listed(
           sync(
               name,

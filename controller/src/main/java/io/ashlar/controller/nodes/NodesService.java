@@ -15,6 +15,8 @@ import io.ashlar.controller.store.StoreClock;
 import io.ashlar.controller.upgrade.FeatureGate;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.VolumeNodes;
+import io.ashlar.tls.TlsNames;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
@@ -130,7 +132,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     }
     notReadyReason.apply(caller).ifPresent(reply::setNotReadyReason);
     for (String id : request.getClaimsWantedList()) {
-      claimOf(id).ifPresent(claim -> reply.putClaims(id, claim));
+      claimOf(id, caller).ifPresent(claim -> reply.putClaims(id, claim));
     }
     reply.getStoreAgeBuilder().setEra(clock.age().era()).setTicks(clock.age().ticks());
     nodes
@@ -166,10 +168,14 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
                 missing.substring(0, Math.min(missing.length(), NETWORK_LENGTH_MAX))));
   }
 
-  private Optional<ClaimName> claimOf(String volumeId) {
+  private Optional<ClaimName> claimOf(String volumeId, NodeId caller) {
     return VolumeKeys.ofId(volumeId)
         .flatMap(volumes)
         .filter(record -> record.id().value().equals(volumeId))
+        .filter(
+            record ->
+                features.filter(gate -> gate.level() >= VolumeNodes.LEVEL).isEmpty()
+                    || NodeAccess.names(record).contains(TlsNames.node(caller.value())))
         .flatMap(record -> record.spec().claim())
         .map(it -> ClaimName.newBuilder().setNamespace(it.namespace()).setName(it.name()).build());
   }

@@ -7,8 +7,10 @@ import io.ashlar.control.v1.CompareAndSetRequest;
 import io.ashlar.control.v1.GetDataKeyReply;
 import io.ashlar.control.v1.GetDataKeyRequest;
 import io.ashlar.control.v1.GetVolumeRequest;
+import io.ashlar.control.v1.ListPeersRequest;
 import io.ashlar.control.v1.RecordFormatRequest;
 import io.ashlar.control.v1.RecordKeyRequest;
+import io.ashlar.control.v1.VolumePeers;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.control.v1.VolumesGrpc;
 import io.ashlar.controller.keys.ClusterKey;
@@ -67,10 +69,8 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
 
   @Override
   public void get(GetVolumeRequest request, StreamObserver<VolumeView> observer) {
-    if (!clock.heardOf(ControlMapping.age(request.getStoreAge()))) {
-      throw new RefusedException(Kind.UNREACHABLE, "the cluster's store does not answer");
-    }
-    observer.onNext(view(find(request.getVolumeId())));
+    requireNotYounger(request.getStoreAge());
+    observer.onNext(visible(find(request.getVolumeId())));
     observer.onCompleted();
   }
 
@@ -79,14 +79,15 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
       CompareAndSetRequest request, StreamObserver<CompareAndSetReply> observer) {
     Versioned<VolumeRecord> current = find(request.getVolumeId());
     Optional<Versioned<VolumeRecord>> swapped = Optional.empty();
-    if (revision(current) == request.getExpectedRevision()) {
+    if (revision(current) == request.getExpectedRevision()
+        && NodeAccess.allows(volumes, current.value())) {
       swapped = swap(current, request);
     }
     Versioned<VolumeRecord> now = swapped.isPresent() ? swapped.get() : find(request.getVolumeId());
     observer.onNext(
         CompareAndSetReply.newBuilder()
             .setSwapped(swapped.isPresent())
-            .setVolume(view(now))
+            .setVolume(swapped.isPresent() ? view(now) : visible(now))
             .build());
     observer.onCompleted();
   }
@@ -165,7 +166,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
     observer.onCompleted();
   }
 
-  private static VolumeRecord formatted(VolumeRecord record, RecordFormatRequest request) {
+  private VolumeRecord formatted(VolumeRecord record, RecordFormatRequest request) {
     requireAttached(record, request.getGeneration());
     if (request.getState() == io.ashlar.control.v1.FormatState.UNRECOGNIZED) {
       throw new RefusedException(Kind.INVALID, "volume %s: unknown format state", record.id());
@@ -187,7 +188,11 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
   }
 
   /** Returns the caller's node. Several nodes' attachments may have the same generation. */
-  private static NodeId requireAttached(VolumeRecord record, long generation) {
+  private NodeId requireAttached(VolumeRecord record, long generation) {
+    if (!NodeAccess.allows(volumes, record)) {
+      throw new RefusedException(
+          Kind.WRONG_STATE, "volume %s is not attached to the caller", record.id());
+    }
     Membership now = record.membership();
     List<NodeId> nodes =
         now.attachedNodes().stream().filter(it -> now.generationOf(it) == generation).toList();
@@ -261,6 +266,13 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
     observer.onCompleted();
   }
 
+  @Override
+  public void listPeers(ListPeersRequest request, StreamObserver<VolumePeers> observer) {
+    requireNotYounger(request.getStoreAge());
+    observer.onNext(new PeerLists(volumes, this::isVerified).respond(request));
+    observer.onCompleted();
+  }
+
   private static void requireKey(VolumeRecord record, WrappedKey key) {
     if (key.needsClusterKey() || record.key().filter(WrappedKey::needsClusterKey).isPresent()) {
       throw new RefusedException(
@@ -280,8 +292,18 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
         .orElseThrow(() -> gone(volumeId));
   }
 
+  private void requireNotYounger(io.ashlar.control.v1.StoreAge heard) {
+    if (!clock.heardOf(ControlMapping.age(heard))) {
+      throw new RefusedException(Kind.UNREACHABLE, "the cluster's store does not answer");
+    }
+  }
+
+  private boolean isVerified(VolumeRecord record) {
+    return nodes.haveSpoken() && record.era() >= clock.age().era();
+  }
+
   private Versioned<VolumeRecord> sure(Versioned<VolumeRecord> found) {
-    if (!nodes.haveSpoken() || found.value().era() < clock.age().era()) {
+    if (!isVerified(found.value())) {
       throw new RefusedException(
           Kind.UNREACHABLE,
           "the record of volume %s may be an old one, from a backup of the store",
@@ -306,6 +328,17 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
 
   private static RefusedException gone(String volumeId) {
     return new RefusedException(Kind.NOT_FOUND, "volume '%s' does not exist", volumeId);
+  }
+
+  /** No error, because a node that has lost the volume must learn that, and still unstage it. */
+  private VolumeView visible(Versioned<VolumeRecord> volume) {
+    return NodeAccess.allows(volumes, volume.value())
+        ? view(volume)
+        : VolumeView.newBuilder()
+            .setVolumeId(volume.value().id().value())
+            .setSizeBytes(volume.value().spec().sizeBytes())
+            .setWithheld(true)
+            .build();
   }
 
   private VolumeView view(Versioned<VolumeRecord> volume) {

@@ -199,9 +199,9 @@ final class SecuredCluster implements AutoCloseable {
   }
 
   FakeNode join(String node, Tls tls) throws Exception {
-    FakeNode joined = cluster.add(new FakeNode(node, 8, Optional.of(tls)));
-    joined.enableMover();
-    return joined;
+    FakeNode joining = new FakeNode(node, 8, Optional.of(tls));
+    joining.enableMover();
+    return cluster.add(joining);
   }
 
   void awaitFeatureLevel() throws Exception {

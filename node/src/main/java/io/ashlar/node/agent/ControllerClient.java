@@ -8,6 +8,7 @@ import io.ashlar.control.v1.GetShareRequest;
 import io.ashlar.control.v1.GetVolumeRequest;
 import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
+import io.ashlar.control.v1.ListPeersRequest;
 import io.ashlar.control.v1.NodeAddress;
 import io.ashlar.control.v1.Pool;
 import io.ashlar.control.v1.RecordFormatRequest;
@@ -16,6 +17,7 @@ import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.control.v1.ShareDirectoryGrpc;
 import io.ashlar.control.v1.ShareView;
 import io.ashlar.control.v1.StoreAge;
+import io.ashlar.control.v1.VolumePeers;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.control.v1.VolumesGrpc.VolumesBlockingStub;
 import io.ashlar.model.VolumeId;
@@ -27,6 +29,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
@@ -337,6 +340,20 @@ public final class ControllerClient implements AutoCloseable {
             ShareDirectoryGrpc.newBlockingStub(stub.getChannel())
                 .withDeadline(stub.getCallOptions().getDeadline())
                 .get(request));
+  }
+
+  /** Blocks for less than a coordinator waits for a replica. Empty if no controller responds. */
+  public Optional<VolumePeers> peers(ListPeersRequest request) {
+    try {
+      return Optional.of(
+          connection()
+              .volumesBlocking()
+              .withDeadlineAfter(1, TimeUnit.SECONDS)
+              .listPeers(request.toBuilder().setStoreAge(reports.storeAge()).build()));
+    } catch (StatusRuntimeException failed) {
+      LOG.debug("event=peers_not_listed reason=\"{}\"", failed.getMessage());
+      return Optional.empty();
+    }
   }
 
   /** What may be asked twice is asked of one after the other, until one answers. */

@@ -15,14 +15,20 @@ import io.ashlar.store.ReplicaStore.Callback;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Records through the controller's Volumes service. Calls are made and answered on the data loop;
- * addresses of members are learned from every answer in passing.
+ * Records through the controller's Volumes service. Calls are made and answered on the data loop,
+ * but encoded and decoded elsewhere; addresses of members are learned from every answer in passing.
  */
 public final class ControllerRecords implements RecordStore {
+  /** Encoding a record with many snapshots would hold up the loop's I/O. */
+  private static final Executor SENDER =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().name("record-calls").daemon().factory());
+
   private final ControllerClient controller;
   private final NettyTransport transport;
   private final Executor loop;
@@ -35,16 +41,29 @@ public final class ControllerRecords implements RecordStore {
 
   @Override
   public void read(VolumeId volume, Callback done) {
+    send(() -> sendRead(volume, done), done);
+  }
+
+  private void sendRead(VolumeId volume, Callback done) {
     ControllerConnection connection = controller.connection();
     connection
         .volumes()
         .get(
             controller.question(volume.value()),
-            new Answer<>(connection, message -> told(done::done, learn(message)), done));
+            new Answer<>(connection, message -> told(done::done, message, done), done));
   }
 
   @Override
   public void compareAndSet(
+      VolumeId volume,
+      CoordinatorRef caller,
+      long expectedRevision,
+      Membership next,
+      Callback done) {
+    send(() -> sendSwap(volume, caller, expectedRevision, next, done), done);
+  }
+
+  private void sendSwap(
       VolumeId volume,
       CoordinatorRef caller,
       long expectedRevision,
@@ -59,6 +78,17 @@ public final class ControllerRecords implements RecordStore {
             .build();
     ControllerConnection connection = controller.connection();
     connection.volumes().compareAndSet(request, new SwapAnswer(connection, volume, done));
+  }
+
+  private void send(Runnable call, Callback done) {
+    SENDER.execute(
+        () -> {
+          try {
+            call.run();
+          } catch (RuntimeException failed) {
+            loop.execute(() -> done.unknown(failed.toString()));
+          }
+        });
   }
 
   private VolumeView learn(io.ashlar.control.v1.VolumeView message) {
@@ -79,8 +109,13 @@ public final class ControllerRecords implements RecordStore {
     }
   }
 
-  private static Runnable told(Consumer<VolumeView> done, VolumeView view) {
-    return () -> done.accept(view);
+  private Runnable told(
+      Consumer<VolumeView> outcome, io.ashlar.control.v1.VolumeView message, Callback done) {
+    if (message.getWithheld()) {
+      return done::withheld;
+    }
+    VolumeView view = learn(message);
+    return () -> outcome.accept(view);
   }
 
   /**
@@ -105,7 +140,7 @@ public final class ControllerRecords implements RecordStore {
     @Override
     public void onNext(T value) {
       answered = true;
-      loop.execute(() -> understood(value).run());
+      loop.execute(understood(value));
     }
 
     /** A newer controller may say what is not known here: that concerns this volume alone. */
@@ -146,10 +181,11 @@ public final class ControllerRecords implements RecordStore {
     SwapAnswer(ControllerConnection connection, VolumeId volume, Callback done) {
       super(
           connection,
-          reply -> {
-            VolumeView view = learn(reply.getVolume());
-            return told(reply.getSwapped() ? done::done : done::refused, view);
-          },
+          // Only a read carries the store's age, and so proves that the record is no old one.
+          reply ->
+              reply.getVolume().getWithheld()
+                  ? () -> done.unknown("the record is withheld")
+                  : told(reply.getSwapped() ? done::done : done::refused, reply.getVolume(), done),
           done);
       this.volume = volume;
       this.done = done;
@@ -189,6 +225,11 @@ public final class ControllerRecords implements RecordStore {
             @Override
             public void gone() {
               done.gone();
+            }
+
+            @Override
+            public void withheld() {
+              done.withheld();
             }
           });
     }

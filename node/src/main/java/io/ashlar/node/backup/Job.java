@@ -20,7 +20,10 @@ final class Job implements Runnable {
 
   private final String id;
   private final Meter meter;
-  private final Supplier<Outcome> work;
+
+  /** Null once the job has ended, because it holds the target's credentials. */
+  private Supplier<Outcome> work;
+
   private final JobStatus.Builder status = JobStatus.newBuilder().setState(State.RUNNING);
   private Thread thread;
   private long polledNanos = System.nanoTime();
@@ -44,11 +47,12 @@ final class Job implements Runnable {
 
   @Override
   public void run() {
-    if (!begin()) {
+    Optional<Supplier<Outcome>> started = begin();
+    if (started.isEmpty()) {
       return;
     }
     try {
-      finish(work.get());
+      finish(started.get().get());
     } catch (BackupException failed) {
       fail(
           switch (failed.kind()) {
@@ -70,11 +74,11 @@ final class Job implements Runnable {
     }
   }
 
-  private synchronized boolean begin() {
+  private synchronized Optional<Supplier<Outcome>> begin() {
     if (status.getState() == State.RUNNING) {
       thread = Thread.currentThread();
     }
-    return thread != null;
+    return Optional.ofNullable(work);
   }
 
   private void fail(State state, String message) {
@@ -83,6 +87,7 @@ final class Job implements Runnable {
 
   private synchronized void finish(Outcome outcome) {
     thread = null;
+    work = null;
     status
         .setState(outcome.state())
         .setMessage(outcome.message())

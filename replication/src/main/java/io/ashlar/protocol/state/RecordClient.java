@@ -37,6 +37,7 @@ public final class RecordClient {
 
   private boolean uncertain = true;
   private boolean gone;
+  private boolean withheld;
   private long retryAt;
   private long uncertainOutcomes;
 
@@ -70,6 +71,11 @@ public final class RecordClient {
   /** Whether the metadata store last reported that the volume does not exist. */
   public boolean isGone() {
     return gone;
+  }
+
+  /** Whether the record has been withheld, which proves that it does not name this coordinator. */
+  public boolean isWithheld() {
+    return withheld;
   }
 
   public boolean hasUnresolved() {
@@ -148,6 +154,12 @@ public final class RecordClient {
     public void gone() {
       gone = true;
       unknown("volume not found");
+    }
+
+    @Override
+    public void withheld() {
+      withheld = true;
+      unknown("the record is withheld");
     }
   }
 

@@ -166,6 +166,11 @@ public final class CoordinatorRoute {
     public void gone() {
       revoke("the volume is deleted");
     }
+
+    @Override
+    public void withheld() {
+      revoke("the record no longer has this attachment");
+    }
   }
 
   private void revoke(String reason) {
@@ -244,6 +249,13 @@ public final class CoordinatorRoute {
 
     @Override
     public void gone() {}
+
+    @Override
+    public void withheld() {
+      if (!ended) {
+        remote.close("the record no longer has this attachment", true);
+      }
+    }
 
     @Override
     public void serving(long bytes, boolean first) {

@@ -1,0 +1,24 @@
+package io.ashlar.model.internal;
+
+import io.ashlar.model.Membership;
+import io.ashlar.model.NodeId;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The nodes that may read a volume's record and connect to its replicas. Pure. */
+public final class VolumeNodes {
+  /** The feature level from which all other nodes are refused. */
+  public static final int LEVEL = 3;
+
+  private VolumeNodes() {}
+
+  /** Those that store, use or coordinate it. Every job on a volume runs on one of these. */
+  public static Set<NodeId> of(Membership membership) {
+    Set<NodeId> nodes = new TreeSet<>();
+    membership.members().forEach(it -> nodes.add(it.node()));
+    membership.attachment().ifPresent(it -> nodes.add(it.node()));
+    membership.multiAttachments().forEach(it -> nodes.add(it.node()));
+    membership.coordinator().ifPresent(it -> nodes.add(it.node()));
+    return nodes;
+  }
+}
