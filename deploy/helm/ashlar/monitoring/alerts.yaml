@@ -260,3 +260,15 @@ groups:
             Standby {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.name }}{{ end }}
             does not follow its source.
           runbook_url: docs/guides/troubleshooting.md#a-standby-is-old-or-stuck
+      - alert: AshlarCertificateExpiring
+        expr: >-
+          min by (certificate, node) (ashlar_certificate_expiry_seconds{certificate="authority"}) < 90 * 86400
+          or min by (certificate, node) (ashlar_certificate_expiry_seconds) < 14 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A certificate expires soon
+          description: >-
+            The {{ $labels.certificate }} certificate{{ if $labels.node }} of {{ $labels.node }}{{ end }}
+            has {{ $value | humanizeDuration }} left.
+          runbook_url: docs/guides/troubleshooting.md#a-certificate-expires

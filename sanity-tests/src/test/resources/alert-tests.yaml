@@ -135,6 +135,9 @@ tests:
       - {series: 'ashlar_backups_damaged{volume="v", name="db", target="s3"}', values: '2x20'}
       - {series: 'ashlar_standby_overdue_seconds{volume="s", name="standby"}', values: '0+60x20'}
       - {series: 'ashlar_standby_stuck{volume="s", name="standby"}', values: '1x20'}
+      - {series: 'ashlar_certificate_expiry_seconds{certificate="authority"}', values: '3000000x20'}
+      - {series: 'ashlar_certificate_expiry_seconds{certificate="node", node="a"}', values: '3000000x20'}
+      - {series: 'ashlar_certificate_expiry_seconds{certificate="node", node="b"}', values: '3000x20'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 20m
@@ -148,3 +151,4 @@ tests:
           - {labels: '{alertname="AshlarBackupDamaged"}', value: 1}
           - {labels: '{alertname="AshlarStandbyOld"}', value: 1}
           - {labels: '{alertname="AshlarStandbyStuck"}', value: 1}
+          - {labels: '{alertname="AshlarCertificateExpiring"}', value: 2}

@@ -113,6 +113,8 @@ final class RollingUpgradeTest {
     replace("node3", current);
     Eventually.await(() -> featureLevel() == FeatureLevel.SUPPORTED);
     assertHealthy("the feature level is " + featureLevel());
+    cluster.cli(current, "cluster", "rotate-ca", "--timeout", "5m");
+    assertHealthy("the authority was replaced");
     provisionAndMove("node2", "node3");
     assertThat(cluster.cli(release, "volume", "list"))
         .as("the released CLI")

@@ -41,7 +41,7 @@ final class MonitoringTest {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = DevCluster.up(TOP, folder.resolve("c"), 3, "--disk-size", "1G");
+    cluster = DevCluster.up(TOP, folder.resolve("c"), 3, "--disk-size", "1G", "--tls");
     // The real waiting periods are tested in simulated time, by promtool.
     prometheus =
         Prometheus.start(
