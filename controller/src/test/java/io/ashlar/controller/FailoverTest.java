@@ -30,6 +30,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,6 +93,27 @@ final class FailoverTest {
                 .build());
     assertThat(reply.getSwapped()).isTrue();
     return reply.getVolume();
+  }
+
+  @Test
+  void aLiveNodeWritesBackItsCacheBeforeItIsFencedEvenIfThatFails() {
+    cluster.csi().controllerPublishVolume(publish(id, "node-1"));
+    openOn(cluster.node(1), 1);
+    List<Boolean> attachedAtSync = new CopyOnWriteArrayList<>();
+    cluster
+        .node(1)
+        .onSync(
+            () -> {
+              attachedAtSync.add(view().getMembership().hasAttachment());
+              throw new IllegalStateException("the volume is stalled");
+            });
+
+    cluster.csi().controllerUnpublishVolume(unpublish(id, "node-2"));
+    assertThat(attachedAtSync).isEmpty();
+    cluster.csi().controllerUnpublishVolume(unpublish(id, "node-1"));
+
+    assertThat(attachedAtSync).containsExactly(true);
+    assertThat(view().getMembership().hasAttachment()).isFalse();
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.ashlar.control.v1.NodeAgentGrpc;
 import io.ashlar.control.v1.NodesGrpc;
 import io.ashlar.control.v1.OpenCoordinatorReply;
 import io.ashlar.control.v1.OpenCoordinatorRequest;
+import io.ashlar.control.v1.PageCacheGrpc;
 import io.ashlar.control.v1.Pool;
 import io.ashlar.control.v1.RegisterRequest;
 import io.ashlar.control.v1.ReleaseAnswersReply;
@@ -27,6 +28,8 @@ import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.control.v1.ResizeReply;
 import io.ashlar.control.v1.ResizeRequest;
 import io.ashlar.control.v1.ResyncProgress;
+import io.ashlar.control.v1.SyncReply;
+import io.ashlar.control.v1.SyncRequest;
 import io.ashlar.control.v1.TakeSnapshotReply;
 import io.ashlar.control.v1.TakeSnapshotRequest;
 import io.ashlar.control.v1.VolumeStatusReply;
@@ -85,6 +88,7 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
   private final ScheduledExecutorService heart = Executors.newSingleThreadScheduledExecutor();
   private final Set<String> deferred = ConcurrentHashMap.newKeySet();
   private volatile Hook hook = call -> {};
+  private volatile Runnable syncHook = () -> {};
   private volatile boolean beating = true;
   private volatile boolean holding = true;
   private volatile ResyncProgress resync = ResyncProgress.getDefaultInstance();
@@ -114,6 +118,15 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
                     .orElse(null))
             .addService(this)
             .addService(mover)
+            .addService(
+                new PageCacheGrpc.PageCacheImplBase() {
+                  @Override
+                  public void sync(SyncRequest request, StreamObserver<SyncReply> observer) {
+                    syncHook.run();
+                    observer.onNext(SyncReply.getDefaultInstance());
+                    observer.onCompleted();
+                  }
+                })
             .build()
             .start();
     var _ = heart.scheduleWithFixedDelay(this::beat, 100, 100, TimeUnit.MILLISECONDS);
@@ -146,6 +159,11 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
 
   public int fenceCalls() {
     return fenceCalls.get();
+  }
+
+  /** Runs when the controller has it write back a page cache; may throw. */
+  public void onSync(Runnable next) {
+    syncHook = next;
   }
 
   public void hook(Hook next) {

@@ -157,7 +157,7 @@ final class RealNodeTest extends RealNodeScenario {
   }
 
   @Test
-  @Order(6)
+  @Order(7)
   void powerLossLosesNoAcknowledgedWrite() throws Exception {
     startPods();
     guest.powerOff();
@@ -166,8 +166,9 @@ final class RealNodeTest extends RealNodeScenario {
     verifyBothAfterBoot();
   }
 
+  /** Before any failover, after which Kubernetes may detach a volume that is still mounted. */
   @Test
-  @Order(7)
+  @Order(6)
   void rebootWithoutADrainLosesNoAcknowledgedWrite() throws Exception {
     startPods();
     assertThat(guest.reboot(true))

@@ -5,6 +5,7 @@ import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Reconciliation;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.request.VolumeUses;
+import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.HealthReport;
@@ -18,8 +19,10 @@ import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Attachment;
+import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -34,6 +37,8 @@ public final class AttachmentService {
 
   /** Lost races are retried this often even after the deadline. */
   private static final int ATTEMPTS_MIN = 3;
+
+  private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);
 
   private final Cluster cluster;
   private final VolumeRecords records;
@@ -201,6 +206,9 @@ public final class AttachmentService {
       multi.detach(volumeId, nodeId, deadline);
       return;
     }
+    if (volume.isPresent() && syncIfStaged(volume.get().value(), nodeId, deadline)) {
+      volume = records.find(volumeId);
+    }
     for (int attempt = 1;
         volume.isPresent() && isAttachedOrFencing(volume.get().value(), nodeId);
         attempt++) {
@@ -210,6 +218,35 @@ public final class AttachmentService {
       awaitFence(volume.get(), attempt, deadline);
       volume = records.find(volumeId);
     }
+  }
+
+  /**
+   * Has a live node write back its page cache before it is fenced, if it can. Kubernetes may detach
+   * a volume that the kubelet has yet to unmount, and a pod that has ended cannot notice the loss.
+   */
+  private boolean syncIfStaged(VolumeRecord record, String nodeId, Deadline deadline) {
+    Optional<NodeId> staged =
+        record
+            .membership()
+            .coordinator()
+            .map(CoordinatorRef::node)
+            .filter(it -> record.attachedTo(it) && isAttachedOrFencing(record, nodeId))
+            .filter(cluster.nodes()::isReachable);
+    if (staged.isEmpty()) {
+      return false;
+    }
+    try {
+      cluster
+          .agents()
+          .sync(
+              staged.get(),
+              record.id(),
+              Duration.ofNanos(
+                  Math.clamp(deadline.remainingNanos() / 2, 0, SYNC_TIMEOUT.toNanos())));
+    } catch (AgentException failed) {
+      log.warn("event=detach_not_synced volume={} reason=\"{}\"", record.id(), failed.getMessage());
+    }
+    return true;
   }
 
   private static boolean isAttachedOrFencing(VolumeRecord record, String nodeId) {
