@@ -11,6 +11,7 @@ import io.ashlar.cli.internal.client.generated.NewImportFileSystem;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Volume;
 import io.ashlar.cli.internal.command.VolumeParameters;
+import io.ashlar.cli.internal.convert.ConvertedImage;
 import io.ashlar.cli.internal.view.ProgressLine;
 import io.ashlar.internal.image.ImageContainer;
 import io.ashlar.internal.image.ImageLayout;

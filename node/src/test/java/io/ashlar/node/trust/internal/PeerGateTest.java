@@ -1,4 +1,4 @@
-package io.ashlar.node.internal.trust;
+package io.ashlar.node.trust.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

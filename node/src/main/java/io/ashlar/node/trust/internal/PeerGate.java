@@ -1,4 +1,4 @@
-package io.ashlar.node.internal.trust;
+package io.ashlar.node.trust.internal;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.control.v1.ListPeersRequest;

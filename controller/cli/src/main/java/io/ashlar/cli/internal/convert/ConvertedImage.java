@@ -1,4 +1,4 @@
-package io.ashlar.cli.internal.command.volume;
+package io.ashlar.cli.internal.convert;
 
 import static io.ashlar.model.Invariants.require;
 
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * A qcow2 or VMDK file, converted by {@code qemu-img} to a temporary sparse raw file. An image can
  * name other files, whose content would be uploaded, so only those in its own directory are read.
  */
-final class ConvertedImage implements AutoCloseable {
+public final class ConvertedImage implements AutoCloseable {
   private static final Map<ImageContainer, String> FORMATS =
       Map.of(ImageContainer.QCOW2, "qcow2", ImageContainer.VMDK, "vmdk");
   private static final int HEADER_BYTES = 512;
@@ -32,7 +32,7 @@ final class ConvertedImage implements AutoCloseable {
   }
 
   /** The name that {@code qemu-img} has for the file's format, if it is one that is converted. */
-  static Optional<String> formatOf(Path file) throws IOException {
+  public static Optional<String> formatOf(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
       return Optional.empty();
     }
@@ -41,7 +41,7 @@ final class ConvertedImage implements AutoCloseable {
     }
   }
 
-  static ConvertedImage of(Path file, String format)
+  public static ConvertedImage of(Path file, String format)
       throws Failure, IOException, InterruptedException {
     String source = file.toRealPath().toString();
     ConvertedImage image =
@@ -68,7 +68,7 @@ final class ConvertedImage implements AutoCloseable {
         .toAbsolutePath();
   }
 
-  Path raw() {
+  public Path raw() {
     return directory.resolve("disk.raw");
   }
 

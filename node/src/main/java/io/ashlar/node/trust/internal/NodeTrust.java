@@ -1,4 +1,4 @@
-package io.ashlar.node.internal.trust;
+package io.ashlar.node.trust.internal;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ashlar.control.v1.KeptTrust;
