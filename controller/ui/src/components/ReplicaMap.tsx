@@ -32,7 +32,9 @@ export function ReplicaMap({ volume }: { volume: Volume }) {
         <div class="attachment">
           <Box />
           <div>
-            <strong>{volume.node ? `Attached to ${volume.attachedNodes?.join(", ") ?? volume.node}` : "Detached"}</strong>
+            <strong>
+              {volume.node ? `Attached to ${volume.attachedNodes?.join(", ") ?? volume.node}` : "Detached"}
+            </strong>
             <p class="muted">{volume.pods?.join(", ")}</p>
           </div>
         </div>
