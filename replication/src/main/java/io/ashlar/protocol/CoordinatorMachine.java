@@ -557,7 +557,8 @@ public final class CoordinatorMachine {
     if (record.uncertain() || record.busy()) {
       return;
     }
-    if (reconfiguration.isDue()) {
+    // A compare-and-set from before the close may have raised the epoch.
+    if (!context.sets().epochIsSealed() || reconfiguration.isDue()) {
       shutdown = Optional.empty();
       status.transitionTo(CoordinatorState.RECONFIGURING, "view change needed while closing");
     } else if (shutdown.orElseThrow().pump(flushes)) {

@@ -1,6 +1,7 @@
 package io.ashlar.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.io.File;
 import java.io.IOException;
@@ -130,13 +131,23 @@ final class SimulationTest {
   @Test
   void acknowledgedWritesSurviveFaultsWhileSeveralNodesWrite() {
     SimSummary all = new SimSummary();
-    LongStream.range(0, Long.getLong("sim.seeds", 60) / 3)
-        .parallel()
-        .mapToObj(i -> new SimCluster(SimCluster.FIRST_MULTI_ATTACH_SEED + i, false).run())
-        .forEachOrdered(all::add);
+    assertThatCode(
+            () ->
+                LongStream.range(0, Long.getLong("sim.seeds", 60) / 3)
+                    .parallel()
+                    .mapToObj(
+                        i -> new SimCluster(SimCluster.FIRST_MULTI_ATTACH_SEED + i, false).run())
+                    .forEachOrdered(all::add))
+        .doesNotThrowAnyException();
 
     assertThat(List.of(all.forwarded, all.handovers, all.fencedAlone, all.failovers))
         .allMatch(happened -> happened > 0);
+  }
+
+  @Test
+  void aCloseSurvivesAnEpochThatRisesMeanwhile() {
+    assertThatCode(new SimCluster(SimCluster.FIRST_MULTI_ATTACH_SEED + 720, false)::run)
+        .doesNotThrowAnyException();
   }
 
   @Test
