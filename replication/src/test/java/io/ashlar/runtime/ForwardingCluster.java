@@ -68,7 +68,10 @@ final class ForwardingCluster implements RecordStore {
   private final Optional<VolumeKey> key;
   private long revision;
 
-  ForwardingCluster(boolean encrypted) throws IOException {
+  private final Timing timing;
+
+  ForwardingCluster(boolean encrypted, Timing timing) throws IOException {
+    this.timing = timing;
     key =
         Optional.of(VolumeKey.of(new DataKey(new byte[DataKey.BYTES]), VOLUME))
             .filter(_ -> encrypted);
@@ -172,7 +175,7 @@ final class ForwardingCluster implements RecordStore {
               this::connect,
               new Records(),
               pool,
-              Timing.DEFAULT,
+              timing,
               (_, _) -> {});
       host =
           new ReplicaHost(

@@ -7,6 +7,7 @@ import io.ashlar.block.BlockRequest.Kind;
 import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.internal.MultiAttachRules;
+import io.ashlar.protocol.Timing;
 import io.ashlar.runtime.ForwardingCluster.Node;
 import io.ashlar.runtime.ForwardingCluster.Result;
 import java.io.IOException;
@@ -20,9 +21,10 @@ final class ForwardingTest {
   private Node coordinating;
   private Node forwarding;
   private Node replica;
+  private Timing timing = Timing.DEFAULT;
 
   private void start(boolean encrypted, boolean readOnly) throws IOException {
-    cluster = new ForwardingCluster(encrypted);
+    cluster = new ForwardingCluster(encrypted, timing);
     coordinating = cluster.nodes.get(0).attach(false);
     forwarding = cluster.nodes.get(1).attach(readOnly);
     replica = cluster.nodes.get(2);
@@ -94,6 +96,18 @@ final class ForwardingTest {
 
   @Test
   void aReplacedCoordinatorCompletesNoFlush() throws IOException {
+    // Its connection outlasts its lease, as after a pause, which the member timeout does not count.
+    timing =
+        new Timing(
+            timing.lease(),
+            timing.renew(),
+            60 * SECOND,
+            timing.tick(),
+            timing.selfSync(),
+            timing.storeRetry(),
+            timing.lostAfterPowerLoss(),
+            0,
+            0);
     start(false, false);
     coordinating.write(0, 4096, 1);
     assertThat(coordinating.submit(Kind.FLUSH, 0, 0, null).status).isEqualTo(Status.OK);

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.sanity.cluster.Commands;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Self-service by Kubernetes RBAC, and a rotation of the authority, as their guides describe them.
  */
 final class AccessScenarioTest extends KubernetesScenario {
+  @TempDir Path folder;
+
   private String shell(String script) throws Exception {
     return Commands.run(
         400,
@@ -22,8 +26,9 @@ final class AccessScenarioTest extends KubernetesScenario {
             kube.top().toString()));
   }
 
+  /** Not the option --as, which a rewind has for another purpose. */
   private String asDeveloper(String command) throws Exception {
-    return shell("kubectl ashlar " + command + " --as dana");
+    return shell("kubectl ashlar %s --kubeconfig %s".formatted(command, folder.resolve("dana")));
   }
 
   @Test
@@ -55,6 +60,9 @@ final class AccessScenarioTest extends KubernetesScenario {
               containers: [{name: c, image: "busybox:stable", command: [sleep, "3600"], volumeMounts: [{name: d, mountPath: /data}]}]
               volumes: [{name: d, persistentVolumeClaim: {claimName: data}}]
         """);
+    shell(
+        "kubectl config view --raw | sed 's/^  user:$/&\\n    as: dana/' >"
+            + folder.resolve("dana"));
     inShop("echo first >/data/file; sync");
 
     assertThat(asDeveloper("whoami")).contains("dana", "tenant", "shop");

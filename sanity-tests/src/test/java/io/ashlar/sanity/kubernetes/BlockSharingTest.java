@@ -85,6 +85,8 @@ final class BlockSharingTest extends KubernetesScenario {
   }
 
   private String startLauncher(String name, String node) throws Exception {
+    // For its dd: that of BusyBox silently falls back from O_DIRECT to the node's page cache.
+    String image = kube.field("daemonset/ashlar-node", ".spec.template.spec.containers[0].image");
     kube.apply(
         """
         apiVersion: apps/v1
@@ -98,10 +100,10 @@ final class BlockSharingTest extends KubernetesScenario {
               %2$s
               %3$s
               terminationGracePeriodSeconds: 0
-              containers: [{name: c, image: "busybox:stable", command: [sleep, "3600"], volumeDevices: [{name: d, devicePath: /disk}]}]
+              containers: [{name: c, image: "%5$s", securityContext: {runAsUser: 0}, command: [sleep, "3600"], volumeDevices: [{name: d, devicePath: /disk}]}]
               volumes: [{name: d, persistentVolumeClaim: {claimName: %4$s}}]
         """
-            .formatted(name, Kube.preferring(node), Kube.USUAL_TOLERATIONS, CLAIM));
+            .formatted(name, Kube.preferring(node), Kube.USUAL_TOLERATIONS, CLAIM, image));
     await(name + " runs", () -> !runningPod(name).isEmpty());
     assertThat(kube.field("pod/" + runningPod(name), ".spec.nodeName")).isEqualTo(node);
     return runningPod(name);
