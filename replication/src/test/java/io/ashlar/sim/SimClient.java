@@ -216,7 +216,8 @@ final class SimClient {
     request.start = cluster.events().now();
     request.ops = begin(request);
     request.late = cluster.multiAttach().isFenced(node.id(), generation);
-    request.ops.forEach(op -> op.dropped = request.late);
+    request.ops.forEach(
+        op -> op.dropped = request.late && !cluster.multiAttach().awaitsTakeover(node.id()));
     local.ifPresent(it -> cluster.summary().coverage.requested(it, request.kind));
     cluster.summary().forwarded += local.isEmpty() ? 1 : 0;
     device.submit(

@@ -7,6 +7,7 @@ import io.ashlar.model.internal.MultiAttachment;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -32,6 +33,14 @@ final class SimMultiAttach {
   private final Set<NodeId> unstaged = new TreeSet<>();
 
   private long unservedSince = -1;
+
+  /**
+   * The node whose coordinator was the last to begin serving, and whether the record has dropped it
+   * since.
+   */
+  private Optional<NodeId> lastServing = Optional.empty();
+
+  private boolean lastServingDropped;
 
   SimMultiAttach(SimCluster cluster, SimOperator operator, SimRng rng) {
     this.cluster = cluster;
@@ -129,16 +138,35 @@ final class SimMultiAttach {
     }
   }
 
-  /** I27: from the moment that the record drops a node, none of its writes takes effect. */
+  /** I27: from the moment that the record drops a node, none of its writes succeeds. */
   void recordChanged() {
     long now = cluster.events().now();
     for (MultiAttachment each : known) {
       if (membership().multiAttachment(each.node()).isEmpty()) {
         fencedAt.put(each.node() + "/" + each.generation(), now);
-        cluster.history().fenced(each.node(), now);
+        if (lastServing.equals(Optional.of(each.node()))
+            && cluster.node(each.node()).coordinator().isPresent()) {
+          lastServingDropped = true;
+        } else {
+          cluster.history().fenced(each.node(), now);
+        }
       }
     }
     known = membership().multiAttachments();
+  }
+
+  /** A fenced coordinator can write to a replica that has not promised yet (I12). */
+  boolean awaitsTakeover(NodeId node) {
+    return lastServingDropped && lastServing.equals(Optional.of(node));
+  }
+
+  /** The takeover has adopted or discarded the predecessor's writes, before any other request. */
+  void coordinatorServes(NodeId node) {
+    if (lastServingDropped) {
+      cluster.history().fenced(lastServing.orElseThrow(), cluster.events().now());
+    }
+    lastServingDropped = false;
+    lastServing = Optional.of(node);
   }
 
   boolean isFenced(NodeId node, long generation) {

@@ -89,6 +89,7 @@ final class SimRoute implements CoordinatorRoute.Host {
 
   @Override
   public BlockDevice deviceOf(VolumeCoordinator coordinator) {
+    cluster.multiAttach().coordinatorServes(node.id());
     return coordinator;
   }
 
