@@ -52,8 +52,10 @@ final class ForwardingBenchmark {
 
   @AfterEach
   void stop() throws Exception {
-    if (cluster != null) {
-      cluster.close();
+    try (DevCluster ending = cluster) {
+      if (ending != null) {
+        ending.keepLogs(TOP.resolve("target/forwarding-logs"));
+      }
     }
   }
 
