@@ -3,8 +3,10 @@ package io.ashlar.sim;
 import io.ashlar.sim.History.Op;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -21,8 +23,25 @@ final class LinearChecker {
   private final BitSet done = new BitSet();
   private final Set<Visited> visited = new HashSet<>();
 
+  /** The operations that are not placed yet, by stamp. */
+  private final Map<Long, Integer> readsLeft = new HashMap<>();
+
+  private final Map<Long, Integer> writesLeft = new HashMap<>();
+
   private LinearChecker(List<Op> ops) {
     this.ops = ops;
+    ops.forEach(op -> count(op, 1));
+  }
+
+  private void count(Op op, int change) {
+    (op.write ? writesLeft : readsLeft).merge(op.stamp, change, Integer::sum);
+  }
+
+  /**
+   * Overwriting it now would strand a read. Without this, resent writes make the search explode.
+   */
+  private boolean isStillNeeded(long stamp) {
+    return readsLeft.getOrDefault(stamp, 0) > 0 && writesLeft.getOrDefault(stamp, 0) == 0;
   }
 
   static boolean linearizable(List<Op> all) {
@@ -60,6 +79,7 @@ final class LinearChecker {
       if (!back) {
         stack.add(new Choice(next, stamp, latest));
         done.set(next);
+        count(ops.get(next), -1);
         stamp = ops.get(next).write ? ops.get(next).stamp : stamp;
         latest = Math.max(latest, ops.get(next).start);
         from = 0;
@@ -73,6 +93,7 @@ final class LinearChecker {
       if (back) {
         Choice last = stack.removeLast();
         done.clear(last.op);
+        count(ops.get(last.op), 1);
         stamp = last.stampBefore;
         latest = last.latestBefore;
         from = last.op + 1;
@@ -109,7 +130,7 @@ final class LinearChecker {
       if (op.start > firstEnd) {
         return -1;
       }
-      if (op.end >= latest && (op.write || op.stamp == stamp)) {
+      if (op.end >= latest && (op.write ? !isStillNeeded(stamp) : op.stamp == stamp)) {
         return i;
       }
     }
