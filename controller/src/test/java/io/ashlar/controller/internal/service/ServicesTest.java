@@ -21,6 +21,8 @@ import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.internal.volume.VolumeService;
 import io.ashlar.controller.internal.volume.VolumeUpdate;
+import io.ashlar.controller.nodes.AgentException;
+import io.ashlar.controller.nodes.NodeAgents;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.placement.SpacePolicy;
@@ -94,6 +96,16 @@ final class ServicesTest {
 
   /** No timeout expires, however slow the machine. */
   private static final Platform PATIENT = new StoppedClock(true, Rng.of(new SplittableRandom(2)));
+
+  private static final NodeAgents UNREACHABLE =
+      (NodeAgents)
+          Proxy.newProxyInstance(
+              NodeAgents.class.getClassLoader(),
+              new Class<?>[] {NodeAgents.class},
+              (_, method, _) -> {
+                throw new AgentException(
+                    AgentException.Kind.UNREACHABLE, NODE, method.getName(), "no daemon", null);
+              });
 
   private record StoppedClock(boolean mayWait, Rng rng) implements Platform {
 
@@ -181,7 +193,7 @@ final class ServicesTest {
               new Records<>(store, Collection.GRAVES, Grave.class),
               new StoreClock(store),
               nodes,
-              null,
+              UNREACHABLE,
               placement,
               platform.rng(),
               new SpaceAdmission(records, nodes, placement, (_, _) -> Optional.empty(), platform),
