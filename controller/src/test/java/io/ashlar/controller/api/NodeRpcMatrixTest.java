@@ -31,6 +31,7 @@ import io.ashlar.controller.api.SecuredCluster.User;
 import io.ashlar.controller.csi.CsiRequests;
 import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.csi.v1.VolumeCapability;
+import io.ashlar.testing.DeclaredRpcs;
 import io.ashlar.tls.Tls;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -40,7 +41,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -48,12 +48,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -69,7 +65,7 @@ final class NodeRpcMatrixTest {
   }
 
   private enum Access {
-    /** Whoever has the name's token or certificate, which is the member. */
+    /** The holder of the name's token or certificate, which is the member. */
     PROVED_NAME,
     /** Any node, in its own name; the requests name the member. */
     OWN_NAME,
@@ -256,26 +252,8 @@ final class NodeRpcMatrixTest {
 
   @Test
   void everyRpcHasAnEntry() throws IOException {
-    Set<String> declared = new TreeSet<>();
-    try (Stream<Path> files =
-        Files.list(Path.of("../csi-proto/src/main/proto/ashlar/control/v1"))) {
-      for (Path file : files.toList()) {
-        String service = "";
-        for (MatchResult found :
-            Pattern.compile("(?m)^\\s*(service|rpc) (\\w+)")
-                .matcher(Files.readString(file))
-                .results()
-                .toList()) {
-          if (found.group(1).equals("service")) {
-            service = found.group(2);
-          } else if (!SERVED_BY_NODES.contains(service)) {
-            declared.add("ashlar.control.v1." + service + "/" + found.group(2));
-          }
-        }
-      }
-    }
     assertThat(rows().stream().map(it -> it.method.getFullMethodName()))
-        .containsExactlyInAnyOrderElementsOf(declared);
+        .containsExactlyInAnyOrderElementsOf(DeclaredRpcs.except(Path.of(".."), SERVED_BY_NODES));
   }
 
   @Test

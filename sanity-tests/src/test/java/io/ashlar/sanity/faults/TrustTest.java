@@ -4,16 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
+import io.ashlar.testing.DeclaredRpcs;
 import io.ashlar.testing.Eventually;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -112,24 +108,7 @@ final class TrustTest {
   }
 
   private static List<String> nodeRpcs() throws IOException {
-    List<String> methods = new ArrayList<>();
-    try (Stream<Path> files =
-        Files.list(TOP.resolve("csi-proto/src/main/proto/ashlar/control/v1"))) {
-      for (Path file : files.toList()) {
-        String service = "";
-        for (MatchResult found :
-            Pattern.compile("(?m)^\\s*(service|rpc) (\\w+)")
-                .matcher(Files.readString(file))
-                .results()
-                .toList()) {
-          if (found.group(1).equals("service")) {
-            service = found.group(2);
-          } else if (!SERVED_BY_CONTROLLERS.contains(service)) {
-            methods.add("ashlar.control.v1." + service + "/" + found.group(2));
-          }
-        }
-      }
-    }
+    List<String> methods = DeclaredRpcs.except(TOP, SERVED_BY_CONTROLLERS);
     assertThat(methods).contains("ashlar.control.v1.BackupAgent/ReadImage");
     return methods;
   }
