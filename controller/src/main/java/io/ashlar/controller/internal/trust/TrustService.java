@@ -102,7 +102,7 @@ public final class TrustService {
     trust.revoke(node, tokensOnly);
   }
 
-  /** During an upgrade a node can still be deleted, as before, without a revocation. */
+  /** Below the feature level of revocations, deleting a node revokes nothing. */
   public void revokeDeleted(NodeId node) {
     if (cluster.volumes().allowsLevel(Revocations.LEVEL)) {
       trust.revoke(node, false);
