@@ -74,6 +74,7 @@ final class LargeTrials {
       onePass(target("source", bytes), bytes, "--rw=write", "--bs=1m", "--iodepth=4");
       return _ -> copy(testbed.file("source"), bytes);
     }
+    cluster().addNode((1L << 30) + bytes + bytes / 2);
     CsiVolume volume = Testbed.volume(cluster(), "source", bytes, 1, CsiVolume.BLOCK);
     onePass(device(volume), bytes, "--rw=write", "--bs=1m", "--iodepth=4");
     return _ -> addAndRemoveReplica(volume);

@@ -110,7 +110,7 @@ final class Testbed implements AutoCloseable {
   DevCluster largeCluster(Subject subject) throws IOException, InterruptedException {
     String name = subject + "-large";
     if (!clusters.containsKey(name)) {
-      clusters.put(name, up(name, 2, largeDiskBytes, subject));
+      clusters.put(name, up(name, 1, largeDiskBytes, subject));
       clusters.get(name).upgrade(CLIENT, tree(subject), "--map-cache", LargeTrials.MAP_CACHE);
     }
     return clusters.get(name);

@@ -114,6 +114,11 @@ public final class DevCluster implements AutoCloseable {
     var _ = script(UP_SECONDS, "add");
   }
 
+  /** The same, with a disk of its own size. */
+  public void addNode(long diskBytes) throws IOException, InterruptedException {
+    var _ = script(UP_SECONDS, "add", "--disk-size", (diskBytes >> 20) + "M");
+  }
+
   /** Replaces a machine's daemon by that of a built source tree and waits until it serves. */
   public void upgrade(String machine, Path tree, String... flags)
       throws IOException, InterruptedException {
