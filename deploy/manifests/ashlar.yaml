@@ -1501,7 +1501,8 @@ spec:
           livenessProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 10
-            timeoutSeconds: 3
+            # A daemon that is short of CPU is slow to respond, and a restart would stall all its volumes.
+            timeoutSeconds: 15
             failureThreshold: 6
           # Ready once replicas have resynced, so that a rollout never stops the last in-sync one.
           readinessProbe:

@@ -124,7 +124,8 @@ spec:
           livenessProbe:
             httpGet: {path: /healthz, port: {{ if .Values.node.livenessProbe.enabled }}{{ .Values.node.livenessProbe.port }}{{ else }}http{{ end }}}
             periodSeconds: 10
-            timeoutSeconds: 3
+            # A daemon that is short of CPU is slow to respond, and a restart would stall all its volumes.
+            timeoutSeconds: 15
             failureThreshold: 6
           # Ready once replicas have resynced, so that a rollout never stops the last in-sync one.
           readinessProbe:
@@ -179,6 +180,7 @@ spec:
           args:
             - --csi-address=/csi/csi.sock
             - --http-endpoint=:{{ .Values.node.livenessProbe.port }}
+            - --probe-timeout=15s
           securityContext:
             privileged: true
             readOnlyRootFilesystem: true
