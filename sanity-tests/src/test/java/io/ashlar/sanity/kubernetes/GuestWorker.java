@@ -70,6 +70,9 @@ record GuestWorker(Kube kube) {
   String reboot(boolean graceful) throws Exception {
     String before = bootId();
     int shown = console().length();
+    // Stopping pods saturates the one emulated processor, of which all pods get 28% by default.
+    // The daemon's heartbeats then time out for so long that the node is fenced as lost.
+    run("systemctl set-property --runtime system.slice CPUWeight=10");
     run(
         "systemd-run --quiet --on-active=1 --timer-property=AccuracySec=1 systemctl "
             + (graceful ? "reboot" : "start reboot.target --job-mode=replace-irreversibly"));

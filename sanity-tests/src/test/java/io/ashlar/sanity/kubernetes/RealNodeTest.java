@@ -3,47 +3,11 @@ package io.ashlar.sanity.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
-/**
- * Two pods write through everything that happens to a real node: one without root, with fsGroup and
- * subPath, to a replicated file system, and one to a raw volume whose only replica is on that node.
- * Emulation makes starting them slow, so the tests share them.
- */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-final class RealNodeTest extends RealNodeScenario {
-  private static final int GROUP = 2000;
-
-  private final Writer app = writer("app", false).inSubPathWithGroup(GROUP);
-  private final Writer raw = writer("raw", true);
-
-  private boolean started;
-
-  private void startPods() throws Exception {
-    if (started) {
-      return;
-    }
-    install(false);
-    createClass("single", "ashlar.io/replicas: '0'");
-    app.start("ashlar", "256Mi");
-    raw.start("single", "64Mi");
-    started = true;
-    requireSelectedFrontEnd(app);
-    assertThat(volumes.nodesOfCopies(raw.volume())).containsExactly(GuestWorker.NAME);
-    volumes.awaitInSync(app.volume(), "2/2", SETTLE.toSeconds());
-  }
-
-  @AfterAll
-  void stopPods() throws Exception {
-    kube.kubectl("delete", "deployments", "--selector=test=writer", "--wait=false");
-  }
-
+/** What happens to the daemon and the mounts of a real node that stays up. */
+final class RealNodeTest extends RealNodeWriters {
   @Test
   @Order(1)
   void memoryPressureAfterTheInstallationSparesTheDaemon() throws Exception {
@@ -154,48 +118,5 @@ final class RealNodeTest extends RealNodeScenario {
 
     assertThat(guest.run("cksum <%s/bulk".formatted(staging))).isEqualTo(written);
     leaving.delete();
-  }
-
-  @Test
-  @Order(7)
-  void powerLossLosesNoAcknowledgedWrite() throws Exception {
-    startPods();
-    guest.powerOff();
-    guest.powerOn();
-
-    verifyBothAfterBoot();
-  }
-
-  /** Before any failover, after which Kubernetes may detach a volume that is still mounted. */
-  @Test
-  @Order(6)
-  void rebootWithoutADrainLosesNoAcknowledgedWrite() throws Exception {
-    startPods();
-    assertThat(guest.reboot(true))
-        .contains("reboot: Restarting system")
-        .doesNotContain("I/O error");
-    // Kubernetes keeps the pods that a shutdown has ended.
-    await("the node is back", () -> isReady(GuestWorker.NAME));
-    kube.kubectl(
-        "delete",
-        "pods",
-        "--selector=test=writer",
-        "--field-selector=status.phase!=Running,status.phase!=Pending");
-
-    verifyBothAfterBoot();
-  }
-
-  @Test
-  @Order(8)
-  void rebootWithoutTheKubeletsGracefulShutdownDoesNotHang() throws Exception {
-    startPods();
-    assertThat(guest.reboot(false)).contains("reboot: Restarting system");
-    verifyBothAfterBoot();
-  }
-
-  private void verifyBothAfterBoot() throws Exception {
-    verify(app);
-    verify(raw);
-    volumes.awaitInSync(app.volume(), "2/2", SETTLE.toSeconds());
   }
 }
