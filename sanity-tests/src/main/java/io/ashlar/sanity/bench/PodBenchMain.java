@@ -142,13 +142,12 @@ public final class PodBenchMain implements Callable<Integer> {
           profile(testbed, entries);
         }
         measureWithDelays(testbed, entries);
-        if (idleVolumes > 0) {
-          progress("attaching idle volumes");
-          append(IdleCost.measure(testbed, replicatedSubjects(), idleVolumes));
-        }
       } finally {
         testbed.keepLogs(out.resolve("logs"));
       }
+    }
+    if (idleVolumes > 0) {
+      measureIdle();
     }
     say(Files.readString(out.resolve("speed.md")));
     progress("results are in " + out);
@@ -259,6 +258,19 @@ public final class PodBenchMain implements Callable<Integer> {
 
   private void append(String tables) throws IOException {
     Files.writeString(out.resolve("speed.md"), tables, StandardOpenOption.APPEND);
+  }
+
+  /** On new clusters: the workloads can fill the client's pool until placement avoids it. */
+  private void measureIdle() throws IOException, InterruptedException {
+    progress("attaching idle volumes");
+    try (Testbed testbed =
+        new Testbed(top, folder, (long) sizeMebibytes << 20, false, release, cells)) {
+      try {
+        append(IdleCost.measure(testbed, replicatedSubjects(), idleVolumes));
+      } finally {
+        testbed.keepLogs(out.resolve("logs/idle"));
+      }
+    }
   }
 
   private List<Subject> replicatedSubjects() {
