@@ -315,7 +315,7 @@ public final class PodBenchMain implements Callable<Integer> {
   private void profile(Testbed testbed, List<Entry> entries)
       throws IOException, InterruptedException {
     for (Entry entry : entries) {
-      if (entry.subject.product == Subject.Product.ASHLAR && !failed.contains(entry.subject)) {
+      if (entry.subject.isVolume() && !failed.contains(entry.subject)) {
         Path report = out.resolve(line("profile-%s-%s.txt", entry.subject, entry.cell));
         progress("writing " + report);
         Profiler.profile(
