@@ -10,9 +10,11 @@ import org.junit.jupiter.api.Test;
 
 final class CleaningOrderTest {
   private static List<PlacedEntry> log(long... blocks) {
-    return LongStream.of(blocks)
-        .mapToObj(block -> new PlacedEntry(LogEntry.data(1, block, 1, 0, null), 0, 0, 0))
-        .toList();
+    return LongStream.of(blocks).mapToObj(block -> entry(1, block)).toList();
+  }
+
+  private static PlacedEntry entry(int replica, long block) {
+    return new PlacedEntry(LogEntry.data(replica, block, 1, 0, null), 0, 0, 0);
   }
 
   @Test
@@ -23,5 +25,11 @@ final class CleaningOrderTest {
   @Test
   void scatteredBlocksStayInLogOrder() {
     assertThat(CleaningOrder.of(log(70, 0, 33, 1, 90))).isEqualTo(log(70, 0, 33, 1, 90));
+  }
+
+  @Test
+  void interleavedReplicasAreSeparated() {
+    assertThat(CleaningOrder.of(List.of(entry(2, 0), entry(1, 0), entry(2, 1), entry(1, 1))))
+        .containsExactly(entry(1, 0), entry(1, 1), entry(2, 0), entry(2, 1));
   }
 }
