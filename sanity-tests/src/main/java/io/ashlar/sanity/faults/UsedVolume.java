@@ -25,6 +25,9 @@ final class UsedVolume {
 
   private static final long POLL_MILLIS = 100;
 
+  /** Twice the interval at which a node daemon updates its gauges. */
+  private static final long GAUGE_AGE_MILLIS_MAX = 2_000;
+
   private final DevCluster cluster;
   private final SplittableRandom random;
   private final String name;
@@ -209,7 +212,10 @@ final class UsedVolume {
   /** Reads all of it, and compares the copies; the load stands still meanwhile. */
   void compare(List<String> nodes) throws IOException, InterruptedException {
     stopLoad();
+    long stopped = System.nanoTime();
     LedgerLoad.readAll(ledger, device());
+    // An older sample may still count a replica that the last writes evicted.
+    Thread.sleep(Math.max(0, GAUGE_AGE_MILLIS_MAX - (System.nanoTime() - stopped) / 1_000_000));
     copies.requireIdentical(awaitSettled(nodes));
     load = LedgerLoad.start(ledger, device(), random, pace);
   }
