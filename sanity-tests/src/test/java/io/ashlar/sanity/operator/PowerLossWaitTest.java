@@ -63,7 +63,8 @@ final class PowerLossWaitTest {
     // Attached: the node resumes the volume, and the wait runs before any mount.
     Eventually.await(
         () -> {
-          String status = cluster.cli(TOP, "status");
+          // Exit code 4: the controller is still starting.
+          String status = node1.run("ashlar status || [ $? = 4 ]");
           return status.contains("1 volume waits for node3")
               && status.contains("2 volumes will wait");
         });
