@@ -123,6 +123,7 @@ final class OperatorCommandsTest {
                 "ashlar volume detach moved --force; ashlar volume mount moved moved; cat"
                     + " moved/file"))
         .endsWith("kept");
-    assertThat(node1.run("ashlar events --volume moved")).contains("VolumeDegraded", "force=true");
+    assertThat(node1.run("ashlar events --volume moved"))
+        .contains("VolumeDegraded", "detached from node node2 by force");
   }
 }

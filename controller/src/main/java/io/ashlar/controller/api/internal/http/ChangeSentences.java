@@ -33,6 +33,9 @@ final class ChangeSentences {
           entry(
               "POST /volumes/{volume}/cancel-rollback",
               "Cancelled the rollback[ by force{?force}]"),
+          entry(
+              "DELETE /volumes/{volume}/attachments/{node}",
+              "The volume was detached from node {node}[ by force{?force}]"),
           entry("POST /volumes/{volume}/rewind", "Started a rewind to snapshot {to}"),
           entry(
               "POST /volumes/{volume}/rewind-copy",

@@ -101,7 +101,9 @@ public final class AttachmentsResource implements Resource {
                         .coordinator()
                         .filter(it -> it.node().equals(node))
                         .isPresent();
-    if (inUse && !Requests.query(exchange, "force").equals(Optional.of("true"))) {
+    boolean force = Requests.query(exchange, "force").equals(Optional.of("true"));
+    AuditLog.noteName(exchange, "force", Boolean.toString(force));
+    if (inUse && !force) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "node %s may still be using it; unmount it there, or fence the node with 'ashlar volume"
