@@ -123,7 +123,6 @@ final class OperatorCommandsTest {
                 "ashlar volume detach moved --force; ashlar volume mount moved moved; cat"
                     + " moved/file"))
         .endsWith("kept");
-    assertThat(node1.run("ashlar events --volume moved"))
-        .contains("VolumeDegraded", "detached from node node2 by force");
+    assertThat(node1.run("ashlar events --volume moved")).contains("VolumeDegraded", "force=true");
   }
 }

@@ -35,7 +35,7 @@ final class ChangeSentences {
               "Cancelled the rollback[ by force{?force}]"),
           entry(
               "DELETE /volumes/{volume}/attachments/{node}",
-              "The volume was detached from node {node}[ by force{?force}]"),
+              "The volume was detached from node {node}[ with force={force}]"),
           entry("POST /volumes/{volume}/rewind", "Started a rewind to snapshot {to}"),
           entry(
               "POST /volumes/{volume}/rewind-copy",
