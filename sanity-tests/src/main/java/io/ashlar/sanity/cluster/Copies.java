@@ -20,6 +20,9 @@ public final class Copies {
   private static final long POLL_MILLIS = 100;
   private static final int POLLS_PER_LINE = 30;
 
+  /** Twice the interval at which a node daemon updates its gauges. */
+  private static final long GAUGE_AGE_MILLIS_MAX = 2_000;
+
   private final DevCluster cluster;
   private final String volume;
 
@@ -106,6 +109,14 @@ public final class Copies {
       Thread.sleep(POLL_MILLIS);
     }
     throw new IOException("fewer than " + copies + " copies in sync after " + SYNC_SECONDS + " s");
+  }
+
+  /**
+   * Waits until the gauges were sampled after the last write, given as a {@link System#nanoTime}.
+   * An older sample may still count a replica that the write evicted.
+   */
+  public static void awaitSampleAfter(long lastWrite) throws InterruptedException {
+    Thread.sleep(Math.max(0, GAUGE_AGE_MILLIS_MAX - (System.nanoTime() - lastWrite) / 1_000_000));
   }
 
   /** Copies in sync as the consumer's coordinator sees it; 0 while it does not tell. */

@@ -180,6 +180,7 @@ final class Story {
     long there = Load.check(cluster, NEW, loadFile(NEW));
     require(there >= acknowledged, "record " + acknowledged + " is lost, " + there + " is there");
     volume.unmount(NEW);
+    Copies.awaitSampleAfter(System.nanoTime());
     var _ = copies.awaitInSync(NEW, COPIES);
     copies.requireIdentical(List.of(OLD, NEW, REPLICA));
     say(line("%d records and all files are as written; the three copies are identical", there));

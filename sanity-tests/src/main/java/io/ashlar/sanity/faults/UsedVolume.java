@@ -25,9 +25,6 @@ final class UsedVolume {
 
   private static final long POLL_MILLIS = 100;
 
-  /** Twice the interval at which a node daemon updates its gauges. */
-  private static final long GAUGE_AGE_MILLIS_MAX = 2_000;
-
   private final DevCluster cluster;
   private final SplittableRandom random;
   private final String name;
@@ -214,8 +211,7 @@ final class UsedVolume {
     stopLoad();
     long stopped = System.nanoTime();
     LedgerLoad.readAll(ledger, device());
-    // An older sample may still count a replica that the last writes evicted.
-    Thread.sleep(Math.max(0, GAUGE_AGE_MILLIS_MAX - (System.nanoTime() - stopped) / 1_000_000));
+    Copies.awaitSampleAfter(stopped);
     copies.requireIdentical(awaitSettled(nodes));
     load = LedgerLoad.start(ledger, device(), random, pace);
   }

@@ -122,6 +122,7 @@ final class LoadedVolumes {
     }
     raw.unmount(consumer);
     files.unmount(consumer);
+    Copies.awaitSampleAfter(System.nanoTime());
     awaitInSync();
     rawCopies.requireIdentical(nodes);
     fileCopies.requireIdentical(nodes);

@@ -270,6 +270,8 @@ final class RollingUpgradeTest {
     assertThat(fileLoad.errors()).as("errors on ext4: %s", fileLoad.lastError()).isZero();
     fileSystem.unmount("node1"); // drops the page cache
     Copies copies = new Copies(cluster, fileSystem.id());
+    Copies.awaitSampleAfter(System.nanoTime());
+    copies.awaitInSync("node1", NODES.size());
     copies.requireIdentical(NODES);
     copies.requireCleanFileSystem("node2", "e2fsck", "-fn");
     fileSystem.mount("node1");
