@@ -450,8 +450,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 value: 1000000000
 preemptionPolicy: Never
 description: For Ashlar's drain guards only.
@@ -467,8 +467,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   hard: {pods: "1G"}
   scopeSelector:
@@ -485,8 +485,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   maxUnavailable: 1
   selector:
@@ -504,8 +504,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   minAvailable: 99%
   selector:
@@ -523,8 +523,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 
 ---
 # Source: ashlar/templates/device-holder.yaml
@@ -538,8 +538,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 automountServiceAccountToken: false
 
 ---
@@ -552,8 +552,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 automountServiceAccountToken: false
 
 ---
@@ -567,8 +567,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 automountServiceAccountToken: false
 
 ---
@@ -582,8 +582,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 automountServiceAccountToken: false
 
 ---
@@ -598,8 +598,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 
 ---
 # Source: ashlar/templates/authority.yaml
@@ -611,8 +611,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 
 ---
 # Source: ashlar/templates/driver.yaml
@@ -623,8 +623,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
     # The controllers mark it as the default unless the cluster has one.
     ashlar.io/default-class: auto
 provisioner: csi.ashlar.io
@@ -645,8 +645,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 rules:
   # The role itself, which the controllers check with a SubjectAccessReview.
   - apiGroups: [ashlar.io]
@@ -675,8 +675,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 rules:
   # kubectl ashlar finds the controllers, proves the user's identity, and connects.
   - apiGroups: [storage.k8s.io]
@@ -701,8 +701,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 rules:
   # The role itself, which the controllers check with a SubjectAccessReview.
   - apiGroups: [ashlar.io]
@@ -730,8 +730,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations]
@@ -748,8 +748,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 rules:
   # Records.
   - apiGroups: [ashlar.io]
@@ -874,8 +874,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
@@ -900,8 +900,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-drain-guard}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -915,8 +915,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-controller}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -930,8 +930,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-undo}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -946,8 +946,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 rules:
   - apiGroups: [""]
     resources: [podtemplates]
@@ -975,8 +975,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 rules:
   - apiGroups: [security.openshift.io]
     resources: [securitycontextconstraints]
@@ -994,8 +994,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 rules:
   - apiGroups: [security.openshift.io]
     resources: [securitycontextconstraints]
@@ -1012,8 +1012,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 rules:
   # Who leads, among the controllers and among each kind of sidecar.
   - apiGroups: [coordination.k8s.io]
@@ -1060,8 +1060,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 rules:
   # An upgrade leaves device holders and NFS gateways running. The controllers label them as up to date, or "helm --wait"
   # and Flux would wait for their replacement.
@@ -1087,8 +1087,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-drain-guard}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -1103,8 +1103,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-scc-nonroot-v2}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -1120,8 +1120,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-scc-privileged}
 subjects:
   - {kind: ServiceAccount, name: ashlar-node, namespace: ashlar}
@@ -1138,8 +1138,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-controller}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -1154,8 +1154,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-upgrade}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -1171,8 +1171,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   ports:
@@ -1189,8 +1189,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   # Nodes try until one answers; that the pod counts as ready is seconds later.
@@ -1210,8 +1210,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   ports:
@@ -1227,8 +1227,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: device-holder}
@@ -1239,8 +1239,8 @@ spec:
         app.kubernetes.io/component: device-holder
         app.kubernetes.io/instance: ashlar
         app.kubernetes.io/name: ashlar
-        app.kubernetes.io/version: 0.3.0
-        ashlar.io/supported-feature-level: "3"
+        app.kubernetes.io/version: 0.4.0
+        ashlar.io/supported-feature-level: "4"
     spec:
       serviceAccountName: ashlar-device-holder
       automountServiceAccountToken: false
@@ -1274,7 +1274,7 @@ spec:
         - operator: Exists
       containers:
         - name: device-holder
-          image: ashlar.io/ashlar:0.3.0
+          image: ashlar.io/ashlar:0.4.0
           imagePullPolicy: IfNotPresent
           args: [device-holder, --socket, /run/ashlar/holder.sock]
           securityContext:
@@ -1303,8 +1303,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: nfs-gateway}
@@ -1315,8 +1315,8 @@ spec:
         app.kubernetes.io/component: nfs-gateway
         app.kubernetes.io/instance: ashlar
         app.kubernetes.io/name: ashlar
-        app.kubernetes.io/version: 0.3.0
-        ashlar.io/supported-feature-level: "3"
+        app.kubernetes.io/version: 0.4.0
+        ashlar.io/supported-feature-level: "4"
     spec:
       serviceAccountName: ashlar-nfs-gateway
       automountServiceAccountToken: false
@@ -1348,7 +1348,7 @@ spec:
         - operator: Exists
       containers:
         - name: nfs-gateway
-          image: ashlar.io/ashlar:0.3.0
+          image: ashlar.io/ashlar:0.4.0
           imagePullPolicy: IfNotPresent
           args:
             - nfs-gateway
@@ -1399,8 +1399,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: node}
@@ -1414,8 +1414,8 @@ spec:
         app.kubernetes.io/component: node
         app.kubernetes.io/instance: ashlar
         app.kubernetes.io/name: ashlar
-        app.kubernetes.io/version: 0.3.0
-        ashlar.io/supported-feature-level: "3"
+        app.kubernetes.io/version: 0.4.0
+        ashlar.io/supported-feature-level: "4"
     spec:
       serviceAccountName: ashlar-node
       automountServiceAccountToken: false
@@ -1449,7 +1449,7 @@ spec:
         - operator: Exists
       containers:
         - name: node
-          image: ashlar.io/ashlar:0.3.0
+          image: ashlar.io/ashlar:0.4.0
           imagePullPolicy: IfNotPresent
           args:
             - node
@@ -1560,8 +1560,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   replicas: 2
   selector:
@@ -1572,8 +1572,8 @@ spec:
         app.kubernetes.io/component: controller
         app.kubernetes.io/instance: ashlar
         app.kubernetes.io/name: ashlar
-        app.kubernetes.io/version: 0.3.0
-        ashlar.io/supported-feature-level: "3"
+        app.kubernetes.io/version: 0.4.0
+        ashlar.io/supported-feature-level: "4"
     spec:
       serviceAccountName: ashlar-controller
       priorityClassName: system-cluster-critical
@@ -1616,7 +1616,7 @@ spec:
         - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
       containers:
         - name: controller
-          image: ashlar.io/ashlar:0.3.0
+          image: ashlar.io/ashlar:0.4.0
           imagePullPolicy: IfNotPresent
           args:
             - controller
@@ -1787,8 +1787,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 webhooks:
   - name: pod-placement.ashlar.io
     admissionReviewVersions: [v1]
@@ -1821,8 +1821,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 webhooks:
   - name: drain-guard.ashlar.io
     admissionReviewVersions: [v1]
@@ -1850,8 +1850,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   attachRequired: true
   podInfoOnMount: false
@@ -1873,8 +1873,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
   annotations:
     ashlar.io/eviction-webhook: ashlar-drain-guard
 template:
@@ -1883,8 +1883,8 @@ template:
       app.kubernetes.io/component: drain-guard
       app.kubernetes.io/instance: ashlar
       app.kubernetes.io/name: ashlar
-      app.kubernetes.io/version: 0.3.0
-      ashlar.io/supported-feature-level: "3"
+      app.kubernetes.io/version: 0.4.0
+      ashlar.io/supported-feature-level: "4"
   spec:
     serviceAccountName: ashlar-drain-guard
     automountServiceAccountToken: false
@@ -1902,7 +1902,7 @@ template:
       seccompProfile: {type: RuntimeDefault}
     containers:
       - name: guard
-        image: ashlar.io/ashlar:0.3.0
+        image: ashlar.io/ashlar:0.4.0
         imagePullPolicy: IfNotPresent
         command: [sleep, infinity]
         securityContext:
@@ -1921,8 +1921,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
   annotations: {helm.sh/resource-policy: keep}
 spec:
   # It cannot be evaluated once the definition of volumes is gone.
@@ -1954,8 +1954,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1993,8 +1993,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -2026,8 +2026,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   # Without the level, nothing is known to be too old.
   failurePolicy: Ignore
@@ -2073,8 +2073,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -2105,8 +2105,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: ashlar-definitions.ashlar.ashlar
@@ -2124,8 +2124,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   policyName: ashlar-drain-guard
   validationActions: [Deny]
@@ -2139,8 +2139,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   policyName: ashlar-records
   validationActions: [Deny]
@@ -2154,8 +2154,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   policyName: ashlar-rollback
   paramRef: {name: features, parameterNotFoundAction: Allow}
@@ -2170,8 +2170,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.3.0
-    ashlar.io/supported-feature-level: "3"
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
 spec:
   policyName: ashlar-upgrade
   validationActions: [Deny]
