@@ -14,6 +14,7 @@ import io.ashlar.runtime.ClonedStore.SourceState;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.ExtentVersions;
 import io.ashlar.store.ReplicaStore.Result;
+import io.ashlar.store.internal.IoOwner;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.OptionalLong;
@@ -185,7 +186,10 @@ final class CloneHydrator {
                   } else {
                     long begun = ports.clock().nanos();
                     from.read(
-                        address, count, (outcome, run) -> copied(extent, begun, its, outcome, run));
+                        address,
+                        count,
+                        IoOwner.COPY,
+                        (outcome, run) -> copied(extent, begun, its, outcome, run));
                   }
                 }));
   }

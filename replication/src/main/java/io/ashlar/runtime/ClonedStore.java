@@ -17,11 +17,14 @@ import io.ashlar.store.ReplicaStore.ExtentsCallback;
 import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.ReplicaStore.TailCallback;
+import io.ashlar.store.internal.IoClass;
+import io.ashlar.store.internal.IoOwner;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * A clone's replica as an overlay: until {@link CloneHydrator} has finished, unmapped blocks are
@@ -87,6 +90,25 @@ final class ClonedStore implements ReplicaStore {
   @Override
   public void read(long firstBlock, int count, ReadCallback done) {
     look(ReplicaStore::read, firstBlock, count, done);
+  }
+
+  @Override
+  public void read(long firstBlock, int count, IoOwner owner, ReadCallback done) {
+    look(
+        (store, first, blocks, then) -> store.read(first, blocks, owner, then),
+        firstBlock,
+        count,
+        done);
+  }
+
+  @Override
+  public void admit(long block, IoClass ioClass, int bytes, Consumer<Runnable> work) {
+    own.admit(block, ioClass, bytes, work);
+  }
+
+  @Override
+  public long stalledNanos() {
+    return own.stalledNanos();
   }
 
   @Override

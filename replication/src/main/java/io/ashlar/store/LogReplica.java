@@ -15,6 +15,8 @@ import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.ReplicaStore.TailCallback;
 import io.ashlar.store.engine.LogIo;
+import io.ashlar.store.internal.IoClass;
+import io.ashlar.store.internal.IoOwner;
 import io.ashlar.store.internal.RangeUsage;
 import io.ashlar.store.map.Hold;
 import io.ashlar.store.map.MapCache.Need;
@@ -34,6 +36,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /**
  * A replica on one disk: serves reads from its block maps and turns writes into log entries.
@@ -275,6 +278,21 @@ public final class LogReplica implements ReplicaStore {
   }
 
   @Override
+  public void read(long firstBlock, int count, IoOwner reader, ReadCallback done) {
+    state.read(firstBlock, count, reader, done);
+  }
+
+  @Override
+  public void admit(long block, IoClass ioClass, int bytes, Consumer<Runnable> work) {
+    owner.scheduler().admit(ioClass, bytes, work);
+  }
+
+  @Override
+  public long stalledNanos() {
+    return owner.scheduler().device().stalledNanos();
+  }
+
+  @Override
   public void peek(long firstBlock, int count, ReadCallback done) {
     state.lookUp(
         firstBlock,
@@ -290,7 +308,11 @@ public final class LogReplica implements ReplicaStore {
    */
   public void readKept(long first, int count, ReadCallback done) {
     state.lookUpIn(
-        content.map(Address.snapshot(first)), first, count, done, found -> io.read(found, done));
+        content.map(Address.snapshot(first)),
+        first,
+        count,
+        done,
+        found -> io.read(found, IoOwner.COPY, done));
   }
 
   /** Finds the next written extent in one snapshot's own map; 0 selects the volume's. */

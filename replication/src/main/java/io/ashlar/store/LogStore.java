@@ -15,6 +15,7 @@ import io.ashlar.store.engine.LogIo;
 import io.ashlar.store.engine.ReplicaTable;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.internal.DiskActivity;
+import io.ashlar.store.internal.DiskScheduler;
 import io.ashlar.store.log.Append;
 import io.ashlar.store.log.TailMarks;
 import io.ashlar.store.map.MapCache;
@@ -55,15 +56,19 @@ public final class LogStore implements StoreEngine {
   private Runnable whenFailed = () -> {};
 
   private LogStore(
-      Disk disk, PayloadPool pool, Timers timers, Recovery found, StoreOptions options) {
-    this.disk = disk;
+      DiskScheduler scheduler,
+      PayloadPool pool,
+      Timers timers,
+      Recovery found,
+      StoreOptions options) {
+    this.disk = scheduler.direct();
     this.status = new EngineStatus(timers);
     this.timers = timers;
     this.identity = found.superblock().identity();
     this.budget = new SpaceBudget(found.segments());
     this.opened = found.stats();
     this.table = new ReplicaTable(budget, found.nextNumber());
-    this.engine = new Engine(disk, pool, timers, found, options, table, this::fail);
+    this.engine = new Engine(scheduler, pool, timers, found, options, table, this::fail);
     this.io = new LogIo(disk, pool, timers, engine, budget, table, status);
     this.census = new SnapshotCensus(engine.cache, timers, status);
     found.contents().forEach(this::adopt);
@@ -86,8 +91,12 @@ public final class LogStore implements StoreEngine {
       throws IOException {
     TailMarks marks =
         disk instanceof WriteBackDisk cached ? cached.tailMarks() : TailMarks.unshared();
-    Recovery found = Recovery.run(disk, pool, options.mapCacheBytes(), marks);
-    return new LogStore(disk, pool, timers, found, options);
+    DiskScheduler scheduler =
+        disk instanceof WriteBackDisk cached
+            ? cached.newScheduler()
+            : DiskScheduler.of(disk, timers);
+    Recovery found = Recovery.run(scheduler.direct(), pool, options.mapCacheBytes(), marks);
+    return new LogStore(scheduler, pool, timers, found, options);
   }
 
   @Override
@@ -116,6 +125,10 @@ public final class LogStore implements StoreEngine {
         cache.usedBytes(),
         cache.limitBytes(),
         disk.threadTransfers());
+  }
+
+  public DiskScheduler scheduler() {
+    return engine.scheduler;
   }
 
   SnapshotCensus census() {

@@ -4,9 +4,14 @@ import io.ashlar.block.BlockRun;
 import io.ashlar.block.TailEntry;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
+import io.ashlar.store.internal.DiskScheduler;
+import io.ashlar.store.internal.IoClass;
+import io.ashlar.store.internal.IoOwner;
+import io.ashlar.store.internal.MonitoredDisk;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /**
  * One replica's durable content. Loop thread only; callbacks never run inside the call.
@@ -162,6 +167,21 @@ public interface ReplicaStore {
    * checksum and no data, and with version 0 if its index page was lost.
    */
   void read(long firstBlock, int count, ReadCallback done);
+
+  /** A read at its owner's priority. Gives GONE if the owner cancels it. */
+  default void read(long firstBlock, int count, IoOwner owner, ReadCallback done) {
+    read(firstBlock, count, done);
+  }
+
+  /** {@link DiskScheduler#admit} on the disk of this block. */
+  default void admit(long block, IoClass ioClass, int bytes, Consumer<Runnable> work) {
+    work.accept(() -> {});
+  }
+
+  /** The highest {@link MonitoredDisk#stalledNanos} of the replica's disks. */
+  default long stalledNanos() {
+    return MonitoredDisk.IDLE;
+  }
 
   /**
    * Returns kinds, versions and checksums without reading data. CORRUPT means a lost index page.

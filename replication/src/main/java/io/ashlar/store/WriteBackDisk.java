@@ -12,6 +12,8 @@ import io.ashlar.store.WriteBackBuffer.Unflushed;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.Superblock;
 import io.ashlar.store.format.SuperblockPair;
+import io.ashlar.store.internal.DiskScheduler;
+import io.ashlar.store.internal.MonitoredDisk;
 import io.ashlar.store.log.TailMarks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,7 +46,7 @@ public final class WriteBackDisk implements Disk {
   /** A callback that waits until all earlier buffered writes are on disk. */
   private record Waiting(long upTo, Callback next) {}
 
-  private final Disk disk;
+  private final MonitoredDisk disk;
   private final WriteBackBuffer buffer;
   private final Timers timers;
   private final ArrayDeque<Entry> unsubmitted = new ArrayDeque<>();
@@ -76,7 +78,7 @@ public final class WriteBackDisk implements Disk {
   private boolean closed;
 
   private WriteBackDisk(Disk disk, WriteBackBuffer buffer, Timers timers) {
-    this.disk = disk;
+    this.disk = new MonitoredDisk(disk, timers);
     this.buffer = buffer;
     this.timers = timers;
   }
@@ -123,6 +125,10 @@ public final class WriteBackDisk implements Disk {
     }
     buffer.reset(diskId, superblocks.checksum());
     return new WriteBackDisk(disk, buffer, timers);
+  }
+
+  DiskScheduler newScheduler() {
+    return new DiskScheduler(this, disk, timers);
   }
 
   TailMarks tailMarks() {

@@ -36,6 +36,13 @@ public final class SimDisk implements Disk {
   private final SimRng rng;
   private final List<Fault> faults = new ArrayList<>();
   private final List<Running> running = new ArrayList<>();
+  private final ServiceQueue queue = new ServiceQueue();
+
+  /** Null for a disk that load never slows. */
+  private DiskProfile profile;
+
+  private long head;
+  private long reads;
   private long failures;
   private long latencyNanosMin = 20_000;
   private long latencyNanosMax = 200_000;
@@ -66,6 +73,36 @@ public final class SimDisk implements Disk {
   public void latency(long minNanos, long maxNanos) {
     latencyNanosMin = minNanos;
     latencyNanosMax = maxNanos;
+  }
+
+  /** Gives the disk a service rate and a queue. */
+  public SimDisk profile(DiskProfile next) {
+    profile = next;
+    return this;
+  }
+
+  /** A disk with a profile serves no new request for this long. */
+  public void hang(long nanos) {
+    queue.serve(events.now(), nanos);
+  }
+
+  /** Asynchronous reads so far. */
+  public long reads() {
+    return reads;
+  }
+
+  private long transferNanos(boolean write, long offset, int bytes) {
+    boolean seeks = offset != head;
+    head = offset + bytes;
+    return profile == null ? 0 : queued(profile.serviceNanos(write, bytes, seeks));
+  }
+
+  private long syncNanos() {
+    return syncDelayNanos + (profile == null ? 0 : queued(profile.syncNanos()));
+  }
+
+  private long queued(long serviceNanos) {
+    return queue.serve(events.now(), serviceNanos) + profile.latencyNanos();
   }
 
   /** Blocking reads so far, of whatever length. */
@@ -180,7 +217,8 @@ public final class SimDisk implements Disk {
   @Override
   public void read(long offsetBytes, ByteBuffer into, Callback done) {
     checkAligned(offsetBytes, into.remaining());
-    long delay = nextReadDelayNanos;
+    reads++;
+    long delay = nextReadDelayNanos + transferNanos(false, offsetBytes, into.remaining());
     nextReadDelayNanos = 0;
     later(
         delay,
@@ -201,6 +239,7 @@ public final class SimDisk implements Disk {
     Running write = new Running(offsetBytes, bytes, journalWrite(offsetBytes, bytes));
     running.add(write);
     later(
+        transferNanos(true, offsetBytes, bytes.length),
         () -> {
           running.remove(write);
           if (!from.equals(ByteBuffer.wrap(bytes))) {
@@ -235,7 +274,7 @@ public final class SimDisk implements Disk {
           long covered = medium.writes();
           int length = from.remaining();
           later(
-              syncDelayNanos,
+              syncNanos(),
               () -> {
                 if (!syncsFail) {
                   medium.makeDurable(covered, offsetBytes, length);
@@ -251,7 +290,7 @@ public final class SimDisk implements Disk {
     SimJournal journal = medium.journal();
     int number = journal == null ? 0 : journal.syncBegun();
     later(
-        syncDelayNanos,
+        syncNanos(),
         () -> {
           if (syncsFail) {
             done.done(EIO);
@@ -323,10 +362,6 @@ public final class SimDisk implements Disk {
     if (closed) {
       throw new SimFailure("the disk is closed");
     }
-  }
-
-  private void later(Runnable completion) {
-    later(0, completion);
   }
 
   private void later(long delayNanos, Runnable completion) {

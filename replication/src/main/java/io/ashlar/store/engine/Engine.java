@@ -18,6 +18,8 @@ import io.ashlar.store.gc.GcScheduler;
 import io.ashlar.store.gc.SegmentCleaner;
 import io.ashlar.store.gc.SubtreeReclaimer;
 import io.ashlar.store.gc.internal.Defragmenter;
+import io.ashlar.store.internal.DiskScheduler;
+import io.ashlar.store.internal.IoClass;
 import io.ashlar.store.log.Append;
 import io.ashlar.store.log.GroupCommit;
 import io.ashlar.store.log.IndexLog;
@@ -52,6 +54,7 @@ public final class Engine {
 
   public final Segments segments;
   public final MapCache cache;
+  public final DiskScheduler scheduler;
   public final TailMarks tailMarks;
   public final StoreCounters counters = new StoreCounters();
   final GroupCommit groupCommit;
@@ -78,6 +81,19 @@ public final class Engine {
       StoreOptions options,
       ReplicaTable replicas,
       Consumer<String> onFailure) {
+    this(DiskScheduler.of(disk, timers), pool, timers, found, options, replicas, onFailure);
+  }
+
+  public Engine(
+      DiskScheduler scheduler,
+      PayloadPool pool,
+      Timers timers,
+      Recovery found,
+      StoreOptions options,
+      ReplicaTable replicas,
+      Consumer<String> onFailure) {
+    Disk disk = scheduler.direct();
+    this.scheduler = scheduler;
     this.replicas = replicas;
     this.onFailure = onFailure;
     this.segments = found.segments();
@@ -120,9 +136,24 @@ public final class Engine {
     this.reclaimer = new SubtreeReclaimer(found.nodeIo(), segments, new ReclaimerHost());
     this.cleaner =
         new SegmentCleaner(
-            disk, pool, timers, segments, summaries, sequence, cache, gcStream, new CleanerHost());
+            scheduler.diskFor(IoClass.GC),
+            pool,
+            timers,
+            segments,
+            summaries,
+            sequence,
+            cache,
+            gcStream,
+            new CleanerHost());
     this.defragmenter =
-        new Defragmenter(disk, pool, timers, segments, cache, gcStream, new DefragmenterHost());
+        new Defragmenter(
+            scheduler.diskFor(IoClass.COPY),
+            pool,
+            timers,
+            segments,
+            cache,
+            gcStream,
+            new DefragmenterHost());
     this.checkpointer =
         new Checkpointer(
             disk,
@@ -141,7 +172,7 @@ public final class Engine {
             timers, segments, sequence, cache, cleaner, checkpointer, found.segmentAtCheckpoint());
     this.scrubber =
         new Scrubber(
-            disk,
+            scheduler.diskFor(IoClass.SCRUB),
             pool,
             timers,
             segments,

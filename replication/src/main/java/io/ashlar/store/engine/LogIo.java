@@ -9,6 +9,7 @@ import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.StoreCounters;
 import io.ashlar.store.format.LogEntry;
+import io.ashlar.store.internal.IoOwner;
 import io.ashlar.store.log.Append;
 import io.ashlar.store.map.Hold;
 import io.ashlar.store.map.MapCache;
@@ -27,7 +28,7 @@ import java.util.List;
  * sync. Loop thread only.
  */
 public final class LogIo implements ReplicaIo {
-  private final Disk disk;
+
   private final PayloadPool pool;
   private final Timers timers;
   private final Engine engine;
@@ -37,6 +38,9 @@ public final class LogIo implements ReplicaIo {
 
   private long nextTicket = 1;
 
+  /**
+   * @param disk unused: reads go through the engine's scheduler
+   */
   public LogIo(
       Disk disk,
       PayloadPool pool,
@@ -45,7 +49,6 @@ public final class LogIo implements ReplicaIo {
       SpaceBudget budget,
       ReplicaTable replicas,
       EngineStatus status) {
-    this.disk = disk;
     this.pool = pool;
     this.timers = timers;
     this.engine = engine;
@@ -149,6 +152,9 @@ public final class LogIo implements ReplicaIo {
       Hold hold,
       ReplicaStore.Callback done) {
     engine.defragmenter.written();
+    if (reserved) { // only live writes have a reservation
+      engine.scheduler.clientActive();
+    }
     LogEntry[] array = entries.entries();
     int dataBlocks = RunEntries.countBlocks(array);
     if (!reserved && dataBlocks > 0 && dataBlocks > freeBlocks() && !status.isFailed()) {
@@ -196,18 +202,28 @@ public final class LogIo implements ReplicaIo {
 
   @Override
   public void read(BlockLookup located, ReplicaStore.ReadCallback done) {
+    read(located, IoOwner.CLIENT, done);
+  }
+
+  @Override
+  public void read(BlockLookup located, IoOwner owner, ReplicaStore.ReadCallback done) {
     BlockRun run = located.run();
     if (status.isFailed() || located.places().length == 0) {
       timers.after(0, () -> status.completeRead(run, done));
       return;
     }
     new VerifiedRead(
-            disk,
+            engine.scheduler.diskFor(owner),
             pool,
             engine.segments,
             run,
             located.places(),
             (found, corrupt) -> {
+              if (owner.cancelled().getAsBoolean()) { // dropped reads look like corruption
+                found.release();
+                status.later(result -> done.done(result, null), Result.GONE);
+                return;
+              }
               engine.counters.corrupt(corrupt);
               status.completeRead(found, done);
             })

@@ -17,6 +17,9 @@ import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.ReplicaStore.TailCallback;
 import io.ashlar.store.UnderWay;
+import io.ashlar.store.internal.IoClass;
+import io.ashlar.store.internal.IoOwner;
+import io.ashlar.store.internal.MonitoredDisk;
 import io.ashlar.store.internal.RangeUsage;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,6 +33,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -561,6 +565,27 @@ public final class PoolReplica implements ReplicaStore {
   @Override
   public void read(long firstBlock, int count, ReadCallback done) {
     reads.read(firstBlock, count, LogReplica::read, done);
+  }
+
+  @Override
+  public void read(long firstBlock, int count, IoOwner owner, ReadCallback done) {
+    reads.read(
+        firstBlock,
+        count,
+        (part, first, blocks, then) -> part.read(first, blocks, owner, then),
+        done);
+  }
+
+  @Override
+  public void admit(long block, IoClass ioClass, int bytes, Consumer<Runnable> work) {
+    parts.admit(router.diskOf(block), ioClass, bytes, work);
+  }
+
+  @Override
+  public long stalledNanos() {
+    return parts.all().stream()
+        .mapToLong(LogReplica::stalledNanos)
+        .reduce(MonitoredDisk.IDLE, Math::max);
   }
 
   @Override

@@ -3,11 +3,13 @@ package io.ashlar.store.pool;
 import io.ashlar.store.LogReplica;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.Result;
+import io.ashlar.store.internal.IoClass;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** A replica's part on each disk, with fan-out over them. Loop thread only. */
 final class ReplicaParts {
@@ -71,5 +73,15 @@ final class ReplicaParts {
   /** The result of an operation on a missing disk. */
   Result missingDiskResult() {
     return pool.failed() ? Result.FAILED : Result.GONE;
+  }
+
+  /** Queues background work on a disk, which stays open until it starts. Null starts it now. */
+  void admit(PoolDisk disk, IoClass ioClass, int bytes, Consumer<Runnable> work) {
+    if (disk == null || !has(disk)) {
+      work.accept(() -> {});
+    } else {
+      Runnable started = disk.track();
+      disk.store().scheduler().admit(ioClass, bytes, work.andThen(_ -> started.run()));
+    }
   }
 }

@@ -9,10 +9,12 @@ import io.ashlar.store.format.Format;
 import io.ashlar.store.map.Place;
 import io.ashlar.store.segment.Segments;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Comparator;
 
 /**
- * Reads blocks into one buffer, coalescing those that are adjacent on disk. Their segments are
- * pinned against reuse during the read. Single use; loop thread only.
+ * Reads blocks into one buffer in disk order, coalescing adjacent ones. Their segments are pinned
+ * against reuse during the read. Single use; loop thread only.
  */
 public final class BlockReader {
   /**
@@ -23,6 +25,10 @@ public final class BlockReader {
 
   private final Disk disk;
   private final Segments segments;
+
+  /** Each block's position in disk order, which the arrays below use; null if already in order. */
+  private final int[] ranks;
+
   private final long[] places;
   private final int[] storedBytes;
 
@@ -51,8 +57,13 @@ public final class BlockReader {
       Runnable done) {
     this.disk = disk;
     this.segments = segments;
-    this.places = places;
-    this.storedBytes = storedBytes;
+    this.ranks = ranks(places);
+    this.places = ranks == null ? places : new long[places.length];
+    this.storedBytes = ranks == null ? storedBytes : new int[places.length];
+    for (int i = 0; ranks != null && i < places.length; i++) {
+      this.places[ranks[i]] = places[i];
+      this.storedBytes[ranks[i]] = storedBytes[i];
+    }
     this.done = done;
     this.unreadable = new boolean[places.length];
     this.bufferPages = new int[places.length];
@@ -75,6 +86,33 @@ public final class BlockReader {
     this.bytes = pool.lease((bufferPages[last] + pages(last)) * PAGE_BYTES);
   }
 
+  private static int[] ranks(long[] places) {
+    int ascending = 1;
+    while (ascending < places.length
+        && offset(places[ascending - 1]) <= offset(places[ascending])) {
+      ascending++;
+    }
+    if (ascending == places.length) {
+      return null;
+    }
+    Integer[] order = new Integer[places.length];
+    Arrays.setAll(order, i -> i);
+    Arrays.sort(order, Comparator.comparingLong(i -> offset(places[i])));
+    int[] ranks = new int[places.length];
+    for (int i = 0; i < order.length; i++) {
+      ranks[order[i]] = i;
+    }
+    return ranks;
+  }
+
+  private static long offset(long place) {
+    return Integer.toUnsignedLong(Place.page(place)) * PAGE_BYTES + Place.offsetBytes(place);
+  }
+
+  private int rank(int index) {
+    return ranks == null ? index : ranks[index];
+  }
+
   private int page(int index) {
     return Place.page(places[index]);
   }
@@ -84,9 +122,9 @@ public final class BlockReader {
     return Math.max(1, Format.pages(Place.offsetBytes(places[index]) + storedBytes[index]));
   }
 
-  /** Whether {@link #bytes} has pages between the blocks. */
+  /** Whether {@link #bytes} has pages between the blocks, or has them in another order. */
   boolean hasGaps() {
-    return gaps;
+    return gaps || ranks != null;
   }
 
   public void start() {
@@ -143,7 +181,7 @@ public final class BlockReader {
 
   /** Where in {@link #bytes} the block's bytes begin. */
   public int at(int index) {
-    return bufferPages[index] * PAGE_BYTES + Place.offsetBytes(places[index]);
+    return bufferPages[rank(index)] * PAGE_BYTES + Place.offsetBytes(places[rank(index)]);
   }
 
   /** Whether every read completed without an I/O error. */
@@ -158,6 +196,7 @@ public final class BlockReader {
 
   /** Whether the block was read and matches its checksum. */
   public boolean intact(int index, int crc) {
-    return !unreadable[index] && Format.crc(bytes.view(), at(index), storedBytes[index]) == crc;
+    return !unreadable[rank(index)]
+        && Format.crc(bytes.view(), at(index), storedBytes[rank(index)]) == crc;
   }
 }

@@ -16,6 +16,7 @@ import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.format.EntryKind;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.format.SnapshotStep;
+import io.ashlar.store.internal.IoOwner;
 import io.ashlar.store.map.Hold;
 import io.ashlar.store.map.MapCache.Need;
 import io.ashlar.store.map.VolumeMap;
@@ -211,6 +212,10 @@ public final class OpenReplica {
   }
 
   public void read(long firstBlock, int count, ReadCallback done) {
+    read(firstBlock, count, IoOwner.CLIENT, done);
+  }
+
+  public void read(long firstBlock, int count, IoOwner owner, ReadCallback done) {
     ReadCallback observed =
         (result, run) -> {
           if (result == Result.OK) {
@@ -224,7 +229,7 @@ public final class OpenReplica {
         done,
         located -> {
           io.noteRead(this, located);
-          io.read(located, observed);
+          io.read(located, owner, observed);
         });
   }
 

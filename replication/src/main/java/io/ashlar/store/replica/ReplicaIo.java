@@ -4,6 +4,7 @@ import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.StoreCounters;
 import io.ashlar.store.format.LogEntry;
+import io.ashlar.store.internal.IoOwner;
 import io.ashlar.store.map.Hold;
 import io.ashlar.store.map.MapCache;
 import java.util.List;
@@ -27,6 +28,10 @@ public interface ReplicaIo {
   void sync(Callback done);
 
   void read(BlockLookup located, ReadCallback done);
+
+  default void read(BlockLookup located, IoOwner owner, ReadCallback done) {
+    read(located, done);
+  }
 
   /** Reports a read that may be part of a scan. */
   default void noteRead(OpenReplica replica, BlockLookup located) {}

@@ -1,0 +1,192 @@
+package io.ashlar.store.internal;
+
+import io.ashlar.env.Disk;
+import io.ashlar.env.Timers;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Schedules the data reads and background work of one disk. The device's queue is kept to a window
+ * of about 60 ms. Clients may fill it; beside them each other {@link IoClass} gets a fraction, but
+ * always one request, so none starves. What waits is issued in sweeps of ascending offsets.
+ *
+ * <p>Log writes and index reads pass directly: the log bounds its own batches, and a client may
+ * wait for any index page. Background work that causes them is admitted as a whole. Loop thread
+ * only.
+ */
+public final class DiskScheduler {
+  private static final int ECANCELED = 125;
+  private static final long TARGET_NANOS = 60_000_000;
+
+  /** Background work stays limited for this long after a client's request. */
+  private static final long CLIENT_GRACE_NANOS = 200_000_000;
+
+  /** A request costs one unit, and one more for each transfer of this size. */
+  private static final int UNIT_BYTES = 64 << 10;
+
+  /** Bounds how many later requests can overtake one. */
+  private static final int SWEEP_MAX = 256;
+
+  private final Disk disk;
+  private final MonitoredDisk device;
+  private final Timers timers;
+  private final AdaptiveWindow window = new AdaptiveWindow(TARGET_NANOS, 8, 32, 512);
+  private final Map<IoClass, Lane> lanes = new EnumMap<>(IoClass.class);
+  private long clientsUntil;
+
+  /**
+   * @param device the device beneath {@code disk}, or the same object
+   */
+  public DiskScheduler(Disk disk, MonitoredDisk device, Timers timers) {
+    this.disk = disk;
+    this.device = device;
+    this.timers = timers;
+    for (IoClass each : IoClass.values()) {
+      lanes.put(each, new Lane(each));
+    }
+  }
+
+  /** For a disk without a write-back cache. */
+  public static DiskScheduler of(Disk disk, Timers timers) {
+    MonitoredDisk device = new MonitoredDisk(disk, timers);
+    return new DiskScheduler(device, device, timers);
+  }
+
+  public MonitoredDisk device() {
+    return device;
+  }
+
+  /** The disk without scheduling. */
+  public Disk direct() {
+    return disk;
+  }
+
+  public Disk diskFor(IoClass ioClass) {
+    return diskFor(IoOwner.of(ioClass));
+  }
+
+  /** The disk with its reads scheduled. A cancelled read fails. */
+  public Disk diskFor(IoOwner owner) {
+    Lane lane = lanes.get(owner.ioClass());
+    return new ForwardingDisk(disk) {
+      @Override
+      public void read(long offsetBytes, ByteBuffer into, Disk.Callback done) {
+        lane.submit(
+            new Job(
+                owner,
+                offsetBytes,
+                into.remaining(),
+                end -> disk.read(offsetBytes, into, end),
+                done));
+      }
+    };
+  }
+
+  /**
+   * Runs background work in its turn, possibly inside the call. The work must not wait for a
+   * scheduled read of its own class.
+   *
+   * @param work runs its argument once, when it has ended
+   */
+  public void admit(IoClass ioClass, int bytes, Consumer<Runnable> work) {
+    lanes
+        .get(ioClass)
+        .submit(
+            new Job(IoOwner.of(ioClass), 0, bytes, end -> work.accept(() -> end.done(0)), _ -> {}));
+  }
+
+  /** Notes client I/O that is not scheduled here. */
+  public void clientActive() {
+    clientsUntil = device.busyNanos() + CLIENT_GRACE_NANOS;
+  }
+
+  private record Job(
+      IoOwner owner, long offset, int bytes, Consumer<Disk.Callback> start, Disk.Callback done) {}
+
+  private final class Lane {
+    private final IoClass ioClass;
+    private final ArrayDeque<Job> arrived = new ArrayDeque<>();
+    private final ArrayDeque<Job> sweep = new ArrayDeque<>();
+    private int inFlight;
+    private boolean pumping;
+
+    Lane(IoClass ioClass) {
+      this.ioClass = ioClass;
+    }
+
+    void submit(Job job) {
+      (sweep.isEmpty() && arrived.isEmpty() ? sweep : arrived).add(job);
+      pump();
+    }
+
+    private void pump() {
+      if (pumping) {
+        return;
+      }
+      pumping = true;
+      for (Job next = peek(); next != null && !device.isClosed(); next = peek()) {
+        if (next.owner.cancelled().getAsBoolean()) {
+          drop(sweep.poll());
+        } else if (hasCapacity()) {
+          start(sweep.poll());
+        } else {
+          break;
+        }
+      }
+      pumping = false;
+    }
+
+    private Job peek() {
+      if (sweep.isEmpty() && !arrived.isEmpty()) {
+        List<Job> next = new ArrayList<>();
+        while (next.size() < SWEEP_MAX && !arrived.isEmpty()) {
+          next.add(arrived.poll());
+        }
+        next.sort(Comparator.comparingLong(Job::offset));
+        sweep.addAll(next);
+      }
+      return sweep.peek();
+    }
+
+    private boolean hasCapacity() {
+      if (inFlight == 0) {
+        return true;
+      }
+      boolean besideClients = device.busyNanos() < clientsUntil;
+      return besideClients ? inFlight < window.limit() / ioClass.divisor : window.isOpen();
+    }
+
+    private void start(Job job) {
+      int units = 1 + job.bytes / UNIT_BYTES;
+      long startedAt = device.busyNanos();
+      if (ioClass == IoClass.CLIENT) {
+        clientActive();
+      }
+      inFlight += units;
+      window.started(units);
+      job.start.accept(
+          errno -> {
+            inFlight -= units;
+            window.completed(units, device.busyNanos() - startedAt);
+            pump();
+            job.done.done(errno);
+          });
+    }
+
+    private void drop(Job job) {
+      timers.after(
+          0,
+          () -> {
+            if (!device.isClosed()) {
+              job.done.done(ECANCELED);
+            }
+          });
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.ashlar.store.internal;
+
+import io.ashlar.env.Disk;
+import io.ashlar.env.Timers;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+
+/**
+ * Observes whether a device makes progress. It lies below the write-back cache, whose completions
+ * say nothing about the device. Time is counted in ticks of the loop while requests are in flight,
+ * so a stalled loop does not count against the device. Loop thread only.
+ */
+public final class MonitoredDisk extends ForwardingDisk {
+  /** The result of {@link #stalledNanos} when no request is in flight. */
+  public static final long IDLE = -1;
+
+  private static final long TICK_NANOS = 20_000_000;
+
+  /** Other completions excuse a request for this long. After that the device has lost it. */
+  private static final long OVERTAKEN_NANOS_MAX = 10_000_000_000L;
+
+  /** The clock pauses when nothing has completed for an hour. */
+  private static final long HUNG_NANOS = 3_600_000_000_000L;
+
+  /** The unfinished requests that began in one tick. */
+  private static final class Cohort {
+    private final long startedAt;
+    private int unfinished;
+
+    Cohort(long startedAt) {
+      this.startedAt = startedAt;
+    }
+  }
+
+  private final Timers timers;
+  private final ArrayDeque<Cohort> cohorts = new ArrayDeque<>();
+  private long now;
+  private long completedAt;
+  private boolean ticking;
+  private boolean closed;
+
+  public MonitoredDisk(Disk disk, Timers timers) {
+    super(disk);
+    this.timers = timers;
+  }
+
+  /** The age of the oldest unfinished request; 0 if there is none. */
+  public long oldestNanos() {
+    return cohorts.isEmpty() ? 0 : now - cohorts.peek().startedAt;
+  }
+
+  /** How long the device has had requests without completing one, or {@link #IDLE}. */
+  public long stalledNanos() {
+    if (cohorts.isEmpty()) {
+      return IDLE;
+    }
+    long oldest = oldestNanos();
+    return Math.max(Math.min(oldest, now - completedAt), oldest - OVERTAKEN_NANOS_MAX);
+  }
+
+  /** A coarse clock that stops while the device is idle. */
+  long busyNanos() {
+    return now;
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  private Disk.Callback observed(Disk.Callback done) {
+    if (cohorts.isEmpty() || cohorts.getLast().startedAt != now) {
+      cohorts.add(new Cohort(now));
+    }
+    Cohort cohort = cohorts.getLast();
+    cohort.unfinished++;
+    keepTicking();
+    return errno -> {
+      completedAt = now;
+      if (--cohort.unfinished == 0) {
+        cohorts.remove(cohort);
+      }
+      keepTicking();
+      done.done(errno);
+    };
+  }
+
+  private void keepTicking() {
+    if (!ticking && !closed && !cohorts.isEmpty() && now - completedAt < HUNG_NANOS) {
+      ticking = true;
+      timers.after(TICK_NANOS, this::tick);
+    }
+  }
+
+  private void tick() {
+    ticking = false;
+    now += TICK_NANOS;
+    keepTicking();
+  }
+
+  @Override
+  public void read(long offsetBytes, ByteBuffer into, Disk.Callback done) {
+    super.read(offsetBytes, into, observed(done));
+  }
+
+  @Override
+  public void write(long offsetBytes, ByteBuffer from, Disk.Callback done) {
+    super.write(offsetBytes, from, observed(done));
+  }
+
+  @Override
+  public void writeSynced(long offsetBytes, ByteBuffer from, Disk.Callback done) {
+    super.writeSynced(offsetBytes, from, observed(done));
+  }
+
+  @Override
+  public void sync(Disk.Callback done) {
+    super.sync(observed(done));
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    super.close();
+  }
+}
