@@ -1,5 +1,6 @@
 package io.ashlar.keys;
 
+import io.ashlar.internal.text.TextFiles;
 import io.ashlar.keys.KeyException.Kind;
 import io.ashlar.seal.DataKey;
 import java.io.IOException;
@@ -45,7 +46,7 @@ public final class Keyring {
       return new Keyring(VaultTransit.of(secrets, vaultLoginDir));
     }
     if (key != null) {
-      return new Keyring(new LocalKeys(key, "secret " + KEY));
+      return new Keyring(new LocalKeys(TextFiles.normalize(key), "secret " + KEY));
     }
     return new Keyring(new LocalKeys(read(file.orElseThrow(Keyring::nothingGiven)), "key file"));
   }
@@ -55,7 +56,7 @@ public final class Keyring {
    * @param source where they are from, for messages
    */
   public static Keyring ofCluster(String keys, String source) {
-    return new Keyring(new LocalKeys(WrappedKey.CLUSTER_PREFIX, keys, source));
+    return new Keyring(new LocalKeys(WrappedKey.CLUSTER_PREFIX, TextFiles.normalize(keys), source));
   }
 
   private static KeyException nothingGiven() {
@@ -73,7 +74,7 @@ public final class Keyring {
       if (Files.size(file) > FILE_BYTES_MAX) {
         throw new KeyException(Kind.WRONG, "key file %s is too large for keys", file);
       }
-      return Files.readString(file);
+      return TextFiles.read(file);
     } catch (IOException e) {
       throw new KeyException(Kind.WRONG, "key file %s cannot be read: %s", file, e);
     }

@@ -1,5 +1,6 @@
 package io.ashlar.keys;
 
+import io.ashlar.internal.text.TextFiles;
 import io.ashlar.keys.KeyException.Kind;
 import java.io.IOException;
 import java.net.URI;
@@ -62,7 +63,7 @@ final class VaultLogin {
 
   private Optional<String> read(String name) {
     try {
-      return Optional.of(Files.readString(dir.resolve(name)).strip()).filter(it -> !it.isEmpty());
+      return Optional.of(TextFiles.read(dir.resolve(name)).strip()).filter(it -> !it.isEmpty());
     } catch (NoSuchFileException absent) {
       return Optional.empty();
     } catch (IOException failed) {

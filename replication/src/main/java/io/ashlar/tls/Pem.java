@@ -1,5 +1,6 @@
 package io.ashlar.tls;
 
+import io.ashlar.internal.text.TextFiles;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -28,7 +29,7 @@ public final class Pem {
     List<X509Certificate> found =
         CertificateFactory.getInstance("X.509")
             .generateCertificates(
-                new ByteArrayInputStream(text.getBytes(StandardCharsets.US_ASCII)))
+                new ByteArrayInputStream(TextFiles.normalize(text).getBytes(StandardCharsets.US_ASCII)))
             .stream()
             .map(X509Certificate.class::cast)
             .toList();

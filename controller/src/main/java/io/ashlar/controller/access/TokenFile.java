@@ -1,5 +1,6 @@
 package io.ashlar.controller.access;
 
+import io.ashlar.internal.text.TextFiles;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.controller.access.internal.ClaimRights;
@@ -89,7 +90,7 @@ public final class TokenFile implements Authenticator {
 
   private Map<String, Caller> read() throws IOException {
     try {
-      return parser.apply(Files.readString(file));
+      return parser.apply(TextFiles.read(file));
     } catch (IllegalArgumentException invalid) {
       throw new IOException("invalid token file " + file + ": " + invalid.getMessage(), invalid);
     }

@@ -1,5 +1,7 @@
 package io.ashlar.controller.api;
 
+import io.ashlar.internal.text.TextFiles;
+import java.io.StringReader;
 import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.tls.Pem;
 import io.ashlar.tls.TlsIdentity;
@@ -36,7 +38,7 @@ final class ServerIdentity {
     try {
       return store(
           key(folder.resolve("tls.key")),
-          Pem.certificates(Files.readString(folder.resolve("tls.crt"))));
+          Pem.certificates(TextFiles.read(folder.resolve("tls.crt"))));
     } catch (GeneralSecurityException | IllegalArgumentException wrong) {
       throw new IOException("no certificate and key for the API in " + folder, wrong);
     }
@@ -68,7 +70,7 @@ final class ServerIdentity {
   }
 
   private static PrivateKey key(Path file) throws IOException {
-    try (Reader reader = Files.newBufferedReader(file);
+    try (Reader reader = new StringReader(TextFiles.read(file));
         PEMParser parser = new PEMParser(reader)) {
       JcaPEMKeyConverter converter = new JcaPEMKeyConverter();
       return switch (parser.readObject()) {

@@ -1,5 +1,6 @@
 package io.ashlar.node.agent;
 
+import io.ashlar.internal.text.TextFiles;
 import com.google.protobuf.ByteString;
 import io.ashlar.control.v1.CertificatesGrpc;
 import io.ashlar.control.v1.HeartbeatReply;
@@ -220,7 +221,7 @@ public final class Enrolment implements AutoCloseable, HeartbeatListener {
             .setToken(
                 current.isPresent() && Files.notExists(options.token())
                     ? ""
-                    : Files.readString(options.token()).strip())
+                    : TextFiles.read(options.token()).strip())
             .setPublicKey(ByteString.copyFrom(keys.getPublic().getEncoded()))
             .build();
     String chain =

@@ -1,5 +1,6 @@
 package io.ashlar.backup.internal;
 
+import io.ashlar.internal.text.TextFiles;
 import static io.ashlar.model.Invariants.require;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -62,7 +63,7 @@ public final class SecretFile {
    * @throws IllegalArgumentException if it is malformed
    */
   public static Map<String, String> parse(byte[] file) {
-    String text = decode(file).replace("\r\n", "\n").replace('\r', '\n');
+    String text = TextFiles.decode(file);
     if (!text.isBlank()
         && text.lines()
             .allMatch(it -> it.isBlank() || WRAPPING_KEY.matcher(it.strip()).matches())) {
@@ -73,18 +74,6 @@ public final class SecretFile {
       parser.statement();
     }
     return parser.entries;
-  }
-
-  private static String decode(byte[] file) {
-    // Windows PowerShell redirects output as UTF-16 with a byte order mark.
-    boolean wide = file.length >= 2 && (file[0] & 0xfe) == 0xfe && (file[0] ^ file[1]) == 1;
-    try {
-      String text = (wide ? UTF_16 : UTF_8).newDecoder().decode(ByteBuffer.wrap(file)).toString();
-      require(text.indexOf(0) < 0, "it is not text: save it as UTF-8");
-      return text.replaceAll("(?m)^\uFEFF", "");
-    } catch (CharacterCodingException malformed) {
-      throw new IllegalArgumentException("it is not UTF-8 text: save it as UTF-8", malformed);
-    }
   }
 
   /** Lines without an assignment, such as comments and {@code set -a}, are ignored. */

@@ -1,5 +1,6 @@
 package io.ashlar.controller.store.etcd;
 
+import io.ashlar.internal.text.TextFiles;
 import io.ashlar.controller.store.ClusterStore.StoreException;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
@@ -70,8 +71,8 @@ public final class EtcdClients {
       Identity self = identity.get();
       builder.sslContext(
           GrpcSslContexts.forClient()
-              .trustManager(self.authority().toFile())
-              .keyManager(self.certificate().toFile(), self.key().toFile())
+              .trustManager(TextFiles.open(self.authority()))
+              .keyManager(TextFiles.open(self.certificate()), TextFiles.open(self.key()))
               .build());
     }
     Client client = builder.build();

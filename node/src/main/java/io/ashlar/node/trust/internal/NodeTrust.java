@@ -1,5 +1,6 @@
 package io.ashlar.node.trust.internal;
 
+import io.ashlar.internal.text.TextFiles;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ashlar.control.v1.KeptTrust;
 import io.ashlar.control.v1.Revocation;
@@ -48,7 +49,7 @@ public record NodeTrust(
           Files.exists(file)
               ? KeptTrust.parseFrom(Files.readAllBytes(file))
               : KeptTrust.getDefaultInstance();
-      List<X509Certificate> configured = Pem.certificates(Files.readString(configuredFile));
+      List<X509Certificate> configured = Pem.certificates(TextFiles.read(configuredFile));
       List<X509Certificate> learned = certificates(kept.getKnown().getAuthorities());
       List<X509Certificate> retired = certificates(kept.getRetired());
       Map<String, Instant> revocations = merged(Map.of(), kept.getKnown());

@@ -1,5 +1,6 @@
 package io.ashlar.cli.internal.client;
 
+import io.ashlar.internal.text.TextFiles;
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.tls.Pem;
@@ -33,7 +34,7 @@ record DirectConnection(String address, Optional<String> token, Http http) imple
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, null);
-      for (X509Certificate authority : Pem.certificates(Files.readString(Path.of(authorityFile)))) {
+      for (X509Certificate authority : Pem.certificates(TextFiles.read(Path.of(authorityFile)))) {
         store.setCertificateEntry(authority.getSubjectX500Principal().getName(), authority);
       }
       tls.setTrustStore(store);
@@ -48,7 +49,7 @@ record DirectConnection(String address, Optional<String> token, Http http) imple
       return Optional.empty();
     }
     try {
-      return Optional.of(Files.readString(Path.of(tokenFile)).strip());
+      return Optional.of(TextFiles.read(Path.of(tokenFile)).strip());
     } catch (IOException failed) {
       throw unreadable("--token-file", tokenFile, failed);
     }

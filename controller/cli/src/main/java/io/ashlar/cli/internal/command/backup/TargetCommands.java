@@ -1,5 +1,7 @@
 package io.ashlar.cli.internal.command.backup;
 
+import io.ashlar.sanity.cluster.Removals.Removal;
+import io.ashlar.internal.text.TextFiles;
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
@@ -166,7 +168,7 @@ final class TargetCommands extends NamedResource<BackupTarget> {
               .rate(rate)
               .pollSeconds(pollSeconds == null ? null : pollSeconds.longValue());
       try {
-        spec.ca(ca == null ? "" : Files.readString(ca));
+        spec.ca(ca == null ? "" : TextFiles.read(ca));
       } catch (IOException unreadable) {
         throw new Failure(
             ExitCodes.INVALID_USAGE,

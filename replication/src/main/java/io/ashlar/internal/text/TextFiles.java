@@ -1,0 +1,70 @@
+package io.ashlar.internal.text;
+
+import java.nio.ByteBuffer;
+import java.io.InputStream;
+import java.io.IOException;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.nio.file.Files;
+import java.util.HexFormat;
+import java.io.ByteArrayInputStream;
+import java.nio.file.Path;
+import java.nio.charset.CharacterCodingException;
+import static io.ashlar.model.Invariants.require;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import java.nio.charset.Charset;
+
+/**
+ * Reads the files that people write or copy: tokens, users, keys, certificates and secrets. Windows
+ * editors and PowerShell add byte order marks and carriage returns, or write UTF-16.
+ */
+public final class TextFiles {
+  private static final int BYTES_MAX = 16 << 20;
+
+  private TextFiles() {}
+
+  /** As {@link #decode}. Errors name the file and never quote it. */
+  public static String read(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+      require(bytes.length <= BYTES_MAX, "it is larger than 16 MiB: check the path");
+      return decode(bytes);
+    } catch (IllegalArgumentException invalid) {
+      throw new IOException(file + ": " + invalid.getMessage(), invalid);
+    }
+  }
+
+  /** The same as UTF-8, for libraries that parse a stream. */
+  public static InputStream open(Path file) throws IOException {
+    return new ByteArrayInputStream(read(file).getBytes(UTF_8));
+  }
+
+  /**
+   * Decodes UTF-8 or UTF-16 to text with line feeds and no byte order marks.
+   *
+   * @throws IllegalArgumentException if it is neither
+   */
+  public static String decode(byte[] bytes) {
+    try {
+      String text = charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+      require(text.indexOf(0) < 0, "it is not text: save it as UTF-8");
+      return normalize(text);
+    } catch (CharacterCodingException malformed) {
+      throw new IllegalArgumentException("it is not UTF-8 text: save it as UTF-8", malformed);
+    }
+  }
+
+  /** For a file's content that arrives as a string. Concatenated files have a mark each. */
+  public static String normalize(String text) {
+    return text.replace("\r\n", "\n").replace('\r', '\n').replaceAll("(?m)^\uFEFF", "");
+  }
+
+  /** Without a mark, UTF-16 shows in the zero bytes of its first two characters. */
+  private static Charset charset(byte[] bytes) {
+    String head = HexFormat.of().formatHex(bytes, 0, Math.min(4, bytes.length));
+    if (head.matches("fffe.*|..00..00")) {
+      return UTF_16LE;
+    }
+    return head.matches("feff.*|00..00..") ? UTF_16BE : UTF_8;
+  }
+}

@@ -1,0 +1,50 @@
+package io.ashlar.internal.text;
+
+import java.util.Base64;
+import java.util.Random;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.nio.file.Path;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.ashlar.keys.WrappedKey;
+import java.io.IOException;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import io.ashlar.keys.Keyring;
+import java.util.Optional;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Test;
+import java.nio.charset.StandardCharsets;
+import java.nio.charset.Charset;
+
+final class TextFilesTest {
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void everyEncodingReadsLikeACleanFile(String charset) {
+    Random random = new Random(1);
+    String alphabet = "ab=# \n\u00e9\u20ac";
+    for (int round = 0; round < 200; round++) {
+      StringBuilder clean = new StringBuilder("ab");
+      random.ints(random.nextInt(40), 0, alphabet.length()).forEach(it -> clean.append(alphabet.charAt(it)));
+      String typed = (random.nextBoolean() ? "\uFEFF" : "") + clean.toString().replace("\n", random.nextBoolean() ? "\r\n" : "\n");
+      assertThat(TextFiles.decode(typed.getBytes(Charset.forName(charset)))).isEqualTo(clean.toString());
+    }
+  }
+
+  @Test
+  void aKeyFileInUtf16IsTheSameKey() throws IOException {
+    String key = Base64.getEncoder().encodeToString(new byte[32]);
+    Path file = Files.writeString(folder.resolve("key"), key + "\r\n", StandardCharsets.UTF_16);
+    WrappedKey wrapped = Keyring.of(Map.of("encryption-key", "\uFEFF" + key), Optional.empty()).newKey();
+    assertThat(Keyring.of(Map.of(), Optional.of(file)).unwrap(wrapped).check()).isEqualTo(wrapped.check());
+  }
+
+  @Test
+  void binaryContentIsRefusedByName() throws IOException {
+    Path file = Files.write(folder.resolve("token"), new byte[] {'a', (byte) 0xe9, 'b'});
+    assertThatThrownBy(() -> TextFiles.read(file)).hasMessage(file + ": it is not UTF-8 text: save it as UTF-8");
+  }
+}
