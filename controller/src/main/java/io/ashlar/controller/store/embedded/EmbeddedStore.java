@@ -1,5 +1,12 @@
 package io.ashlar.controller.store.embedded;
 
+import io.ashlar.controller.store.ClusterStore.Subscription;
+import io.ashlar.controller.store.ClusterStore.Watcher;
+import io.ashlar.controller.store.ClusterStore.Change;
+import io.ashlar.controller.store.ClusterStore.StoreException;
+import io.ashlar.controller.store.ClusterStore.Collection;
+import io.ashlar.controller.store.ClusterStore.Entry;
+import java.sql.Statement;
 import io.ashlar.controller.store.ClusterStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -137,22 +144,27 @@ public final class EmbeddedStore implements ClusterStore {
    */
   private long write(Collection collection, String key, Optional<String> value)
       throws SQLException {
-    long revision;
-    try {
-      revision = Schema.nextRevision(connection);
+    long revision; try { execute("BEGIN IMMEDIATE"); revision = Schema.nextRevision(connection);
       if (value.isPresent()) {
         put(collection, key, value.get(), revision);
       } else {
         remove(collection, key);
       }
-      connection.commit();
-    } catch (SQLException failed) {
-      connection.rollback();
+      execute("COMMIT"); } catch (SQLException failed) { rollBack(failed);
       throw failed;
     }
     Optional<Entry> entry = value.map(text -> new Entry(key, text, revision));
     feed.publish(collection, new Change(key, entry, revision));
     return revision;
+  }
+
+  /** After a full disk or an I/O error, SQLite may have rolled back already. */
+  private void rollBack(SQLException cause) {
+    try { execute("ROLLBACK"); } catch (SQLException notActive) { cause.addSuppressed(notActive); }
+  }
+
+  private void execute(String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) { statement.execute(sql); }
   }
 
   private void put(Collection collection, String key, String value, long revision)
@@ -183,14 +195,9 @@ public final class EmbeddedStore implements ClusterStore {
   private <T> T run(Work<T> work) {
     try {
       return waitFor(
-          thread.submit(
-              () -> {
-                T result = work.run();
-                connection.commit();
-                return result;
-              }));
+          thread.submit(work::run));
     } catch (ExecutionException failed) {
-      throw new StoreException("the embedded store failed", failed.getCause());
+      throw new StoreException("the embedded store failed: " + failed.getCause().getMessage(), failed.getCause());
     } catch (RejectedExecutionException closed) {
       throw new StoreException("the embedded store is closed", closed);
     }

@@ -13,7 +13,7 @@ final class Schema {
 
   private Schema() {}
 
-  /** A connection in manual-commit mode on a file that has the tables. */
+  /** A connection to a file that has the tables. Callers begin their own transactions, because the driver's manual-commit mode never recovers from a rollback that SQLite made by itself. */
   static Connection open(Path file) throws SQLException {
     Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
     try (Statement statement = connection.createStatement()) {
@@ -30,7 +30,6 @@ final class Schema {
           "CREATE TABLE IF NOT EXISTS counter (name TEXT PRIMARY KEY, value INTEGER NOT NULL)");
       statement.execute("INSERT OR IGNORE INTO counter VALUES ('revision', 0)");
       statement.execute("PRAGMA user_version = " + VERSION);
-      connection.setAutoCommit(false);
       return connection;
     } catch (SQLException failed) {
       connection.close();
