@@ -1,5 +1,7 @@
 package io.ashlar.cli;
 
+import java.util.Random;
+import java.util.Arrays;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -165,5 +167,35 @@ final class VolumeImportTest {
   void choicesThatCouldNeverMountAreRefused() throws IOException {
     assertRefusedAtOnce(fromFile(xfs(), " sector-size=4096"), "XFS with 512-byte sectors");
     assertRefusedAtOnce(fromFile(xfs(), " --file-system ext4"), "cannot be mounted as ext4");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"qcow2", "qcow2 -c", "qcow2 -o cluster_size=4k", "vmdk", "vmdk -o subformat=streamOptimized", "vmdk -o subformat=monolithicFlat", "vmdk -o subformat=twoGbMaxExtentSparse"})
+  void aVirtualDiskThatIsCutOffIsRefused(String format) throws Exception {
+    byte[] data = new byte[3 << 20];
+    new Random(1).nextBytes(data);
+    Path raw = Files.write(folder.resolve("source.raw"), data);
+    Path image = qemuImg("disk.vmdk", ("convert -f raw -O " + format + " " + raw).split(" "));
+    Path holder = Stream.of("disk-flat.vmdk", "disk-s001.vmdk", "disk.vmdk").map(folder::resolve).filter(Files::exists).findFirst().orElseThrow();
+    assertThat(CannedCommands.run(folder, "volume import v " + image, OK).exitCode()).isZero();
+    byte[] complete = Files.readAllBytes(holder);
+    int end = complete.length;
+    while (complete[end - 1] == 0) {
+      end--;
+    }
+    for (int length : new int[] {end - 1000, end / 2, 20_000}) {
+      Files.write(holder, Arrays.copyOf(complete, length));
+      Result result = CannedCommands.run(folder, "volume import v " + image, OK);
+      assertThat(result.exitCode()).as("%s of %s bytes", length, end).isNotZero();
+      assertThat(result.requests()).isEmpty();
+    }
+  }
+
+  @Test
+  void aRawImageThatIsShorterThanItsFileSystemIsRefused() throws IOException {
+    byte[] half = ByteBuffer.wrap(xfs()).putInt(4, 4096).putLong(8, 2).array();
+    assertRefusedAtOnce(fromFile(half, " --size 1M"), "incomplete", "8192 bytes", "--verbatim");
+    assertRefusedAtOnce(fromPipe(half, " --size 4096"), "incomplete");
+    assertThat(fromFile(half, " --verbatim").exitCode()).isZero();
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.controller.backup;
 
+import io.ashlar.internal.image.DeclaredSize;
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 import static io.ashlar.model.Invariants.require;
 import static io.ashlar.model.VolumeParameter.SECTOR_SIZE;
@@ -108,7 +109,7 @@ public record Images(BackupContext context) {
           "%s, or add ?verbatim=true to import these bytes as they are",
           container.get().refusal("FILE"));
     }
-    if (offset == 0) {
+    if (offset == 0) { DeclaredSize.requireComplete(data, volume.spec().sizeBytes(), "?verbatim=true");
       ImageLayout.detect(data, volume.spec().sizeBytes()).ifPresent(it -> follow(volume, it));
     }
   }

@@ -12,9 +12,10 @@ import java.util.Optional;
  * @param fileSystem ext4 or xfs; empty for anything else
  * @param sectorBytes 512 or 4096
  * @param required the image is unusable with the other sector size
+ * @param declaredBytes the size that the content states; 0 if it states none
  */
 public record ImageLayout(
-    String description, String fileSystem, int sectorBytes, boolean required) {
+    String description, String fileSystem, int sectorBytes, boolean required, long declaredBytes) {
   private static final int SMALL = 512;
   private static final int LARGE = 4096;
   private static final int MBR_ENTRIES = 446;
@@ -62,7 +63,7 @@ public record ImageLayout(
     for (int sector : new int[] {SMALL, LARGE}) {
       if (bytes.hasHex(MBR_SIGNATURE, "55aa") && bytes.hasText(sector, "EFI PART")) {
         return Optional.of(
-            new ImageLayout("a GPT for " + sector + "-byte sectors", "", sector, true));
+            new ImageLayout("a GPT for " + sector + "-byte sectors", "", sector, true, DeclaredSize.gpt(bytes, sector)));
       }
     }
     return Optional.empty();
@@ -70,34 +71,33 @@ public record ImageLayout(
 
   private static Optional<ImageLayout> fileSystem(ImageBytes bytes) {
     if (bytes.hasText(0, "XFSB")) {
-      return withUnit("XFS", "xfs", bytes.bigEndian(102, 2), "sectors");
+      return withUnit("XFS", "xfs", bytes.bigEndian(102, 2), "sectors", DeclaredSize.xfs(bytes));
     }
     if (bytes.hasText(3, "NTFS    ")) {
-      return withUnit("NTFS", "", bytes.littleEndian(11, 2), "sectors");
+      return withUnit("NTFS", "", bytes.littleEndian(11, 2), "sectors", DeclaredSize.ntfs(bytes));
     }
     if (bytes.hasText(3, "EXFAT   ")) {
-      return withUnit("exFAT", "", 1L << bytes.at(108), "sectors");
+      return withUnit("exFAT", "", 1L << bytes.at(108), "sectors", DeclaredSize.exFat(bytes));
     }
     if (bytes.hasText(54, "FAT1") || bytes.hasText(82, "FAT32")) {
-      return withUnit("FAT", "", bytes.littleEndian(11, 2), "sectors");
+      return withUnit("FAT", "", bytes.littleEndian(11, 2), "sectors", DeclaredSize.fat(bytes));
     }
     // The magic number of ext2, ext3 and ext4 has only two bytes, so the revision must fit too.
     long blockShift = bytes.littleEndian(1048, 4);
     return bytes.hasHex(1080, "53ef") && blockShift <= 6 && bytes.littleEndian(1100, 4) <= 1
-        ? withUnit("ext4", "ext4", 1024L << blockShift, "blocks")
+        ? withUnit("ext4", "ext4", 1024L << blockShift, "blocks", DeclaredSize.ext(bytes, 1024L << blockShift))
         : Optional.empty();
   }
 
   /** Linux mounts a file system only if its smallest unit of I/O is at least a sector. */
   private static Optional<ImageLayout> withUnit(
-      String name, String fileSystem, long unitBytes, String unit) {
+      String name, String fileSystem, long unitBytes, String unit, long declaredBytes) {
     boolean small = unitBytes < LARGE;
     return Optional.of(
             new ImageLayout(
                 "%s with %d-byte %s".formatted(name, unitBytes, unit),
                 fileSystem,
-                small ? SMALL : LARGE,
-                small))
+                small ? SMALL : LARGE, small, declaredBytes))
         .filter(_ -> unitBytes >= SMALL && Long.bitCount(unitBytes) == 1);
   }
 
@@ -123,24 +123,24 @@ public record ImageLayout(
       return Optional.empty();
     }
     if (end * LARGE > imageBytes) {
-      return Optional.of(new ImageLayout("an MBR for 512-byte sectors", "", SMALL, true));
+      return Optional.of(new ImageLayout("an MBR for 512-byte sectors", "", SMALL, true, end * SMALL));
     }
     int sector = first * LARGE == 1 << 20 ? LARGE : SMALL;
     return Optional.of(
-        new ImageLayout("an MBR, probably for " + sector + "-byte sectors", "", sector, false));
+        new ImageLayout("an MBR, probably for " + sector + "-byte sectors", "", sector, false, end * sector));
   }
 
   /** LVM and LUKS hide their file systems, and every file system works with 512-byte sectors. */
   private static Optional<ImageLayout> other(ImageBytes bytes) {
     if (bytes.hasText(SMALL, "LABELONE")) {
-      return Optional.of(new ImageLayout("an LVM physical volume", "", SMALL, false));
+      return Optional.of(new ImageLayout("an LVM physical volume", "", SMALL, false, DeclaredSize.lvm(bytes)));
     }
     if (bytes.hasHex(0, "4c554b53babe")) {
       boolean large = bytes.text(LUKS2_HEADER_BYTES).contains("\"sector_size\":4096");
-      return Optional.of(new ImageLayout("a LUKS container", "", large ? LARGE : SMALL, false));
+      return Optional.of(new ImageLayout("a LUKS container", "", large ? LARGE : SMALL, false, 0));
     }
     return bytes.hasText(32769, "CD001")
-        ? withUnit("ISO 9660", "", 2048, "blocks")
+        ? withUnit("ISO 9660", "", 2048, "blocks", DeclaredSize.iso(bytes))
         : Optional.empty();
   }
 }

@@ -47,11 +47,11 @@ public final class ConvertedImage implements AutoCloseable {
     ConvertedImage image =
         new ConvertedImage(Files.createTempDirectory(temporaryRoot(), "ashlar-import"));
     try {
-      requireSelfContained(
-          file,
-          new ObjectMapper()
-              .readTree(image.qemuImg("info", "--output=json", "-f", format, source)));
-      var _ = image.qemuImg("convert", "-f", format, "-O", "raw", source, image.raw().toString());
+      QemuImg tool = new QemuImg(image.directory);
+JsonNode info = new ObjectMapper().readTree(tool.run("info", "--output=json", "-f", format, source).toFile());
+requireSelfContained(file, info);
+new TruncationCheck(tool, format).requireComplete(Path.of(source), info);
+var _ = tool.run("convert", "-f", format, "-O", "raw", source, image.raw().toString());
       return image;
     } catch (Failure | IOException | InterruptedException | RuntimeException failed) {
       image.close();
@@ -91,36 +91,6 @@ public final class ConvertedImage implements AutoCloseable {
           file,
           part);
     }
-  }
-
-  private String qemuImg(String... arguments) throws Failure, IOException, InterruptedException {
-    Path output = directory.resolve("output");
-    Path errors = directory.resolve("errors");
-    Process process;
-    try {
-      process =
-          new ProcessBuilder(Stream.concat(Stream.of("qemu-img"), Stream.of(arguments)).toList())
-              .redirectOutput(output.toFile())
-              .redirectError(errors.toFile())
-              .start();
-    } catch (IOException missing) {
-      throw new Failure(
-          ExitCodes.FAILED,
-          "cannot run qemu-img, which converts this image: " + missing.getMessage(),
-          "Install qemu-utils or qemu-img, or import a raw image.");
-    }
-    try {
-      if (process.waitFor() != 0) {
-        throw new Failure(
-            ExitCodes.FAILED,
-            "cannot convert the image: " + Files.readString(errors).strip(),
-            "Check the file, and that %s has space for its data; TMPDIR selects another directory."
-                .formatted(directory.getParent()));
-      }
-    } finally {
-      process.destroyForcibly();
-    }
-    return Files.readString(output);
   }
 
   @Override

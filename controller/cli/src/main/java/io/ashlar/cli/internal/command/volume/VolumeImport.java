@@ -1,5 +1,6 @@
 package io.ashlar.cli.internal.command.volume;
 
+import io.ashlar.internal.image.DeclaredSize;
 import static io.ashlar.model.Invariants.require;
 import static io.ashlar.model.VolumeParameter.SECTOR_SIZE;
 
@@ -46,7 +47,7 @@ final class VolumeImport extends VolumeVerb {
   private static final int CHUNK_BYTES = 1 << 20;
 
   /** Hypervisors present 512-byte sectors unless told otherwise. */
-  private static final ImageLayout VIRTUAL_DISK = new ImageLayout("a virtual disk", "", 512, false);
+  private static final ImageLayout VIRTUAL_DISK = new ImageLayout("a virtual disk", "", 512, false, 0);
 
   @Parameters(index = "1", paramLabel = "FILE", description = "The image, or - for standard input.")
   private Path file;
@@ -91,7 +92,7 @@ final class VolumeImport extends VolumeVerb {
 
   @Option(
       names = "--verbatim",
-      description = "Import the bytes as they are, without looking at their format or sector size.")
+      description = "Import the bytes as they are, without looking at their format, size or sector size.")
   private boolean verbatim;
 
   private boolean virtualDisk;
@@ -136,7 +137,7 @@ final class VolumeImport extends VolumeVerb {
     require(sizeBytes > 0, "the size of the image is unknown or 0: give --size");
     require(sizeBytes >= fileBytes, "--size is less than the image's %s bytes", fileBytes);
     long imageBytes = fileBytes > 0 ? fileBytes : sizeBytes;
-    if (!verbatim) {
+    if (!verbatim) { DeclaredSize.requireComplete(first, imageBytes, "--verbatim");
       ImageLayout.detect(first, imageBytes)
           .or(() -> Optional.of(VIRTUAL_DISK).filter(_ -> virtualDisk))
           .ifPresent(this::follow);
