@@ -21,7 +21,7 @@ export function Health({ status }: { status: Status }) {
             <li key={finding.code + finding.message}>
               <ToneIcon tone={finding.severity === "info" ? "neutral" : finding.severity} />
               <div>
-                <strong>{capitalize(finding.message)}</strong>
+                <strong>{capitalize(finding.message)}</strong> <span class="muted">[{finding.code}]</span>
                 <p class="muted">
                   {sentence(finding.remedy)} {finding.command && <Command text={finding.command} />}
                 </p>

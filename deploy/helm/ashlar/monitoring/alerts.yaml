@@ -12,7 +12,7 @@ groups:
           description: >-
             Volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
             has a missing, stale or unreachable replica, or its node is unreachable.
-          runbook_url: docs/guides/troubleshooting.md#a-volume-is-degraded-or-blocked
+          runbook_url: docs/reference/findings.md#volumedegraded
       - alert: AshlarVolumeBlocked
         expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="Blocked"})
         for: 1m
@@ -22,7 +22,7 @@ groups:
           description: >-
             Volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
             has fewer in-sync replicas than its failure mode needs.
-          runbook_url: docs/guides/troubleshooting.md#a-volume-is-degraded-or-blocked
+          runbook_url: docs/reference/findings.md#volumeblocked
       - alert: AshlarVolumeFenceStuck
         expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="Fencing"})
         for: 5m
@@ -32,7 +32,7 @@ groups:
           description: >-
             Volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
             cannot be attached until its previous node is fenced.
-          runbook_url: docs/guides/troubleshooting.md#a-pod-does-not-start
+          runbook_url: docs/reference/findings.md#volumefencing
       - alert: AshlarVolumeOutOfSpace
         expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="OutOfSpace"})
         labels: {severity: critical}
@@ -41,7 +41,7 @@ groups:
           description: >-
             A pool with a replica of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
             is full.
-          runbook_url: docs/guides/troubleshooting.md#a-pool-is-full
+          runbook_url: docs/reference/findings.md#outofspace
       - alert: AshlarVolumeDataLost
         expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="DataLost"})
         labels: {severity: critical}
@@ -50,7 +50,7 @@ groups:
           description: >-
             Volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
             has lost every in-sync replica, or some of its blocks have no intact replica.
-          runbook_url: docs/guides/troubleshooting.md#data-is-lost
+          runbook_url: docs/reference/findings.md#datalost
       - alert: AshlarVolumeCorrupt
         expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="CorruptBlocks"})
         for: 5m
@@ -60,7 +60,7 @@ groups:
           description: >-
             A replica of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
             has corrupt blocks that no other replica has repaired.
-          runbook_url: docs/guides/troubleshooting.md#a-disk-fails-or-corrupts-data
+          runbook_url: docs/reference/findings.md#corruptblocks
       - alert: AshlarVolumeUnverified
         expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="Unverified"})
         for: 5m
@@ -70,7 +70,7 @@ groups:
           description: >-
             A node with a replica of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
             sends heartbeats, but does not report its replicas.
-          runbook_url: docs/guides/troubleshooting.md#a-volume-is-unverified
+          runbook_url: docs/reference/findings.md#replicasunverified
       - alert: AshlarVolumeDeadMount
         expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="DeadMount"})
         for: 5m
@@ -80,7 +80,7 @@ groups:
           description: >-
             The mount of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
             lost its device or turned read-only.
-          runbook_url: docs/guides/troubleshooting.md#a-mount-is-dead
+          runbook_url: docs/reference/findings.md#deadmount
   - name: ashlar-nodes
     rules:
       - alert: AshlarPoolFilling
@@ -91,7 +91,7 @@ groups:
           summary: A pool is over 80% full
           description: >-
             The pool of {{ or $labels.node $labels.instance }} is {{ $value | humanizePercentage }} full.
-          runbook_url: docs/guides/troubleshooting.md#a-pool-is-full
+          runbook_url: docs/reference/findings.md#poolnearlyfull
       - alert: AshlarPoolFull
         expr: 1 - ashlar_pool_free_bytes / ashlar_pool_bytes > 0.95
         for: 1m
@@ -100,7 +100,7 @@ groups:
           summary: A pool is over 95% full
           description: >-
             The pool of {{ or $labels.node $labels.instance }} is {{ $value | humanizePercentage }} full. Writes are about to fail.
-          runbook_url: docs/guides/troubleshooting.md#a-pool-is-full
+          runbook_url: docs/reference/findings.md#poolnearlyfull
       - alert: AshlarPoolFullSoon
         expr: predict_linear(ashlar_pool_free_bytes[6h], 24 * 3600) < 0 and 1 - ashlar_pool_free_bytes / ashlar_pool_bytes > 0.6
         for: 1h
@@ -109,7 +109,7 @@ groups:
           summary: A pool will be full within a day
           description: >-
             At the rate of the last six hours, the pool of {{ or $labels.node $labels.instance }} fills up within 24 hours.
-          runbook_url: docs/guides/troubleshooting.md#a-pool-is-full
+          runbook_url: docs/reference/findings.md#poolnearlyfull
       - alert: AshlarRebuildNeedsSpace
         expr: max(ashlar_rebuild_missing_bytes) > 0
         for: 10m
@@ -118,7 +118,7 @@ groups:
           summary: Replicas cannot be rebuilt for lack of space
           description: >-
             {{ $value | humanize1024 }}B of free space is missing to rebuild all replicas.
-          runbook_url: docs/guides/troubleshooting.md#a-rebuild-lacks-space
+          runbook_url: docs/reference/findings.md#rebuildneedsspace
       - alert: AshlarNoSpaceToRebuild
         expr: max by (kind) (ashlar_rebuild_forecast_missing_bytes) > 0 unless on () max(ashlar_rebuild_missing_bytes) > 0
         for: 30m
@@ -127,7 +127,7 @@ groups:
           summary: The loss of a node or zone could not be rebuilt
           description: >-
             After the loss of one {{ $labels.kind }}, the other nodes would lack up to {{ $value | humanize1024 }}B to rebuild its replicas.
-          runbook_url: docs/guides/troubleshooting.md#a-rebuild-lacks-space
+          runbook_url: docs/reference/findings.md#nospacetorebuild
       - alert: AshlarDiskFull
         expr: 1 - ashlar_disk_free_bytes / ashlar_disk_bytes > 0.95 and ashlar_disk_failed == 0 and on (instance) 1 - ashlar_pool_free_bytes / ashlar_pool_bytes <= 0.95
         for: 15m
@@ -136,7 +136,7 @@ groups:
           summary: A disk is over 95% full
           description: >-
             Disk {{ $labels.disk }} of {{ or $labels.node $labels.instance }} is {{ $value | humanizePercentage }} full, although its pool has space.
-          runbook_url: docs/guides/troubleshooting.md#a-pool-is-full
+          runbook_url: docs/reference/findings.md#diskfull
       - alert: AshlarDiskFailed
         expr: ashlar_disk_failed == 1
         labels: {severity: critical}
@@ -144,7 +144,7 @@ groups:
           summary: A disk has failed
           description: >-
             Disk {{ $labels.disk }} of {{ or $labels.node $labels.instance }} has failed.
-          runbook_url: docs/guides/troubleshooting.md#a-disk-fails-or-corrupts-data
+          runbook_url: docs/reference/findings.md#diskfailed
       - alert: AshlarDiskCorruption
         expr: increase(ashlar_disk_corrupt_blocks_total[1h]) + increase(ashlar_disk_lost_map_nodes_total[1h]) > 0
         labels: {severity: warning}
@@ -152,7 +152,7 @@ groups:
           summary: A disk returns corrupt data
           description: >-
             Disk {{ $labels.disk }} of {{ or $labels.node $labels.instance }} failed checksums in the last hour.
-          runbook_url: docs/guides/troubleshooting.md#a-disk-fails-or-corrupts-data
+          runbook_url: docs/reference/findings.md#corruptblocks
       - alert: AshlarNodeUnreachable
         expr: max by (node) (ashlar_node_reachable) == 0
         for: 5m
@@ -161,7 +161,7 @@ groups:
           summary: A node is unreachable
           description: >-
             No controller receives heartbeats from {{ $labels.node }}.
-          runbook_url: docs/guides/troubleshooting.md#a-node-is-unreachable
+          runbook_url: docs/reference/findings.md#nodeunreachable
       - alert: AshlarStorageNetworkDown
         expr: max by (node) (ashlar_node_unreachable_peers) > 0
         for: 5m
@@ -170,7 +170,7 @@ groups:
           summary: The storage network fails
           description: >-
             {{ $labels.node }} cannot reach the replication port of nodes that send heartbeats.
-          runbook_url: docs/guides/troubleshooting.md#the-storage-network-fails
+          runbook_url: docs/reference/findings.md#storagenetworkdown
   - name: ashlar-controllers
     rules:
       - alert: AshlarNoLeader
@@ -190,7 +190,7 @@ groups:
           summary: A metadata record is unreadable
           description: >-
             The controllers cannot decode {{ $value }} of the metadata records.
-          runbook_url: docs/guides/troubleshooting.md#a-record-is-unreadable
+          runbook_url: docs/reference/findings.md#recordunreadable
   - name: ashlar-backups
     rules:
       - alert: AshlarBackupOverdue
@@ -211,7 +211,7 @@ groups:
           summary: A backup target is unavailable
           description: >-
             Backups to {{ $labels.target }} and restores from it fail.
-          runbook_url: docs/guides/troubleshooting.md#backups-are-overdue
+          runbook_url: docs/reference/findings.md#backuptargetunavailable
       - alert: AshlarBackupDamaged
         expr: max by (volume, name, namespace, claim, target) (ashlar_backups_damaged) > 0
         labels: {severity: warning}
@@ -220,7 +220,7 @@ groups:
           description: >-
             Target {{ $labels.target }} has lost objects that {{ $value }} of the backups of volume
             {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.name }}{{ end }} need.
-          runbook_url: docs/guides/troubleshooting.md#a-backup-is-damaged
+          runbook_url: docs/reference/findings.md#backupfailed
       - alert: AshlarDrillFailed
         expr: max by (volume, name, namespace, claim, schedule) (ashlar_drill_failed) > 0
         labels: {severity: warning}
@@ -229,7 +229,7 @@ groups:
           description: >-
             The last drilled backup of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.name }}{{ end }}
             could not be restored, or its file system has errors.
-          runbook_url: docs/guides/troubleshooting.md#a-drill-fails-or-is-overdue
+          runbook_url: docs/reference/findings.md#drillfailed
       - alert: AshlarDrillOverdue
         expr: max by (volume, name, namespace, claim, schedule) (ashlar_drill_overdue) > 0
         for: 1h
@@ -239,7 +239,7 @@ groups:
           description: >-
             Two drills of schedule {{ $labels.schedule }} were due since a backup of volume
             {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.name }}{{ end }} last passed one.
-          runbook_url: docs/guides/troubleshooting.md#a-drill-fails-or-is-overdue
+          runbook_url: docs/reference/findings.md#drilloverdue
       - alert: AshlarStandbyOld
         expr: max by (volume, name, namespace, claim) (ashlar_standby_overdue_seconds) > 0
         for: 15m
@@ -249,7 +249,7 @@ groups:
           description: >-
             Standby {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.name }}{{ end }}
             is older than its source's backup interval explains.
-          runbook_url: docs/guides/troubleshooting.md#a-standby-is-old-or-stuck
+          runbook_url: docs/reference/findings.md#standbyold
       - alert: AshlarStandbyStuck
         expr: max by (volume, name, namespace, claim) (ashlar_standby_stuck) > 0
         for: 15m
@@ -259,7 +259,7 @@ groups:
           description: >-
             Standby {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.name }}{{ end }}
             does not follow its source.
-          runbook_url: docs/guides/troubleshooting.md#a-standby-is-old-or-stuck
+          runbook_url: docs/reference/findings.md#standbystuck
       - alert: AshlarCertificateExpiring
         expr: >-
           min by (certificate, node) (ashlar_certificate_expiry_seconds{certificate="authority"}) < 90 * 86400
@@ -271,4 +271,4 @@ groups:
           description: >-
             The {{ $labels.certificate }} certificate{{ if $labels.node }} of {{ $labels.node }}{{ end }}
             has {{ $value | humanizeDuration }} left.
-          runbook_url: docs/guides/troubleshooting.md#a-certificate-expires
+          runbook_url: docs/reference/findings.md#certificateexpiring

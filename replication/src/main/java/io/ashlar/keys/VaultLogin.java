@@ -4,7 +4,6 @@ import io.ashlar.internal.text.TextFiles;
 import io.ashlar.keys.KeyException.Kind;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;

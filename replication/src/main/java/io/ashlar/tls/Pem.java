@@ -29,7 +29,8 @@ public final class Pem {
     List<X509Certificate> found =
         CertificateFactory.getInstance("X.509")
             .generateCertificates(
-                new ByteArrayInputStream(TextFiles.normalize(text).getBytes(StandardCharsets.US_ASCII)))
+                new ByteArrayInputStream(
+                    TextFiles.normalize(text).getBytes(StandardCharsets.US_ASCII)))
             .stream()
             .map(X509Certificate.class::cast)
             .toList();

@@ -24,8 +24,8 @@ final class ArchitectureTest {
           .importPackages("io.ashlar.cli");
 
   /**
-   * Of Ashlar's other code it uses only the parsers of sizes, parameters, images, networks and
-   * certificates, and direct I/O.
+   * Of Ashlar's other code it uses only the parsers of sizes, parameters, images, text, networks
+   * and certificates, and direct I/O.
    */
   @Test
   void itIsAClientAndNothingElse() {
@@ -39,7 +39,7 @@ final class ArchitectureTest {
                         && !type.getPackageName().startsWith("io.ashlar.cli")
                         && !type.getName()
                             .matches(
-                                "io.ashlar.(model.(ByteSizes|Durations|VolumeParameter.*|ParameterType|Invariants)|tls.Pem|sys.FileDescriptorIo|internal.(image|labels|network).*)")))
+                                "io.ashlar.(model.(ByteSizes|Durations|VolumeParameter.*|ParameterType|Invariants)|tls.Pem|sys.FileDescriptorIo|internal.(image|labels|network|text).*)")))
         .check(CLASSES);
   }
 

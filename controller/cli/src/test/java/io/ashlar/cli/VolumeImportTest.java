@@ -1,7 +1,5 @@
 package io.ashlar.cli;
 
-import java.util.Random;
-import java.util.Arrays;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,6 +11,8 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Random;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -170,13 +170,27 @@ final class VolumeImportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"qcow2", "qcow2 -c", "qcow2 -o cluster_size=4k", "vmdk", "vmdk -o subformat=streamOptimized", "vmdk -o subformat=monolithicFlat", "vmdk -o subformat=twoGbMaxExtentSparse"})
+  @ValueSource(
+      strings = {
+        "qcow2",
+        "qcow2 -c",
+        "qcow2 -o cluster_size=4k",
+        "vmdk",
+        "vmdk -o subformat=streamOptimized",
+        "vmdk -o subformat=monolithicFlat",
+        "vmdk -o subformat=twoGbMaxExtentSparse"
+      })
   void aVirtualDiskThatIsCutOffIsRefused(String format) throws Exception {
     byte[] data = new byte[3 << 20];
     new Random(1).nextBytes(data);
     Path raw = Files.write(folder.resolve("source.raw"), data);
     Path image = qemuImg("disk.vmdk", ("convert -f raw -O " + format + " " + raw).split(" "));
-    Path holder = Stream.of("disk-flat.vmdk", "disk-s001.vmdk", "disk.vmdk").map(folder::resolve).filter(Files::exists).findFirst().orElseThrow();
+    Path holder =
+        Stream.of("disk-flat.vmdk", "disk-s001.vmdk", "disk.vmdk")
+            .map(folder::resolve)
+            .filter(Files::exists)
+            .findFirst()
+            .orElseThrow();
     assertThat(CannedCommands.run(folder, "volume import v " + image, OK).exitCode()).isZero();
     byte[] complete = Files.readAllBytes(holder);
     int end = complete.length;

@@ -1,13 +1,12 @@
 package io.ashlar.controller.access;
 
-import io.ashlar.internal.text.TextFiles;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.controller.access.internal.ClaimRights;
 import io.ashlar.guard.RareLog;
+import io.ashlar.internal.text.TextFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.HashMap;

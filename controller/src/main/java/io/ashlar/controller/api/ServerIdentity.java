@@ -1,13 +1,12 @@
 package io.ashlar.controller.api;
 
-import io.ashlar.internal.text.TextFiles;
-import java.io.StringReader;
 import io.ashlar.controller.tls.CertificateAuthority;
+import io.ashlar.internal.text.TextFiles;
 import io.ashlar.tls.Pem;
 import io.ashlar.tls.TlsIdentity;
 import java.io.IOException;
 import java.io.Reader;
-import java.nio.file.Files;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;

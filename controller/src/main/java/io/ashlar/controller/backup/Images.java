@@ -1,6 +1,5 @@
 package io.ashlar.controller.backup;
 
-import io.ashlar.internal.image.DeclaredSize;
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 import static io.ashlar.model.Invariants.require;
 import static io.ashlar.model.VolumeParameter.SECTOR_SIZE;
@@ -28,6 +27,7 @@ import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.internal.image.DeclaredSize;
 import io.ashlar.internal.image.ImageContainer;
 import io.ashlar.internal.image.ImageLayout;
 import io.ashlar.keys.KeyException;
@@ -109,7 +109,8 @@ public record Images(BackupContext context) {
           "%s, or add ?verbatim=true to import these bytes as they are",
           container.get().refusal("FILE"));
     }
-    if (offset == 0) { DeclaredSize.requireComplete(data, volume.spec().sizeBytes(), "?verbatim=true");
+    if (offset == 0) {
+      DeclaredSize.requireComplete(data, volume.spec().sizeBytes(), "?verbatim=true");
       ImageLayout.detect(data, volume.spec().sizeBytes()).ifPresent(it -> follow(volume, it));
     }
   }

@@ -40,7 +40,7 @@ public final class PoolWarnings {
   }
 
   private void check(NodeId node, PoolState pool) {
-    boolean full = PoolUsage.FULL.isReached(pool, 0);
+    boolean full = PoolUsage.ALMOST_FULL.isReached(pool, 0);
     PoolId id = new PoolId(node, pool.name());
     Warning last = warned.get(id);
     boolean due =

@@ -12,6 +12,8 @@ public enum PoolUsage {
   FILLING(80),
   /** Replicas move away. */
   CRITICAL(85),
+  /** Raises the event and the alert for a full pool, and the finding for a full disk. */
+  ALMOST_FULL(95),
   /** Writes and resyncs are about to fail. */
   FULL(99);
 
@@ -19,6 +21,10 @@ public enum PoolUsage {
 
   PoolUsage(int percent) {
     this.percent = percent;
+  }
+
+  public int percent() {
+    return percent;
   }
 
   /** Whether the pool would be at least this full with more data. */

@@ -18,6 +18,7 @@ paths:
       operationId: detachVolume
       summary: Revokes the access.
       parameters:
+        - {name: unmounted, in: query, schema: {type: boolean}, description: "The caller has unmounted the volume on that node. Acts like force, and is recorded as an ordinary detach."}
         - {name: force, in: query, schema: {type: boolean, description: "Fence the node if it may still be using the volume."}}
       responses:
         "204": {description: Success.}

@@ -1,6 +1,5 @@
 package io.ashlar.node.agent;
 
-import io.ashlar.internal.text.TextFiles;
 import com.google.protobuf.ByteString;
 import io.ashlar.control.v1.CertificatesGrpc;
 import io.ashlar.control.v1.HeartbeatReply;
@@ -9,6 +8,7 @@ import io.ashlar.control.v1.IssueRequest;
 import io.ashlar.control.v1.TrustReport;
 import io.ashlar.control.v1.TrustUpdate;
 import io.ashlar.guard.RareLog;
+import io.ashlar.internal.text.TextFiles;
 import io.ashlar.model.NodeId;
 import io.ashlar.node.trust.internal.NodeTrust;
 import io.ashlar.node.trust.internal.PrivateFiles;

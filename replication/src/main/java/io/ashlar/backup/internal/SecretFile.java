@@ -1,12 +1,6 @@
 package io.ashlar.backup.internal;
 
 import io.ashlar.internal.text.TextFiles;
-import static io.ashlar.model.Invariants.require;
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,9 @@ package io.ashlar.internal.image;
 
 import static io.ashlar.model.Invariants.require;
 
-/** Finds truncated raw images by the size that their partition table or file system states. Pure. */
+/**
+ * Finds truncated raw images by the size that their partition table or file system states. Pure.
+ */
 public final class DeclaredSize {
   private static final int SECTOR = 512;
   private static final int EXT_64BIT = 0x80;
@@ -17,15 +19,21 @@ public final class DeclaredSize {
    */
   public static void requireComplete(byte[] head, long imageBytes, String override) {
     long declared = of(head, imageBytes);
-    require(declared <= imageBytes,
-        "the image is incomplete: its partition table or file system spans %s bytes, but it has only"
-            + " %s. Copy it again, or add %s to import these bytes as they are", declared, imageBytes, override);
+    require(
+        declared <= imageBytes,
+        "the image is incomplete: its partition table or file system spans %s bytes, but it has"
+            + " only %s. Copy it again, or add %s to import these bytes as they are",
+        declared,
+        imageBytes,
+        override);
   }
 
   /** 0 if the content does not say. */
   private static long of(byte[] head, long imageBytes) {
     ImageBytes bytes = new ImageBytes(head);
-    return ImageLayout.detect(head, imageBytes).map(ImageLayout::declaredBytes).orElseGet(() -> withoutLayout(bytes));
+    return ImageLayout.detect(head, imageBytes)
+        .map(ImageLayout::declaredBytes)
+        .orElseGet(() -> withoutLayout(bytes));
   }
 
   private static long withoutLayout(ImageBytes bytes) {
@@ -67,11 +75,15 @@ public final class DeclaredSize {
   }
 
   static long iso(ImageBytes bytes) {
-    return bytes.at(ISO) == 1 ? product(bytes.littleEndian(ISO + 80, 4), bytes.littleEndian(ISO + 128, 2)) : 0;
+    return bytes.at(ISO) == 1
+        ? product(bytes.littleEndian(ISO + 80, 4), bytes.littleEndian(ISO + 128, 2))
+        : 0;
   }
 
   /** Saturates. */
   private static long product(long count, long unit) {
-    return Math.unsignedMultiplyHigh(count, unit) != 0 || count * unit < 0 ? Long.MAX_VALUE : count * unit;
+    return Math.unsignedMultiplyHigh(count, unit) != 0 || count * unit < 0
+        ? Long.MAX_VALUE
+        : count * unit;
   }
 }

@@ -63,7 +63,12 @@ public record ImageLayout(
     for (int sector : new int[] {SMALL, LARGE}) {
       if (bytes.hasHex(MBR_SIGNATURE, "55aa") && bytes.hasText(sector, "EFI PART")) {
         return Optional.of(
-            new ImageLayout("a GPT for " + sector + "-byte sectors", "", sector, true, DeclaredSize.gpt(bytes, sector)));
+            new ImageLayout(
+                "a GPT for " + sector + "-byte sectors",
+                "",
+                sector,
+                true,
+                DeclaredSize.gpt(bytes, sector)));
       }
     }
     return Optional.empty();
@@ -85,7 +90,12 @@ public record ImageLayout(
     // The magic number of ext2, ext3 and ext4 has only two bytes, so the revision must fit too.
     long blockShift = bytes.littleEndian(1048, 4);
     return bytes.hasHex(1080, "53ef") && blockShift <= 6 && bytes.littleEndian(1100, 4) <= 1
-        ? withUnit("ext4", "ext4", 1024L << blockShift, "blocks", DeclaredSize.ext(bytes, 1024L << blockShift))
+        ? withUnit(
+            "ext4",
+            "ext4",
+            1024L << blockShift,
+            "blocks",
+            DeclaredSize.ext(bytes, 1024L << blockShift))
         : Optional.empty();
   }
 
@@ -97,7 +107,9 @@ public record ImageLayout(
             new ImageLayout(
                 "%s with %d-byte %s".formatted(name, unitBytes, unit),
                 fileSystem,
-                small ? SMALL : LARGE, small, declaredBytes))
+                small ? SMALL : LARGE,
+                small,
+                declaredBytes))
         .filter(_ -> unitBytes >= SMALL && Long.bitCount(unitBytes) == 1);
   }
 
@@ -123,17 +135,20 @@ public record ImageLayout(
       return Optional.empty();
     }
     if (end * LARGE > imageBytes) {
-      return Optional.of(new ImageLayout("an MBR for 512-byte sectors", "", SMALL, true, end * SMALL));
+      return Optional.of(
+          new ImageLayout("an MBR for 512-byte sectors", "", SMALL, true, end * SMALL));
     }
     int sector = first * LARGE == 1 << 20 ? LARGE : SMALL;
     return Optional.of(
-        new ImageLayout("an MBR, probably for " + sector + "-byte sectors", "", sector, false, end * sector));
+        new ImageLayout(
+            "an MBR, probably for " + sector + "-byte sectors", "", sector, false, end * sector));
   }
 
   /** LVM and LUKS hide their file systems, and every file system works with 512-byte sectors. */
   private static Optional<ImageLayout> other(ImageBytes bytes) {
     if (bytes.hasText(SMALL, "LABELONE")) {
-      return Optional.of(new ImageLayout("an LVM physical volume", "", SMALL, false, DeclaredSize.lvm(bytes)));
+      return Optional.of(
+          new ImageLayout("an LVM physical volume", "", SMALL, false, DeclaredSize.lvm(bytes)));
     }
     if (bytes.hasHex(0, "4c554b53babe")) {
       boolean large = bytes.text(LUKS2_HEADER_BYTES).contains("\"sector_size\":4096");

@@ -1,18 +1,19 @@
 package io.ashlar.internal.text;
 
-import java.nio.ByteBuffer;
-import java.io.InputStream;
-import java.io.IOException;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.nio.file.Files;
-import java.util.HexFormat;
-import java.io.ByteArrayInputStream;
-import java.nio.file.Path;
-import java.nio.charset.CharacterCodingException;
 import static io.ashlar.model.Invariants.require;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
 
 /**
  * Reads the files that people write or copy: tokens, users, keys, certificates and secrets. Windows

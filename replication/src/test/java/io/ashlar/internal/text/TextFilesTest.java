@@ -1,22 +1,23 @@
 package io.ashlar.internal.text;
 
-import java.util.Base64;
-import java.util.Random;
-import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Path;
-import org.junit.jupiter.params.ParameterizedTest;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.keys.Keyring;
 import io.ashlar.keys.WrappedKey;
 import java.io.IOException;
-import java.util.Map;
-import org.junit.jupiter.api.io.TempDir;
-import io.ashlar.keys.Keyring;
-import java.util.Optional;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Test;
-import java.nio.charset.StandardCharsets;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class TextFilesTest {
   @TempDir Path folder;
@@ -28,9 +29,14 @@ final class TextFilesTest {
     String alphabet = "ab=# \n\u00e9\u20ac";
     for (int round = 0; round < 200; round++) {
       StringBuilder clean = new StringBuilder("ab");
-      random.ints(random.nextInt(40), 0, alphabet.length()).forEach(it -> clean.append(alphabet.charAt(it)));
-      String typed = (random.nextBoolean() ? "\uFEFF" : "") + clean.toString().replace("\n", random.nextBoolean() ? "\r\n" : "\n");
-      assertThat(TextFiles.decode(typed.getBytes(Charset.forName(charset)))).isEqualTo(clean.toString());
+      random
+          .ints(random.nextInt(40), 0, alphabet.length())
+          .forEach(it -> clean.append(alphabet.charAt(it)));
+      String typed =
+          (random.nextBoolean() ? "\uFEFF" : "")
+              + clean.toString().replace("\n", random.nextBoolean() ? "\r\n" : "\n");
+      assertThat(TextFiles.decode(typed.getBytes(Charset.forName(charset))))
+          .isEqualTo(clean.toString());
     }
   }
 
@@ -38,13 +44,16 @@ final class TextFilesTest {
   void aKeyFileInUtf16IsTheSameKey() throws IOException {
     String key = Base64.getEncoder().encodeToString(new byte[32]);
     Path file = Files.writeString(folder.resolve("key"), key + "\r\n", StandardCharsets.UTF_16);
-    WrappedKey wrapped = Keyring.of(Map.of("encryption-key", "\uFEFF" + key), Optional.empty()).newKey();
-    assertThat(Keyring.of(Map.of(), Optional.of(file)).unwrap(wrapped).check()).isEqualTo(wrapped.check());
+    WrappedKey wrapped =
+        Keyring.of(Map.of("encryption-key", "\uFEFF" + key), Optional.empty()).newKey();
+    assertThat(Keyring.of(Map.of(), Optional.of(file)).unwrap(wrapped).check())
+        .isEqualTo(wrapped.check());
   }
 
   @Test
   void binaryContentIsRefusedByName() throws IOException {
     Path file = Files.write(folder.resolve("token"), new byte[] {'a', (byte) 0xe9, 'b'});
-    assertThatThrownBy(() -> TextFiles.read(file)).hasMessage(file + ": it is not UTF-8 text: save it as UTF-8");
+    assertThatThrownBy(() -> TextFiles.read(file))
+        .hasMessage(file + ": it is not UTF-8 text: save it as UTF-8");
   }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
@@ -15,15 +16,9 @@ final class AlertDocsTest {
   private static final Path TOP = Path.of("..");
 
   @Test
-  void everyAlertIsListedTestedAndLinkedToATroubleshootingSection() throws IOException {
-    String guide = "docs/guides/troubleshooting.md";
-    List<String> sections =
-        Files.readAllLines(TOP.resolve(guide)).stream()
-            .filter(text -> text.startsWith("## "))
-            .map(
-                heading ->
-                    guide + "#" + heading.substring(3).toLowerCase(Locale.ROOT).replace(' ', '-'))
-            .toList();
+  void everyAlertIsListedTestedAndLinkedToItsRemedy() throws IOException {
+    List<String> sections = new ArrayList<>(sections("docs/reference/findings.md"));
+    sections.addAll(sections("docs/guides/troubleshooting.md"));
     String listing = Files.readString(TOP.resolve("docs/guides/monitoring.md"));
     String tests = Files.readString(TOP.resolve(MonitoringTest.RULE_TESTS));
     JsonNode rules = new YAMLMapper().readTree(TOP.resolve(MonitoringTest.RULES).toFile());
@@ -37,5 +32,14 @@ final class AlertDocsTest {
               assertThat(listing).contains("`" + name + "`");
               assertThat(tests).contains('"' + name + '"');
             });
+  }
+
+  private static List<String> sections(String guide) throws IOException {
+    return Files.readAllLines(TOP.resolve(guide)).stream()
+        .filter(text -> text.startsWith("## "))
+        .map(
+            heading ->
+                guide + "#" + heading.substring(3).toLowerCase(Locale.ROOT).replace(' ', '-'))
+        .toList();
   }
 }

@@ -37,28 +37,28 @@ final class BackupFindings {
             count(
                 new Targets(context).list(),
                 it -> !it.value().pending() && !it.value().available(),
-                "BackupTargetUnavailable",
+                FindingCode.BACKUP_TARGET_UNAVAILABLE,
                 "Unavailable backup targets",
-                "backup target list"),
+                "ashlar backup target list"),
             count(
                 new Schedules(context).list(),
                 it -> !it.value().message().isEmpty(),
-                "ScheduleFailed",
+                FindingCode.SCHEDULE_FAILED,
                 "Schedules whose last run had a problem",
-                "schedule list"),
+                "ashlar schedule list"),
             count(
                 backups,
                 it ->
                     !it.damaged()
                         && (it.phase() == BackupRecord.Phase.FAILED || it.attempt().stuck()),
-                "BackupFailed",
+                FindingCode.BACKUP_FAILED,
                 "Failed backups",
-                "backup list"),
+                "ashlar backup list"),
             damaged(backups),
             drills(
                 drills,
                 DrillState::failure,
-                "DrillFailed",
+                FindingCode.DRILL_FAILED,
                 "Volumes whose last restore drill failed",
                 "Fix the cause; the next backup is drilled again. The last proven backup is kept."),
             drills(
@@ -66,7 +66,7 @@ final class BackupFindings {
                 it ->
                     Optional.of("two drills were due since the last one that passed")
                         .filter(_ -> it.overdue() && it.failure().isEmpty()),
-                "DrillOverdue",
+                FindingCode.DRILL_OVERDUE,
                 "Volumes without a recent restore drill",
                 "Restore drills run one at a time: raise the schedule's drillEvery, or verify"
                     + " instead."),
@@ -74,20 +74,20 @@ final class BackupFindings {
             count(
                 volumes,
                 it -> it.visible() && RestoreChanges.hasFailed(it) && !RestoreChanges.isScratch(it),
-                "RestoreFailed",
+                FindingCode.RESTORE_FAILED,
                 "Failed restores",
-                "backup restores"),
+                "ashlar backup restores"),
             count(
                 volumes,
                 it -> it.visible() && isStalled(it),
-                "RestoreStalled",
+                FindingCode.RESTORE_STALLED,
                 "Restores that keep being interrupted",
-                "backup restores"),
+                "ashlar backup restores"),
             standbys(
                 context,
                 volumes,
                 Standby::obstacle,
-                "StandbyStuck",
+                FindingCode.STANDBY_STUCK,
                 "Standbys that cannot apply newer backups",
                 "Fix the cause. Until then, 'ashlar backup promote --now' gives the last backup"
                     + " that was applied, if any."),
@@ -95,7 +95,7 @@ final class BackupFindings {
                 context,
                 volumes,
                 it -> it.lateness(now),
-                "StandbyOld",
+                FindingCode.STANDBY_OLD,
                 "Standbys with old data",
                 "Check the source's schedule and the target. If the source is gone, promote or"
                     + " delete the standby."))
@@ -112,7 +112,7 @@ final class BackupFindings {
             newest ->
                 new Finding(
                     Finding.Severity.WARNING,
-                    "BackupFailed",
+                    FindingCode.BACKUP_FAILED,
                     "Damaged backups, which cannot be restored: %d. The newest is '%s' of volume %s: %s."
                         .formatted(
                             damaged.size(),
@@ -140,7 +140,7 @@ final class BackupFindings {
       BackupContext context,
       List<VolumeRecord> volumes,
       Function<Standby, Optional<String>> problem,
-      String code,
+      FindingCode code,
       String what,
       String remedy) {
     SortedMap<Finding.Subject, String> found =
@@ -159,7 +159,7 @@ final class BackupFindings {
   private static Optional<Finding> drills(
       List<DrillState> drills,
       Function<DrillState, Optional<String>> problem,
-      String code,
+      FindingCode code,
       String what,
       String remedy) {
     SortedMap<Finding.Subject, String> found =
@@ -181,7 +181,7 @@ final class BackupFindings {
                     subject(it), "the target has no backup yet of a volume that has taken over"));
     return named(
         found,
-        "VolumeDemoted",
+        FindingCode.VOLUME_DEMOTED,
         "Demoted volumes that follow no other",
         "Promote the standby in the other cluster, and wait for its first backup. To use the volume"
             + " here instead, run 'ashlar backup demote --cancel'.",
@@ -206,7 +206,7 @@ final class BackupFindings {
 
   private static Optional<Finding> named(
       SortedMap<Finding.Subject, String> found,
-      String code,
+      FindingCode code,
       String what,
       String remedy,
       String command) {
@@ -225,7 +225,7 @@ final class BackupFindings {
   }
 
   private static <T> Optional<Finding> count(
-      List<T> all, Predicate<T> bad, String code, String what, String command) {
+      List<T> all, Predicate<T> bad, FindingCode code, String what, String command) {
     return Optional.of(all.stream().filter(bad).count())
         .filter(count -> count > 0)
         .map(
@@ -235,6 +235,6 @@ final class BackupFindings {
                     code,
                     what + ": " + count + ".",
                     "The message of each gives the cause.",
-                    "ashlar " + command));
+                    command));
   }
 }

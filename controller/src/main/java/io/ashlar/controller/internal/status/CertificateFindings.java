@@ -42,7 +42,8 @@ public final class CertificateFindings {
   }
 
   private static Finding expiring(String message, String remedy, String command) {
-    return new Finding(Finding.Severity.WARNING, "CertificateExpiring", message, remedy, command);
+    return new Finding(
+        Finding.Severity.WARNING, FindingCode.CERTIFICATE_EXPIRING, message, remedy, command);
   }
 
   /**
@@ -51,7 +52,7 @@ public final class CertificateFindings {
   public static Finding ofRotation(List<String> behind) {
     return new Finding(
         Finding.Severity.INFO,
-        "AuthorityRotating",
+        FindingCode.AUTHORITY_ROTATING,
         "The certificate authority is being replaced"
             + (behind.isEmpty() ? "." : ": waiting for " + behind.getFirst() + "."),
         "The old one stays valid until every daemon has followed. Start or delete unreachable"

@@ -71,7 +71,7 @@ final class DiskClassFindings {
             .node();
     return new Finding(
         Finding.Severity.WARNING,
-        "DiskClassBlocked",
+        FindingCode.DISK_CLASS_BLOCKED,
         "%s cannot move to disk class %s: too few eligible nodes have free space in it."
             .formatted(count(volumes), diskClass),
         "The replicas stay in sync where they are. Uncordon a node, set disk-class back, or add a"
@@ -84,7 +84,7 @@ final class DiskClassFindings {
   private Finding changing(List<VolumeRecord> volumes) {
     return new Finding(
         Finding.Severity.INFO,
-        "DiskClassChanging",
+        FindingCode.DISK_CLASS_CHANGING,
         "%s will move to another disk class.".formatted(count(volumes)),
         "One replica in the cluster moves at a time. A volume waits until it is healthy, and until"
             + " clones are filled.",

@@ -1,6 +1,7 @@
 package io.ashlar.controller.internal.status;
 
 import io.ashlar.control.v1.Disk;
+import io.ashlar.controller.placement.PoolUsage;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.NodeId;
 import java.util.List;
@@ -13,7 +14,6 @@ import java.util.stream.Collectors;
  * Disks and file systems that fill up although balancing or auto-expand should prevent it. Pure.
  */
 final class FillingFindings {
-  private static final int DISK_FULL_PERCENT = 95;
 
   private FillingFindings() {}
 
@@ -25,16 +25,19 @@ final class FillingFindings {
             .toList();
     Set<String> poolsWithSpace =
         inUse.stream()
-            .filter(it -> percent(it) < 80)
+            .filter(it -> percent(it) < PoolUsage.FILLING.percent())
             .map(Disk::getPool)
             .collect(Collectors.toSet());
     return inUse.stream()
-        .filter(it -> percent(it) >= DISK_FULL_PERCENT && poolsWithSpace.contains(it.getPool()))
+        .filter(
+            it ->
+                percent(it) >= PoolUsage.ALMOST_FULL.percent()
+                    && poolsWithSpace.contains(it.getPool()))
         .map(
             it ->
                 new Finding(
                     Finding.Severity.WARNING,
-                    "DiskFull",
+                    FindingCode.DISK_FULL,
                     "Disk %s of node %s is %d%% full. Volumes with a shard on it stop accepting writes when it is full."
                         .formatted(it.getPath(), node, percent(it)),
                     "Shards move to the pool's other disks if they fit there, unless --balance-rate"
@@ -55,7 +58,7 @@ final class FillingFindings {
     return Optional.of(
         new Finding(
             Finding.Severity.WARNING,
-            "FileSystemFilling",
+            FindingCode.FILE_SYSTEM_FILLING,
             (volumes.size() == 1 ? "1 volume has" : volumes.size() + " volumes have")
                 + " a file system that is filling up in spite of auto-expand.",
             "The event AutoExpandBlocked gives the reason. Without one, the application writes"

@@ -1,13 +1,17 @@
 package io.ashlar.controller.internal.status;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
 import java.util.Locale;
 
 /** A problem and its remedy; status.yaml describes the fields. */
+@JsonPropertyOrder({"severity", "code"})
 public record Finding(
     Severity severity,
-    String code,
+    @JsonIgnore FindingCode kind,
     String message,
     String remedy,
     String command,
@@ -32,15 +36,20 @@ public record Finding(
    */
   public record Subject(String id, String name) {}
 
-  Finding(Severity severity, String code, String message, String remedy, String command) {
-    this(severity, code, message, remedy, command, List.of(), 0);
+  Finding(Severity severity, FindingCode kind, String message, String remedy, String command) {
+    this(severity, kind, message, remedy, command, List.of(), 0);
+  }
+
+  @JsonProperty
+  public String code() {
+    return kind.text();
   }
 
   /** With only the first volumes listed; {@code volumeCount} still counts all. */
   public Finding abbreviated() {
     return new Finding(
         severity,
-        code,
+        kind,
         message,
         remedy,
         command,

@@ -5,6 +5,7 @@ import io.ashlar.controller.internal.observe.UnrecordedReplicas;
 import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.controller.internal.status.Finding.Severity;
 import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.placement.PoolUsage;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.store.UnreadableRecordException;
@@ -16,7 +17,6 @@ import java.util.Optional;
 
 /** Problems of nodes, disks and the cluster as a whole. Pure. */
 final class Findings {
-  private static final int NEARLY_FULL_PERCENT = 85;
 
   private Findings() {}
 
@@ -27,7 +27,7 @@ final class Findings {
       findings.add(
           new Finding(
               Severity.CRITICAL,
-              "RecordUnreadable",
+              FindingCode.RECORD_UNREADABLE,
               "Unreadable metadata records: " + metadata.unreadableRecords() + ".",
               UnreadableRecordException.REMEDY,
               "ashlar cluster get"));
@@ -36,7 +36,7 @@ final class Findings {
       findings.add(
           new Finding(
               Severity.WARNING,
-              "NoStorageNodes",
+              FindingCode.NO_STORAGE_NODES,
               "No node provides storage.",
               "Start a node daemon with a disk, or read its log if it does not register. Spot and"
                   + " Karpenter nodes store replicas only with the label"
@@ -47,7 +47,7 @@ final class Findings {
       findings.add(
           new Finding(
               Severity.WARNING,
-              "ControllerStarting",
+              FindingCode.CONTROLLER_STARTING,
               "The controller has just started and has not heard from every node.",
               "Check again in 15 seconds.",
               "ashlar status"));
@@ -56,7 +56,7 @@ final class Findings {
       findings.add(
           new Finding(
               Severity.INFO,
-              "FeatureLevelHeld",
+              FindingCode.FEATURE_LEVEL_HELD,
               "The feature level stays at %d: %s."
                   .formatted(metadata.featureLevel(), metadata.featureLevelWaitsFor().getFirst()),
               "Newer features become available when the upgrade is complete.",
@@ -71,7 +71,7 @@ final class Findings {
         : Optional.of(
             new Finding(
                 Severity.WARNING,
-                "UnrecordedReplicas",
+                FindingCode.UNRECORDED_REPLICAS,
                 "The disks hold %d MiB in replicas of %s that the metadata store does not know."
                     .formatted(
                         Math.ceilDiv(found.bytes(), 1 << 20),
@@ -87,7 +87,7 @@ final class Findings {
       return List.of(
           new Finding(
               Severity.WARNING,
-              "NodeUnreachable",
+              FindingCode.NODE_UNREACHABLE,
               "Node %s is unreachable.".formatted(id),
               "Check the machine, its network and its node daemon. If it is gone for good:",
               (hasVolumes ? "ashlar node drain " : "ashlar node delete ") + id));
@@ -98,7 +98,7 @@ final class Findings {
       findings.add(
           new Finding(
               Severity.INFO,
-              "NodeCordoned",
+              FindingCode.NODE_CORDONED,
               "Node %s is %s and takes no new replicas."
                   .formatted(id, node.record().scheduling().text()),
               "After the maintenance, undo any 'kubectl cordon', and:",
@@ -112,18 +112,18 @@ final class Findings {
       return Optional.of(
           new Finding(
               Severity.WARNING,
-              "PoolFailed",
+              FindingCode.POOL_FAILED,
               "Node %s has no working disk%s.".formatted(node, DiskClass.qualifier(pool.name())),
               "Replace the disk and restart the node daemon.",
               "ashlar disk list --node " + node));
     }
     long percent = 100 * (pool.totalBytes() - pool.freeBytes()) / Math.max(1, pool.totalBytes());
-    return percent < NEARLY_FULL_PERCENT
+    return !PoolUsage.FILLING.isReached(pool, 0)
         ? Optional.empty()
         : Optional.of(
             new Finding(
                 Severity.WARNING,
-                "PoolNearlyFull",
+                FindingCode.POOL_NEARLY_FULL,
                 "The pool of node %s is %d%% full."
                     .formatted(new PoolId(node, pool.name()), percent),
                 "Delete snapshots or volumes, run fstrim, or add a disk.",
@@ -143,7 +143,7 @@ final class Findings {
         : Optional.of(
             new Finding(
                 Severity.WARNING,
-                "FrontEndLimited",
+                FindingCode.FRONT_END_LIMITED,
                 "The front-end of node %s is limited: %s.".formatted(node, warning),
                 "Use Linux 6.1 or newer with the nbd module, and the front-end 'auto'.",
                 "ashlar node get " + node));
@@ -155,7 +155,7 @@ final class Findings {
         : Optional.of(
             new Finding(
                 Severity.INFO,
-                "MapCacheTooSmall",
+                FindingCode.MAP_CACHE_TOO_SMALL,
                 "The map cache of node %s slows its I/O down: %s.".formatted(node, advice),
                 "Raise node.mapCache (--map-cache) to 4 MiB for each GiB in active use, and"
                     + " node.heap to half of that.",
@@ -165,7 +165,7 @@ final class Findings {
   private static Finding ofMissingDisk(NodeId node, Disk disk) {
     return new Finding(
         Severity.WARNING,
-        "DiskMissing",
+        FindingCode.DISK_MISSING,
         "Disk %s of node %s is not in use (%s)."
             .formatted(disk.getDiskId(), node, disk.getDetail()),
         "Reattach it under any name and restart the node daemon. It may hold the only copy of a"
@@ -180,7 +180,7 @@ final class Findings {
           Optional.of(
               new Finding(
                   Severity.WARNING,
-                  "DiskFailed",
+                  FindingCode.DISK_FAILED,
                   subject + " has failed: " + disk.getDetail(),
                   "Add a replacement, then remove the failed disk.",
                   "ashlar disk remove --node %s %s".formatted(node, disk.getDiskId())));
@@ -190,7 +190,7 @@ final class Findings {
                   ? ofMissingDisk(node, disk)
                   : new Finding(
                       Severity.INFO,
-                      "DiskUnused",
+                      FindingCode.DISK_UNUSED,
                       subject + " is not used: " + disk.getDetail(),
                       "No action is needed if the disk is not meant for Ashlar.",
                       "ashlar disk list --node " + node));

@@ -70,7 +70,7 @@ final class NetworkFindings {
             first ->
                 new Finding(
                     Severity.WARNING,
-                    "StorageNetworkDown",
+                    FindingCode.STORAGE_NETWORK_DOWN,
                     "Cut off from the storage network, but sending heartbeats: %s."
                         .formatted(list(cutOff.stream().map(NetworkFindings::withAddress))),
                     "Check the link, routes and firewall of that address. Meanwhile the node gets"
@@ -99,7 +99,7 @@ final class NetworkFindings {
         : Optional.of(
             new Finding(
                 Severity.WARNING,
-                "StorageNetworkDown",
+                FindingCode.STORAGE_NETWORK_DOWN,
                 "The storage network fails between nodes that send heartbeats: %s."
                     .formatted(list(links.stream())),
                 "Check the switch, routes and firewall, or set node.storageNetwork"
@@ -117,7 +117,7 @@ final class NetworkFindings {
             first ->
                 new Finding(
                     Severity.WARNING,
-                    "StorageAddressMissing",
+                    FindingCode.STORAGE_ADDRESS_MISSING,
                     "No address matches the storage network '%s' on %s."
                         .formatted(
                             network.missingNetwork(first.id()).orElse(""),
@@ -143,7 +143,7 @@ final class NetworkFindings {
             first ->
                 new Finding(
                     Severity.INFO,
-                    "ComputeNodeCutOff",
+                    FindingCode.COMPUTE_NODE_CUT_OFF,
                     "Compute-only nodes cannot reach the storage network: %s."
                         .formatted(list(unable.stream().map(NodeId::value))),
                     "No action is needed unless pods there are to use volumes.",

@@ -22,7 +22,7 @@ final class NodePoolFindings {
       findings.add(
           new Finding(
               Severity.WARNING,
-              "DrainGuardNotRunning",
+              FindingCode.DRAIN_GUARD_NOT_RUNNING,
               "No drain guard runs on %s, so a drain would not wait for the replicas there."
                   .formatted(names(unguarded)),
               "Free a pod slot if the node is full. The events of the guard's pod or ReplicaSet"
@@ -39,7 +39,7 @@ final class NodePoolFindings {
       findings.add(
           new Finding(
               Severity.WARNING,
-              "ReplicasOnEphemeralNodes",
+              FindingCode.REPLICAS_ON_EPHEMERAL_NODES,
               "Replicas are on spot or Karpenter nodes, which can be deleted together: %s."
                   .formatted(names(ephemeral)),
               "Label the nodes and their pool's template: 'true' moves the replicas to other"

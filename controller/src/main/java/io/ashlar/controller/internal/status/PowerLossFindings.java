@@ -37,19 +37,19 @@ final class PowerLossFindings {
                   missing(running),
                   TIME.format(now.plus(left)),
                   Math.ceilDiv(left.toMillis(), 1000));
-      findings.add(finding(Severity.CRITICAL, "PowerLossWait", wait, running, name));
+      findings.add(finding(Severity.CRITICAL, FindingCode.POWER_LOSS_WAIT, wait, running, name));
     }
     List<VolumeWait> ahead = waits.stream().filter(it -> it.left().isEmpty()).toList();
     if (!ahead.isEmpty()) {
       String wait = "will wait five minutes for %s when next used".formatted(missing(ahead));
-      findings.add(finding(Severity.WARNING, "PowerLossWaitAhead", wait, ahead, name));
+      findings.add(finding(Severity.WARNING, FindingCode.POWER_LOSS_WAIT_AHEAD, wait, ahead, name));
     }
     return findings;
   }
 
   private static Finding finding(
       Severity severity,
-      String code,
+      FindingCode code,
       String wait,
       List<VolumeWait> waits,
       Function<VolumeRecord, String> name) {

@@ -30,7 +30,7 @@ final class RecoveredSnapshotFindings {
     return Optional.of(
         new Finding(
             Finding.Severity.INFO,
-            "RecoveredSnapshots",
+            FindingCode.RECOVERED_SNAPSHOTS,
             "Snapshots that lost their names in a metadata recovery: %d. %s"
                 .formatted(count, space(volumes, stats)),
             "They are named recovered-N. Unless a backup identifies one as its own, it never"

@@ -81,7 +81,7 @@ final class SpaceFindings {
     return Optional.of(
         about(
             volumes,
-            "RebuildNeedsSpace",
+            FindingCode.REBUILD_NEEDS_SPACE,
             "The replicas of %s cannot be rebuilt: %s%s of free space is missing (%s)."
                 .formatted(
                     volumeCount(volumes.size()),
@@ -105,7 +105,7 @@ final class SpaceFindings {
             volumes ->
                 about(
                     volumes,
-                    "RebuildNeedsNode",
+                    FindingCode.REBUILD_NEEDS_NODE,
                     "The replicas of %s cannot be rebuilt: no other node is eligible."
                         .formatted(volumeCount(volumes.size())),
                     "Bring the unreachable node back. Otherwise add or uncordon a node"
@@ -129,7 +129,7 @@ final class SpaceFindings {
     return Optional.of(
         about(
             volumes,
-            "ResyncNeedsSpace",
+            FindingCode.RESYNC_NEEDS_SPACE,
             "The resync of %s does not fit the pool of %s."
                 .formatted(
                     volumeCount(volumes.size()),
@@ -163,7 +163,7 @@ final class SpaceFindings {
     return Optional.of(
         about(
             volumes,
-            "DrainBlocked",
+            FindingCode.DRAIN_BLOCKED,
             "The drain of node %s cannot complete: no other node %s for the replicas of %s."
                 .formatted(
                     node.id(),
@@ -188,7 +188,7 @@ final class SpaceFindings {
             worst ->
                 new Finding(
                     Severity.WARNING,
-                    "NoSpaceToRebuild",
+                    FindingCode.NO_SPACE_TO_REBUILD,
                     "The loss of %s could not be rebuilt: without %s, the other nodes lack %s for %s."
                         .formatted(
                             anyOf(kind, worstFirst),
@@ -210,7 +210,7 @@ final class SpaceFindings {
             affected ->
                 new Finding(
                     Severity.INFO,
-                    "NoSpareNode",
+                    FindingCode.NO_SPARE_NODE,
                     "The loss of %s could not be rebuilt: some volumes have no other eligible node."
                         .formatted(anyOf(kind, affected)),
                     "They would stay degraded until the " + kind + " returns, or a node is added.",
@@ -229,7 +229,7 @@ final class SpaceFindings {
   }
 
   private Finding about(
-      List<VolumeRecord> volumes, String code, String message, String remedy, String command) {
+      List<VolumeRecord> volumes, FindingCode code, String message, String remedy, String command) {
     List<Finding.Subject> listed =
         volumes.stream()
             .map(it -> new Finding.Subject(it.id().value(), names.apply(it)))

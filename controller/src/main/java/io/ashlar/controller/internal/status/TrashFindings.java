@@ -17,20 +17,20 @@ final class TrashFindings {
     return Stream.of(
             finding(
                 Finding.Severity.WARNING,
-                "TrashDamaged",
+                FindingCode.TRASH_DAMAGED,
                 trash.stream().filter(it -> isDamaged(health.apply(it))).toList(),
                 "in the trash with lost data or no reachable in-sync replica.",
                 "Bring back the missing nodes or disks before a restore, or purge what is not"
                     + " needed."),
             finding(
                 Finding.Severity.WARNING,
-                "TrashHeld",
+                FindingCode.TRASH_HELD,
                 trash.stream().filter(it -> it.trash().orElseThrow().held()).toList(),
                 "held in the trash after an interrupted restore or a metadata recovery.",
                 "A held volume is never purged automatically. Restore or purge it."),
             finding(
                 Finding.Severity.INFO,
-                "Trash",
+                FindingCode.TRASH,
                 trash,
                 "in the trash.",
                 "The trash uses pool space until it expires or is purged."))
@@ -44,7 +44,7 @@ final class TrashFindings {
 
   private static Optional<Finding> finding(
       Finding.Severity severity,
-      String code,
+      FindingCode code,
       List<VolumeRecord> volumes,
       String problem,
       String remedy) {

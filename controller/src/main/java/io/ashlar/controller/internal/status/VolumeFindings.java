@@ -50,7 +50,7 @@ final class VolumeFindings {
    */
   private record Rule(
       Severity severity,
-      String code,
+      FindingCode code,
       Predicate<Volume> matches,
       String problem,
       String remedy,
@@ -61,7 +61,7 @@ final class VolumeFindings {
       List.of(
           new Rule(
               Severity.CRITICAL,
-              "DataLost",
+              FindingCode.DATA_LOST,
               it -> it.lostAllReplicas() && it.assessed().promotable().isPresent(),
               "lost every in-sync replica; an outdated one survives",
               "Bring back the missing disks. If they are gone, detach the volume and promote the"
@@ -69,7 +69,7 @@ final class VolumeFindings {
               "ashlar volume promote VOLUME NODE"),
           new Rule(
               Severity.CRITICAL,
-              "DataLost",
+              FindingCode.DATA_LOST,
               Volume::lostAllReplicas,
               "lost every in-sync replica",
               "Bring back the missing disks or nodes. Otherwise restore from a backup and delete"
@@ -77,7 +77,7 @@ final class VolumeFindings {
               INSPECT),
           new Rule(
               Severity.CRITICAL,
-              "DataLost",
+              FindingCode.DATA_LOST,
               it -> it.health().has(VolumeFault.Kind.DATA_LOST),
               "lost data in blocks that no replica has intact",
               "Bring back any absent replica. Otherwise restore from a backup, overwrite the"
@@ -85,7 +85,7 @@ final class VolumeFindings {
               INSPECT),
           new Rule(
               Severity.CRITICAL,
-              "VolumeUnavailable",
+              FindingCode.VOLUME_UNAVAILABLE,
               it -> it.health().available() == 0,
               "no reachable in-sync replica",
               "Bring back a node with an in-sync replica. If none can return, 'ashlar volume"
@@ -93,21 +93,21 @@ final class VolumeFindings {
               INSPECT),
           new Rule(
               Severity.CRITICAL,
-              "RecordUnverified",
+              FindingCode.RECORD_UNVERIFIED,
               it -> !it.verified(),
               "unverified metadata after a restore of the metadata store",
               "Bring back the nodes of all replicas.",
               INSPECT),
           new Rule(
               Severity.CRITICAL,
-              "VolumeCutOff",
+              FindingCode.VOLUME_CUT_OFF,
               it -> it.network() == NetworkFindings.Impact.STALLED,
               "I/O that waits for the storage network",
               "No data is lost, and I/O continues when the network is repaired.",
               INSPECT),
           new Rule(
               Severity.CRITICAL,
-              "VolumeBlocked",
+              FindingCode.VOLUME_BLOCKED,
               it ->
                   it.health().state() == State.BLOCKED
                       && it.network() == NetworkFindings.Impact.DEGRADED,
@@ -116,42 +116,42 @@ final class VolumeFindings {
               "ashlar volume set VOLUME failure-mode=alwayson"),
           new Rule(
               Severity.CRITICAL,
-              "VolumeBlocked",
+              FindingCode.VOLUME_BLOCKED,
               it -> it.health().state() == State.BLOCKED,
               "too few in-sync replicas to accept writes",
               "Bring back or add a node. To write with less redundancy until then:",
               "ashlar volume set VOLUME failure-mode=alwayson"),
           new Rule(
               Severity.CRITICAL,
-              "OutOfSpace",
+              FindingCode.OUT_OF_SPACE,
               it -> it.health().has(VolumeFault.Kind.OUT_OF_SPACE),
               "writes failing for lack of pool space",
               "Add a disk to the full node, delete snapshots or volumes, or run fstrim.",
               "ashlar disk list --all-nodes"),
           new Rule(
               Severity.CRITICAL,
-              "DeadMount",
+              FindingCode.DEAD_MOUNT,
               it -> it.health().has(VolumeFault.Kind.DEAD_MOUNT),
               "a dead mount",
               "Restart the pod, or unmount the volume and mount it again.",
               INSPECT),
           new Rule(
               Severity.WARNING,
-              "VolumeFencing",
+              FindingCode.VOLUME_FENCING,
               it -> it.health().state() == State.FENCING,
               "a fence in progress",
               "This ends when the previous node's lease expires.",
               INSPECT),
           new Rule(
               Severity.WARNING,
-              "VolumeDegraded",
+              FindingCode.VOLUME_DEGRADED,
               it -> it.health().impaired() && it.network() == NetworkFindings.Impact.DEGRADED,
               "a replica that cannot resync, because the storage network fails",
               "Repair the network. The replica then receives only what it has missed.",
               INSPECT),
           new Rule(
               Severity.WARNING,
-              "ResyncStalled",
+              FindingCode.RESYNC_STALLED,
               it -> it.health().impaired() && it.assessed().resyncStalled(),
               "a resync that has made no progress for five minutes",
               "Check the disks, free space and log of the target node, and the network to it."
@@ -159,7 +159,7 @@ final class VolumeFindings {
               INSPECT),
           new Rule(
               Severity.WARNING,
-              "ReplicaMissing",
+              FindingCode.REPLICA_MISSING,
               it -> it.health().has(VolumeFault.Kind.REPLICA_MISSING),
               "a replica that is missing from its node",
               "It is rebuilt from another replica if a node has space. Check the node for an absent"
@@ -167,21 +167,21 @@ final class VolumeFindings {
               INSPECT),
           new Rule(
               Severity.WARNING,
-              "VolumeResyncing",
+              FindingCode.VOLUME_RESYNCING,
               it -> it.health().impaired() && !it.health().resyncing().isEmpty() && !it.stalled(),
               "a replica that is resyncing",
               "No action is needed. To follow the progress:",
               INSPECT + " --wait"),
           new Rule(
               Severity.WARNING,
-              "VolumeDegraded",
+              FindingCode.VOLUME_DEGRADED,
               it -> it.health().impaired() && !it.health().unreachable().isEmpty() && it.stalled(),
               "a replica or attachment on an unreachable node",
               "Bring the node back, or provide the space or the node that a rebuild lacks.",
               INSPECT),
           new Rule(
               Severity.WARNING,
-              "VolumeDegraded",
+              FindingCode.VOLUME_DEGRADED,
               it -> it.health().impaired() && !it.health().unreachable().isEmpty(),
               "a replica or attachment on an unreachable node",
               "Bring the node back. Otherwise replicas are rebuilt on spare nodes after the grace"
@@ -189,7 +189,7 @@ final class VolumeFindings {
               INSPECT),
           new Rule(
               Severity.WARNING,
-              "ReplicasMissing",
+              FindingCode.REPLICAS_MISSING,
               it -> it.health().impaired(),
               "fewer replicas than requested",
               "Each replica needs its own eligible node with free space. Add or uncordon a node, or"
@@ -197,7 +197,7 @@ final class VolumeFindings {
               INSPECT),
           new Rule(
               Severity.WARNING,
-              "CorruptBlocks",
+              FindingCode.CORRUPT_BLOCKS,
               it -> it.health().has(VolumeFault.Kind.CORRUPT_BLOCKS),
               "corrupt blocks on a replica",
               "They are repaired from the other replicas. If this persists or recurs, replace the"
@@ -205,7 +205,7 @@ final class VolumeFindings {
               INSPECT),
           new Rule(
               Severity.WARNING,
-              "ReplicasUnverified",
+              FindingCode.REPLICAS_UNVERIFIED,
               it -> it.health().has(VolumeFault.Kind.UNVERIFIED),
               "a replica that its node has not reported",
               "This is normal while a node daemon starts. Otherwise check its log, and that the"
@@ -213,14 +213,14 @@ final class VolumeFindings {
               INSPECT),
           new Rule(
               Severity.INFO,
-              "LossAcknowledged",
+              FindingCode.LOSS_ACKNOWLEDGED,
               it -> it.assessed().loss().acknowledged(),
               "lost blocks whose loss was acknowledged",
               "Reading them fails until they are overwritten.",
               INSPECT),
           new Rule(
               Severity.INFO,
-              "Unreplicated",
+              FindingCode.UNREPLICATED,
               it -> it.health().copies() == 1 && it.health().state() == State.HEALTHY,
               "a single copy, which is lost if its disk fails",
               "Unless the application replicates its own data, add a replica. 'ashlar volume"
@@ -236,10 +236,10 @@ final class VolumeFindings {
     return of(volumes).stream()
         .map(
             it ->
-                oneStorageNode && it.code().equals("Unreplicated")
+                oneStorageNode && it.kind() == FindingCode.UNREPLICATED
                     ? new Finding(
                         it.severity(),
-                        it.code(),
+                        it.kind(),
                         it.message(),
                         "The cluster has one storage node, so keep backups. Once it has a second:",
                         "ashlar volume replicate --all",
@@ -258,7 +258,7 @@ final class VolumeFindings {
                     ? it
                     : new Finding(
                         it.severity(),
-                        it.code(),
+                        it.kind(),
                         it.message(),
                         "Ask a storage administrator. For details:",
                         INSPECT.replace("VOLUME", shellWord(it.volumes().getFirst())),

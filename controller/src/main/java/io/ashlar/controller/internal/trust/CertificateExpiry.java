@@ -24,6 +24,10 @@ public record CertificateExpiry(Kind kind, String node, Instant time) {
       this.warning = Duration.ofDays(warningDays);
     }
 
+    public Duration warning() {
+      return warning;
+    }
+
     public String text() {
       return name().toLowerCase(Locale.ROOT);
     }

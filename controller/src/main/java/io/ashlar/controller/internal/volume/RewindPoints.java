@@ -67,7 +67,7 @@ final class RewindPoints {
                     "the volume has no snapshot from %s or earlier: %s",
                     time.truncatedTo(ChronoUnit.SECONDS),
                     dated.isEmpty()
-                        ? "take snapshots regularly with 'ashlar schedule create'"
+                        ? "take snapshots regularly with 'ashlar schedule set'"
                         : "its oldest is from " + created(dated.getFirst())));
   }
 

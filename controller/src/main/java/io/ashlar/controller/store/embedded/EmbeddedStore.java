@@ -1,12 +1,5 @@
 package io.ashlar.controller.store.embedded;
 
-import io.ashlar.controller.store.ClusterStore.Subscription;
-import io.ashlar.controller.store.ClusterStore.Watcher;
-import io.ashlar.controller.store.ClusterStore.Change;
-import io.ashlar.controller.store.ClusterStore.StoreException;
-import io.ashlar.controller.store.ClusterStore.Collection;
-import io.ashlar.controller.store.ClusterStore.Entry;
-import java.sql.Statement;
 import io.ashlar.controller.store.ClusterStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,6 +7,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -144,13 +138,18 @@ public final class EmbeddedStore implements ClusterStore {
    */
   private long write(Collection collection, String key, Optional<String> value)
       throws SQLException {
-    long revision; try { execute("BEGIN IMMEDIATE"); revision = Schema.nextRevision(connection);
+    long revision;
+    try {
+      execute("BEGIN IMMEDIATE");
+      revision = Schema.nextRevision(connection);
       if (value.isPresent()) {
         put(collection, key, value.get(), revision);
       } else {
         remove(collection, key);
       }
-      execute("COMMIT"); } catch (SQLException failed) { rollBack(failed);
+      execute("COMMIT");
+    } catch (SQLException failed) {
+      rollBack(failed);
       throw failed;
     }
     Optional<Entry> entry = value.map(text -> new Entry(key, text, revision));
@@ -160,11 +159,17 @@ public final class EmbeddedStore implements ClusterStore {
 
   /** After a full disk or an I/O error, SQLite may have rolled back already. */
   private void rollBack(SQLException cause) {
-    try { execute("ROLLBACK"); } catch (SQLException notActive) { cause.addSuppressed(notActive); }
+    try {
+      execute("ROLLBACK");
+    } catch (SQLException notActive) {
+      cause.addSuppressed(notActive);
+    }
   }
 
   private void execute(String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) { statement.execute(sql); }
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    }
   }
 
   private void put(Collection collection, String key, String value, long revision)
@@ -194,10 +199,10 @@ public final class EmbeddedStore implements ClusterStore {
   /** Runs on the store's thread and waits. */
   private <T> T run(Work<T> work) {
     try {
-      return waitFor(
-          thread.submit(work::run));
+      return waitFor(thread.submit(work::run));
     } catch (ExecutionException failed) {
-      throw new StoreException("the embedded store failed: " + failed.getCause().getMessage(), failed.getCause());
+      throw new StoreException(
+          "the embedded store failed: " + failed.getCause().getMessage(), failed.getCause());
     } catch (RejectedExecutionException closed) {
       throw new StoreException("the embedded store is closed", closed);
     }

@@ -13,7 +13,10 @@ final class Schema {
 
   private Schema() {}
 
-  /** A connection to a file that has the tables. Callers begin their own transactions, because the driver's manual-commit mode never recovers from a rollback that SQLite made by itself. */
+  /**
+   * A connection to a file that has the tables. Callers begin their own transactions, because the
+   * driver's manual-commit mode never recovers from a rollback that SQLite made by itself.
+   */
   static Connection open(Path file) throws SQLException {
     Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
     try (Statement statement = connection.createStatement()) {

@@ -1,7 +1,7 @@
 package io.ashlar.controller.store.etcd;
 
-import io.ashlar.internal.text.TextFiles;
 import io.ashlar.controller.store.ClusterStore.StoreException;
+import io.ashlar.internal.text.TextFiles;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.grpc.CallOptions;

@@ -1,10 +1,10 @@
 package io.ashlar.node.trust.internal;
 
-import io.ashlar.internal.text.TextFiles;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ashlar.control.v1.KeptTrust;
 import io.ashlar.control.v1.Revocation;
 import io.ashlar.control.v1.TrustUpdate;
+import io.ashlar.internal.text.TextFiles;
 import io.ashlar.tls.Pem;
 import io.ashlar.tls.Tls;
 import java.io.IOException;

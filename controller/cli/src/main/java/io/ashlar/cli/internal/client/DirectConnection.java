@@ -1,11 +1,10 @@
 package io.ashlar.cli.internal.client;
 
-import io.ashlar.internal.text.TextFiles;
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
+import io.ashlar.internal.text.TextFiles;
 import io.ashlar.tls.Pem;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;

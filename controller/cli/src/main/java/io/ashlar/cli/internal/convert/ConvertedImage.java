@@ -4,7 +4,6 @@ import static io.ashlar.model.Invariants.require;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.internal.image.ImageContainer;
 import java.io.IOException;
@@ -14,7 +13,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * A qcow2 or VMDK file, converted by {@code qemu-img} to a temporary sparse raw file. An image can
@@ -48,10 +46,12 @@ public final class ConvertedImage implements AutoCloseable {
         new ConvertedImage(Files.createTempDirectory(temporaryRoot(), "ashlar-import"));
     try {
       QemuImg tool = new QemuImg(image.directory);
-JsonNode info = new ObjectMapper().readTree(tool.run("info", "--output=json", "-f", format, source).toFile());
-requireSelfContained(file, info);
-new TruncationCheck(tool, format).requireComplete(Path.of(source), info);
-var _ = tool.run("convert", "-f", format, "-O", "raw", source, image.raw().toString());
+      JsonNode info =
+          new ObjectMapper()
+              .readTree(tool.run("info", "--output=json", "-f", format, source).toFile());
+      requireSelfContained(file, info);
+      new TruncationCheck(tool, format).requireComplete(Path.of(source), info);
+      var _ = tool.run("convert", "-f", format, "-O", "raw", source, image.raw().toString());
       return image;
     } catch (Failure | IOException | InterruptedException | RuntimeException failed) {
       image.close();

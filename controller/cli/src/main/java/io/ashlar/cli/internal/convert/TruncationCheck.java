@@ -1,14 +1,18 @@
 package io.ashlar.cli.internal.convert;
 
-import java.io.IOException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.nio.file.Files;
-import java.util.stream.Stream;
-import java.nio.file.Path;
 import static io.ashlar.model.Invariants.require;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.cli.internal.Failure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** {@code qemu-img convert} reads zeros beyond the end of a file, and reports success. */
 record TruncationCheck(QemuImg tool, String format) {
@@ -22,36 +26,43 @@ record TruncationCheck(QemuImg tool, String format) {
         requireThat(dirty && errors.noneMatch(it -> it.contains("end of the file")), file);
       }
     }
-    JsonNode extents = info.at("/format-specific/data/extents");
-    if (extents.isEmpty()) {
-      requireMappedData(file);
+    NavigableMap<Long, Path> parts = new TreeMap<>(Map.of(0L, file));
+    long start = 0;
+    for (JsonNode extent : info.at("/format-specific/data/extents")) {
+      parts.put(start, Path.of(extent.path("filename").asText()));
+      start += extent.path("virtual-size").asLong();
     }
-    for (JsonNode extent : extents) {
-      Path part = Path.of(extent.path("filename").asText());
-      if (extent.has("cluster-size")) {
-        requireMappedData(part);
-      } else {
-        requireThat(extent.path("virtual-size").asLong() <= Files.size(part), part);
-      }
-    }
+    requireMappedData(file, parts);
   }
 
-  /** Streams the map, which has millions of entries for a large image. */
-  private void requireMappedData(Path file) throws Failure, IOException, InterruptedException {
-    long size = Files.size(file);
+  /**
+   * Streams the map, which has millions of entries for a large image.
+   *
+   * @param parts the files with the data, by their first offset in the virtual disk
+   */
+  private void requireMappedData(Path file, NavigableMap<Long, Path> parts)
+      throws Failure, IOException, InterruptedException {
     Path map = tool.run("map", "--output=json", "-f", format, file.toString());
-    try (MappingIterator<JsonNode> ranges = new ObjectMapper().readerFor(JsonNode.class).readValues(map.toFile())) {
+    try (MappingIterator<JsonNode> ranges =
+        new ObjectMapper().readerFor(JsonNode.class).readValues(map.toFile())) {
       while (ranges.hasNextValue()) {
         JsonNode range = ranges.nextValue();
         if (range.path("data").asBoolean() && range.has("offset")) {
-          requireThat(range.path("offset").asLong() + range.path("length").asLong() <= size, file);
+          Path part = parts.floorEntry(range.path("start").asLong()).getValue();
+          requireThat(
+              range.path("offset").asLong() + range.path("length").asLong() <= Files.size(part),
+              part);
         }
       }
     }
   }
 
   private static void requireThat(boolean complete, Path file) {
-    require(complete, "%s is incomplete or corrupt: it refers to data that it does not hold. Copy it again. To import"
-        + " what is left, run `qemu-img convert -O raw` and import the result with --verbatim", file);
+    require(
+        complete,
+        "%s is incomplete or corrupt: it refers to data that it does not hold. Copy it again. To"
+            + " import what is left, run `qemu-img convert -O raw` and import the result with"
+            + " --verbatim",
+        file);
   }
 }

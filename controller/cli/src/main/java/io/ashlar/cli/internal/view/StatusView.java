@@ -83,7 +83,7 @@ public final class StatusView {
             .collect(Collectors.joining(", "));
     long more = finding.volumeCount() - VOLUMES_SHOWN;
     return Stream.of(
-            finding.message(),
+            finding.message() + " [" + finding.code() + "]",
             more > 0 ? volumes + " and " + more + " more" : volumes,
             finding.remedy(),
             "$ " + finding.command().replaceFirst("^ashlar", Program.name()))

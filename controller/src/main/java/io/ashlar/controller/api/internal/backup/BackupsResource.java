@@ -5,6 +5,7 @@ import static io.ashlar.model.Invariants.require;
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.api.internal.ApiServices;
 import io.ashlar.controller.api.internal.Scope;
+import io.ashlar.controller.api.internal.http.AuditLog;
 import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Requests;
 import io.ashlar.controller.api.internal.http.Resource;
@@ -86,16 +87,18 @@ public record BackupsResource(ApiServices api, Backups backups) implements Resou
     List<VolumeRecord> volumes =
         wanted.volumes().stream().map(api.lookup()::require).map(Versioned::value).toList();
     new Targets(backups.context()).requireAvailable(wanted.target());
-    respond(
-        exchange,
+    List<BackupRecord> created =
         backups.create(
             new Backups.Request(
                 wanted.name(),
                 wanted.target(),
                 volumes,
                 "",
-                new BackupRecord.Options(wanted.full(), false))),
-        "");
+                new BackupRecord.Options(wanted.full(), false)));
+    if (created.stream().allMatch(it -> it.phase() == BackupRecord.Phase.READY)) {
+      AuditLog.noteRoutine(exchange);
+    }
+    respond(exchange, created, "");
   }
 
   private void get(Context exchange) {

@@ -88,7 +88,10 @@ public record AuditLog(EventLog events) {
     return exchange.attributeOrCompute(WORDS, it -> new HashMap<>(it.pathParamMap()));
   }
 
-  /** One of thousands of requests of a transfer: it is logged, but is no event. */
+  /**
+   * A repeat that changed nothing, or one request of a long transfer: it is logged, but is no
+   * event.
+   */
   public static void noteRoutine(Context exchange) {
     exchange.attribute(ROUTINE, "routine");
   }

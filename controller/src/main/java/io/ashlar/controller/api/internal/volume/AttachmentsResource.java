@@ -86,7 +86,7 @@ public final class AttachmentsResource implements Resource {
   }
 
   private void detach(Context exchange) {
-    Requests.requireOnly(exchange, Set.of("force"));
+    Requests.requireOnly(exchange, Set.of("force", "unmounted"));
     VolumeRecord volume = unclaimed(exchange);
     NodeId node = new NodeId(exchange.pathParam("node"));
     RestoreChanges.requireFinished(volume); // a restore job owns its attachment
@@ -102,8 +102,9 @@ public final class AttachmentsResource implements Resource {
                         .filter(it -> it.node().equals(node))
                         .isPresent();
     boolean force = Requests.query(exchange, "force").equals(Optional.of("true"));
+    boolean unmounted = Requests.query(exchange, "unmounted").equals(Optional.of("true"));
     AuditLog.noteName(exchange, "force", Boolean.toString(force));
-    if (inUse && !force) {
+    if (inUse && !force && !unmounted) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "node %s may still be using it; unmount it there, or fence the node with 'ashlar volume"

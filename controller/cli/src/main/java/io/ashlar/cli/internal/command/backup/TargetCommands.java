@@ -1,7 +1,5 @@
 package io.ashlar.cli.internal.command.backup;
 
-import io.ashlar.sanity.cluster.Removals.Removal;
-import io.ashlar.internal.text.TextFiles;
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
@@ -16,8 +14,8 @@ import io.ashlar.cli.internal.command.NamedResource;
 import io.ashlar.cli.internal.view.JobProgress;
 import io.ashlar.cli.internal.view.TargetView;
 import io.ashlar.cli.internal.view.View;
+import io.ashlar.internal.text.TextFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -25,7 +25,7 @@ public final class ParameterHelp {
             CommandLine.Model.UsageMessageSpec.SECTION_KEY_FOOTER,
             help -> {
               Map<String, String> rows = new TreeMap<>();
-              parameters.forEach(it -> rows.put(it.text(), describe(it)));
+              parameters.forEach(it -> rows.put(it.text(), describe(it).replace("%", "%%")));
               return help.createHeading("%nParameters:%n") + help.createTextTable(rows);
             });
   }

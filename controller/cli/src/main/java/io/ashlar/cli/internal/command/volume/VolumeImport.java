@@ -1,6 +1,5 @@
 package io.ashlar.cli.internal.command.volume;
 
-import io.ashlar.internal.image.DeclaredSize;
 import static io.ashlar.model.Invariants.require;
 import static io.ashlar.model.VolumeParameter.SECTOR_SIZE;
 
@@ -14,6 +13,7 @@ import io.ashlar.cli.internal.client.generated.Volume;
 import io.ashlar.cli.internal.command.VolumeParameters;
 import io.ashlar.cli.internal.convert.ConvertedImage;
 import io.ashlar.cli.internal.view.ProgressLine;
+import io.ashlar.internal.image.DeclaredSize;
 import io.ashlar.internal.image.ImageContainer;
 import io.ashlar.internal.image.ImageLayout;
 import io.ashlar.model.ByteSizes;
@@ -47,7 +47,8 @@ final class VolumeImport extends VolumeVerb {
   private static final int CHUNK_BYTES = 1 << 20;
 
   /** Hypervisors present 512-byte sectors unless told otherwise. */
-  private static final ImageLayout VIRTUAL_DISK = new ImageLayout("a virtual disk", "", 512, false, 0);
+  private static final ImageLayout VIRTUAL_DISK =
+      new ImageLayout("a virtual disk", "", 512, false, 0);
 
   @Parameters(index = "1", paramLabel = "FILE", description = "The image, or - for standard input.")
   private Path file;
@@ -92,7 +93,8 @@ final class VolumeImport extends VolumeVerb {
 
   @Option(
       names = "--verbatim",
-      description = "Import the bytes as they are, without looking at their format, size or sector size.")
+      description =
+          "Import the bytes as they are, without looking at their format, size or sector size.")
   private boolean verbatim;
 
   private boolean virtualDisk;
@@ -137,7 +139,8 @@ final class VolumeImport extends VolumeVerb {
     require(sizeBytes > 0, "the size of the image is unknown or 0: give --size");
     require(sizeBytes >= fileBytes, "--size is less than the image's %s bytes", fileBytes);
     long imageBytes = fileBytes > 0 ? fileBytes : sizeBytes;
-    if (!verbatim) { DeclaredSize.requireComplete(first, imageBytes, "--verbatim");
+    if (!verbatim) {
+      DeclaredSize.requireComplete(first, imageBytes, "--verbatim");
       ImageLayout.detect(first, imageBytes)
           .or(() -> Optional.of(VIRTUAL_DISK).filter(_ -> virtualDisk))
           .ifPresent(this::follow);

@@ -1,0 +1,285 @@
+package io.ashlar.controller.internal.status;
+
+import com.google.common.base.CaseFormat;
+
+/**
+ * The catalog of findings, from which {@code FindingCodeTest} generates docs/reference/findings.md.
+ * Codes are part of the API: add, and never rename.
+ */
+public enum FindingCode {
+  AUTHORITY_ROTATING(
+      "The certificate authority is being replaced, and a daemon has yet to follow.",
+      "Start the nodes that are down, or revoke those that are lost.",
+      "certificates.md#replace-the-authority"),
+  BACKUP_FAILED(
+      "A backup failed, or the target has lost objects that it needs.",
+      "Read its message in `ashlar backup list`, fix the cause, and make a new backup.",
+      "troubleshooting.md#a-backup-is-damaged"),
+  BACKUP_TARGET_UNAVAILABLE(
+      "A backup target cannot be listed.",
+      "Read its message in `ashlar backup target list`, and check its address, mount and"
+          + " credentials.",
+      "troubleshooting.md#backups-are-overdue"),
+  CERTIFICATE_EXPIRING(
+      "The authority has under 90 days left, or another certificate under 14.",
+      "Replace the authority or the API's certificate. For a daemon's, check its clock and log.",
+      "troubleshooting.md#a-certificate-expires"),
+  COMPUTE_NODE_CUT_OFF(
+      "A node without disks cannot reach the storage network.",
+      "Connect it if its pods are to use volumes.",
+      "troubleshooting.md#the-storage-network-fails"),
+  CONTROLLER_STARTING(
+      "The controller has not heard from every node since it started.",
+      "Check again in 15 seconds.",
+      ""),
+  CORRUPT_BLOCKS(
+      "A replica has blocks that fail their checksums.",
+      "They are repaired from other replicas. Replace the disk if this recurs.",
+      "troubleshooting.md#a-disk-fails-or-corrupts-data"),
+  DATA_LOST(
+      "No in-sync replica is left, or some blocks have no intact replica.",
+      "Bring back absent disks and nodes first. Otherwise restore a backup, promote an outdated"
+          + " replica, or acknowledge the loss.",
+      "troubleshooting.md#data-is-lost"),
+  DEAD_MOUNT(
+      "A mount lost its device or turned read-only.",
+      "Restart the pod, or mount the volume again.",
+      "troubleshooting.md#a-mount-is-dead"),
+  DISK_CLASS_BLOCKED(
+      "Too few eligible nodes have space in a volume's new disk class.",
+      "Add a disk of that class, uncordon a node, or set the class back.",
+      "disk-classes.md"),
+  DISK_CLASS_CHANGING(
+      "Replicas are waiting to move to another disk class.",
+      "None. They move one at a time.",
+      "disk-classes.md"),
+  DISK_FAILED(
+      "A disk returned an error for a write or a sync.",
+      "Add a replacement, then remove the failed disk.",
+      "troubleshooting.md#a-disk-fails-or-corrupts-data"),
+  DISK_FULL(
+      "A disk is 95% full, although its pool has space.",
+      "Let balancing move shards, grow the disk, or add a larger one.",
+      "troubleshooting.md#a-pool-is-full"),
+  DISK_MISSING(
+      "One of a node's disks was not found at its start.",
+      "Reattach it and restart the node daemon. Remove it only if it is lost for good.",
+      "nodes-and-disks.md#renamed-and-missing-disks"),
+  DISK_UNUSED(
+      "A configured device is not blank, or cannot be opened.",
+      "None, unless it is meant for Ashlar; `ashlar disk list` gives the reason.",
+      "nodes-and-disks.md"),
+  DRAIN_BLOCKED(
+      "No other node can take the replicas of a draining node.",
+      "Add space or a node, lower `replicas`, or cancel the drain.",
+      "troubleshooting.md#a-drain-does-not-finish"),
+  DRAIN_GUARD_NOT_RUNNING(
+      "A node's drain guard pod does not run, so a drain would not wait for its replicas.",
+      "Read the events of the guard's pod or ReplicaSet.",
+      "nodes-and-disks.md#drain-a-node"),
+  DRILL_FAILED(
+      "A backup could not be restored in a drill, or its file system has errors.",
+      "Fix the cause that `ashlar backup drills` gives.",
+      "troubleshooting.md#a-drill-fails-or-is-overdue"),
+  DRILL_OVERDUE(
+      "Two drills were due since the last one that passed.",
+      "Drill less often, or verify instead of restoring.",
+      "troubleshooting.md#a-drill-fails-or-is-overdue"),
+  FEATURE_LEVEL_HELD(
+      "An upgrade is not final, so newer features are refused.",
+      "`ashlar cluster get` shows what it waits for.",
+      "upgrade.md#feature-levels"),
+  FILE_SYSTEM_FILLING(
+      "A file system fills up in spite of auto-expand.",
+      "Read the event `AutoExpandBlocked`. Without one, lower the threshold or raise the step.",
+      "volumes.md#expand-by-rule"),
+  FRONT_END_LIMITED(
+      "A node's kernel or settings rule out the preferred block device front-end.",
+      "Use Linux 6.1 or newer with the `nbd` module, and the front-end `auto`.",
+      ""),
+  LOSS_ACKNOWLEDGED(
+      "An operator accepted the loss of some blocks.",
+      "Overwrite them; until then, reading them fails.",
+      "troubleshooting.md#blocks-are-lost"),
+  MAP_CACHE_TOO_SMALL(
+      "A node's map cache is full and misses a fifth of its lookups.",
+      "Raise `node.mapCache`.",
+      ""),
+  NO_SPACE_TO_REBUILD(
+      "The other nodes lack the space to rebuild after the loss of a node or zone.",
+      "Add a disk or a node, or free space.",
+      "troubleshooting.md#a-rebuild-lacks-space"),
+  NO_SPARE_NODE(
+      "Some volumes have no other eligible node to rebuild on.",
+      "Add a node, or accept that they stay degraded while one is down.",
+      "small-clusters.md"),
+  NO_STORAGE_NODES(
+      "No registered node provides storage.",
+      "Start a node daemon with a disk, or read its log.",
+      "troubleshooting.md#the-installation-or-a-rollout-does-not-finish"),
+  NODE_CORDONED(
+      "A node is cordoned or draining, and takes no new replicas.",
+      "Uncordon it after the maintenance.",
+      "nodes-and-disks.md#drain-a-node"),
+  NODE_UNREACHABLE(
+      "The controller receives no heartbeats from a node.",
+      "Check the machine, its network and its daemon.",
+      "troubleshooting.md#a-node-is-unreachable"),
+  OUT_OF_SPACE(
+      "Writes fail because a pool with a replica is full.",
+      "Add a disk, delete snapshots or volumes, or run `fstrim`.",
+      "troubleshooting.md#a-pool-is-full"),
+  POOL_FAILED(
+      "No disk of a node's pool works.",
+      "Replace the disk and restart the node daemon.",
+      "troubleshooting.md#a-disk-fails-or-corrupts-data"),
+  POOL_NEARLY_FULL(
+      "A pool is at least 80% full.",
+      "Add a disk, delete snapshots or volumes, or run `fstrim`.",
+      "troubleshooting.md#a-pool-is-full"),
+  POWER_LOSS_WAIT(
+      "Every reachable replica lost power, so a volume waits five minutes for a missing one.",
+      "Bring that node back, or give up its unflushed writes with `ashlar volume stop-waiting"
+          + " VOLUME`.",
+      "failover.md#after-a-power-loss"),
+  POWER_LOSS_WAIT_AHEAD(
+      "A detached volume will wait for a missing replica when it is next used, because the others"
+          + " lost power.",
+      "Bring that node back, or end the wait in advance.",
+      "failover.md#after-a-power-loss"),
+  REBUILD_NEEDS_NODE(
+      "No other node is eligible for the replicas of an unreachable one.",
+      "Bring it back, or add or uncordon a node.",
+      "troubleshooting.md#a-volume-is-degraded-or-blocked"),
+  REBUILD_NEEDS_SPACE(
+      "The eligible nodes lack the space to rebuild replicas.",
+      "Add the space that the finding names.",
+      "troubleshooting.md#a-rebuild-lacks-space"),
+  RECORD_UNREADABLE(
+      "The controllers cannot decode a metadata record.",
+      "Repair the record that `ashlar cluster get` names.",
+      "troubleshooting.md#a-record-is-unreadable"),
+  RECORD_UNVERIFIED(
+      "After a restore of the metadata store, a volume's record has not been compared with all its"
+          + " replicas.",
+      "Bring back the nodes of all replicas.",
+      "troubleshooting.md#the-metadata-store-was-restored-from-a-backup"),
+  RECOVERED_SNAPSHOTS(
+      "Snapshots lost their names in a metadata recovery, and never expire.",
+      "Delete those that you do not need.",
+      "recovery.md#recovered-snapshots"),
+  REPLICA_MISSING(
+      "A node lacks all or part of a replica that was in sync.",
+      "It is rebuilt if a node has space. Look for an absent or failed disk.",
+      "troubleshooting.md#a-disk-fails-or-corrupts-data"),
+  REPLICAS_MISSING(
+      "A volume has fewer replicas than requested.",
+      "Add or uncordon a node with free space, or lower `replicas`.",
+      "troubleshooting.md#a-volume-is-degraded-or-blocked"),
+  REPLICAS_ON_EPHEMERAL_NODES(
+      "Replicas are on spot or Karpenter nodes, which can be deleted together.",
+      "Label those nodes `ashlar.io/computeonly`, as `true` or `false`.",
+      "placement.md"),
+  REPLICAS_UNVERIFIED(
+      "A node sends heartbeats, but has not reported its replicas.",
+      "Unless it is starting, check its log and its agent port.",
+      "troubleshooting.md#a-volume-is-unverified"),
+  RESTORE_FAILED(
+      "A restore failed.", "Fix the cause that `ashlar backup restores` gives.", "restore.md"),
+  RESTORE_STALLED(
+      "A restore keeps being interrupted.",
+      "Fix the cause that `ashlar backup restores` gives; it then continues.",
+      "restore.md"),
+  RESYNC_NEEDS_SPACE(
+      "A resync does not fit the pool of its target.",
+      "Add a disk to that node, or free space.",
+      "troubleshooting.md#a-rebuild-lacks-space"),
+  RESYNC_STALLED(
+      "A resync has made no progress for five minutes.",
+      "Check the target node's disks, space, log and network.",
+      "troubleshooting.md#a-volume-is-degraded-or-blocked"),
+  SCHEDULE_FAILED(
+      "A schedule's last run had a problem.",
+      "Fix the cause that `ashlar schedule list` gives.",
+      "troubleshooting.md#backups-are-overdue"),
+  STANDBY_OLD(
+      "A standby is older than its source's backup interval explains.",
+      "Check the source's schedule and the target.",
+      "troubleshooting.md#a-standby-is-old-or-stuck"),
+  STANDBY_STUCK(
+      "A standby cannot apply newer backups.",
+      "Fix the cause that `ashlar backup restores` gives.",
+      "troubleshooting.md#a-standby-is-old-or-stuck"),
+  STORAGE_ADDRESS_MISSING(
+      "A node has no address in the configured storage network.",
+      "Configure the interface, or correct `node.storageNetwork`.",
+      "troubleshooting.md#the-storage-network-fails"),
+  STORAGE_NETWORK_DOWN(
+      "Nodes that send heartbeats cannot reach each other's replication ports.",
+      "Check links, routes and firewalls.",
+      "troubleshooting.md#the-storage-network-fails"),
+  TRASH(
+      "Deleted volumes are in the trash, and use pool space.",
+      "None. Purge them to free the space sooner.",
+      "volumes.md#the-trash"),
+  TRASH_DAMAGED(
+      "A volume in the trash has lost data, or has no reachable in-sync replica.",
+      "Bring back its nodes or disks before you restore it.",
+      "volumes.md#the-trash"),
+  TRASH_HELD(
+      "A volume is held in the trash, and is never purged automatically.",
+      "Restore or purge it.",
+      "volumes.md#the-trash"),
+  UNRECORDED_REPLICAS(
+      "The disks hold replicas that the metadata store does not know.",
+      "Get the volumes back with `ashlar cluster recover`, or discard them.",
+      "recovery.md"),
+  UNREPLICATED(
+      "A volume has one replica, and is lost with its disk.",
+      "Raise `replicas`, unless the application replicates its own data.",
+      "small-clusters.md"),
+  VOLUME_BLOCKED(
+      "A volume has fewer in-sync replicas than its failure mode needs, so writes wait.",
+      "Bring back or add a node, or relax the failure mode.",
+      "troubleshooting.md#a-volume-is-degraded-or-blocked"),
+  VOLUME_CUT_OFF(
+      "A node that uses a volume reaches none of its in-sync replicas.",
+      "Repair the storage network; I/O then continues.",
+      "troubleshooting.md#the-storage-network-fails"),
+  VOLUME_DEGRADED(
+      "A replica or the attached node is unreachable, or a replica cannot resync.",
+      "Bring the node, disk or network back. Otherwise the replica is rebuilt after the grace"
+          + " period.",
+      "troubleshooting.md#a-volume-is-degraded-or-blocked"),
+  VOLUME_DEMOTED(
+      "A volume was demoted, and no other has taken over.",
+      "Promote the standby in the other cluster, or cancel the demotion.",
+      "switchover.md"),
+  VOLUME_FENCING(
+      "A volume's previous node is being fenced.",
+      "None, if an in-sync replica is reachable: it ends with that node's lease.",
+      "troubleshooting.md#a-pod-does-not-start"),
+  VOLUME_RESYNCING(
+      "A replica is catching up.", "None. `ashlar volume get VOLUME --wait` follows it.", ""),
+  VOLUME_UNAVAILABLE(
+      "No in-sync replica of a volume is reachable.",
+      "Bring back a node that has one.",
+      "troubleshooting.md#a-volume-is-degraded-or-blocked");
+
+  final String cause;
+  final String remedy;
+
+  /** Relative to docs/guides; empty if no guide says more. */
+  final String guide;
+
+  FindingCode(String cause, String remedy, String guide) {
+    this.cause = cause;
+    this.remedy = remedy;
+    this.guide = guide;
+  }
+
+  /** As users see it, such as {@code DataLost}. */
+  public String text() {
+    return CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, name());
+  }
+}
