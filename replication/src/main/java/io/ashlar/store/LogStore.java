@@ -95,7 +95,7 @@ public final class LogStore implements StoreEngine {
         disk instanceof WriteBackDisk cached
             ? cached.newScheduler()
             : DiskScheduler.of(disk, timers);
-    Recovery found = Recovery.run(scheduler.direct(), pool, options.mapCacheBytes(), marks);
+    Recovery found = Recovery.run(scheduler.direct(), pool, options, marks);
     return new LogStore(scheduler, pool, timers, found, options);
   }
 
@@ -147,6 +147,27 @@ public final class LogStore implements StoreEngine {
   /** Requests a checkpoint, which shortens the next recovery. */
   public void checkpoint() {
     engine.checkpointer.start();
+  }
+
+  /** Returns borrowed cache, and takes a checkpoint once writes have ceased. Call every second. */
+  public void tick() {
+    if (status.isRunning()) {
+      engine.tick();
+    }
+  }
+
+  /** The heap that this disk needs now, without its cached index pages. */
+  public long heapBytes() {
+    return engine.heapBytes();
+  }
+
+  /**
+   * Prepares for {@link #close}, so that the next start has nothing to replay.
+   *
+   * @param done also runs if the disk fails, or has no space for a checkpoint
+   */
+  public void park(Runnable done) {
+    engine.park(() -> timers.after(0, done));
   }
 
   /** The length of the disk that superblocks and segments cover. */

@@ -20,6 +20,12 @@ public final class StoreFormat {
 
   private static final int PROBE_BYTES = 64 << 10;
 
+  /**
+   * The disk id in every batch and summary makes old content harmless. Wiping only spares the first
+   * starts a search through it.
+   */
+  private static final int WIPED_SEGMENTS = 64;
+
   private StoreFormat() {}
 
   /** Smallest disk that can be formatted with segments of this size. */
@@ -134,8 +140,8 @@ public final class StoreFormat {
   }
 
   /**
-   * Wipes the segments, then writes superblocks A and B, syncing after each step. A disk with B is
-   * completely formatted.
+   * Wipes the first segments, then writes superblocks A and B, syncing after each step. A disk with
+   * B is completely formatted.
    */
   private static void format(Disk disk, PayloadPool pool, DiskIdentity identity, int segmentBytes)
       throws IOException {
@@ -183,7 +189,7 @@ public final class StoreFormat {
       throws IOException {
     var zeros = pool.lease(Format.PAGE_BYTES);
     zeros.view().put(0, new byte[Format.PAGE_BYTES]);
-    for (int i = 0; i < superblock.segmentCount(); i++) {
+    for (int i = 0; i < Math.min(WIPED_SEGMENTS, superblock.segmentCount()); i++) {
       long first = Format.DATA_OFFSET + (long) i * superblock.segmentBytes();
       disk.writeNow(first, zeros.view());
       disk.writeNow(first + superblock.segmentBytes() - Format.PAGE_BYTES, zeros.view());

@@ -1,12 +1,15 @@
 package io.ashlar.store;
 
+import io.ashlar.store.internal.NodeBudget;
+
 /**
  * Tuning of one disk's engine.
  *
  * @param mapCacheBytes a soft limit on cached index pages, at least a few dozen KiB
  * @param largeEntries the number of queued blocks that starts a batch while another is in flight
+ * @param node what the disk shares with the node's others
  */
-public record StoreOptions(long mapCacheBytes, ScrubPlan scrub, int largeEntries) {
+public record StoreOptions(long mapCacheBytes, ScrubPlan scrub, int largeEntries, NodeBudget node) {
   /** Large requests arrive in parts of 512 KiB. */
   private static final int LARGE_ENTRIES = 128;
 
@@ -14,5 +17,14 @@ public record StoreOptions(long mapCacheBytes, ScrubPlan scrub, int largeEntries
 
   public StoreOptions(long mapCacheBytes, ScrubPlan scrub) {
     this(mapCacheBytes, scrub, LARGE_ENTRIES);
+  }
+
+  public StoreOptions(long mapCacheBytes, ScrubPlan scrub, int largeEntries) {
+    this(mapCacheBytes, scrub, largeEntries, NodeBudget.NONE);
+  }
+
+  /** The options of a disk that has this share of a node's map cache. */
+  public StoreOptions within(NodeBudget budget, long shareBytes) {
+    return new StoreOptions(shareBytes, scrub, largeEntries, budget);
   }
 }

@@ -36,8 +36,10 @@ final class ManyEntriesTest {
     Arrays.setAll(versions, i -> version + i);
     BlockSeal[] seals = new BlockSeal[BLOCKS];
     Arrays.fill(seals, BlockSeal.compressed(Codec.LZ4, STORED_BYTES));
-    int[] crcs = new int[BLOCKS]; // nobody reads them
+    int[] crcs = new int[BLOCKS];
+    Arrays.fill(crcs, StoreFixture.crc(new byte[STORED_BYTES]));
     Payload payload = fixture.pool.lease(BLOCKS * STORED_BYTES);
+    payload.view().put(new byte[BLOCKS * STORED_BYTES]);
     assertThat(replica.reserve(BLOCKS)).isTrue();
     replica.applyIfNewer(
         new BlockRun(first, kinds, versions, crcs, seals, payload),

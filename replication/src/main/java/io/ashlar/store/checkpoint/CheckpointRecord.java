@@ -6,16 +6,15 @@ import io.ashlar.store.format.MetaCodec;
 import io.ashlar.store.map.DeadNode;
 import io.ashlar.store.map.FrozenMaps;
 import io.ashlar.store.map.FrozenMaps.FrozenMap;
-import io.ashlar.store.map.NodeWord;
 import io.ashlar.store.map.Shard;
 import io.ashlar.store.replica.ReplicaContent;
 import io.ashlar.store.replica.SnapshotChain;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * The complete state of a disk at one log sequence number (LSN), from which recovery starts. Stored
@@ -42,7 +41,7 @@ public record CheckpointRecord(
     SegmentTable segments,
     List<ReplicaRecord> replicas,
     List<DeadNode> deadNodes) {
-  private static final int NODES_LOST = 1 << 31;
+  static final int NODES_LOST = 1 << 31;
   private static final int SNAPSHOT_BYTES_MIN = 13 + 37;
 
   static final byte FREE = 0;
@@ -94,94 +93,23 @@ public record CheckpointRecord(
         0, 0, 1, 0, false, SegmentTable.blank(segmentCount), List.of(), List.of());
   }
 
-  /** Measures first and allocates once: with thousands of snapshots the record is very large. */
-  ByteBuffer encode() {
-    Encoder measured = new Encoder(null);
-    encode(measured);
-    Encoder out = new Encoder(ByteBuffer.allocate(measured.length).order(ByteOrder.LITTLE_ENDIAN));
-    encode(out);
-    return out.bytes.flip();
-  }
-
-  private void encode(Encoder out) {
-    out.i64(lsn).i64(lastSegment).i32(nextNumber).i32(scrubbed | (nodesLost ? NODES_LOST : 0));
-    out.i32(segments.states.length);
-    for (int i = 0; i < segments.states.length; i++) {
-      boolean opened = segments.states[i] == FREE && segments.liveUnits[i] != 0;
-      out.u8(opened ? OPENED : segments.states[i]);
-      if (opened || segments.states[i] != FREE) {
-        out.i32(segments.liveUnits[i]);
-      }
-      if (segments.states[i] != FREE) {
-        out.i64(segments.sequences[i]).i64(segments.closedAt[i]);
-      }
-    }
-    out.i32(segments.free.size());
-    segments.free.forEach(out::i32);
-    out.i32(replicas.size());
-    replicas.forEach(replica -> encode(replica, out));
-    out.i32(deadNodes.size());
-    for (DeadNode node : deadNodes) {
-      int flags = (node.leaf() ? 1 : 0) | (node.sealed() ? 2 : 0);
-      out.i32(node.replica()).u8(flags).i64(node.name()).i64(node.word());
-    }
-  }
-
-  private static void encode(ReplicaRecord replica, Encoder out) {
-    ByteBuffer meta = MetaCodec.encode(replica.meta);
-    out.i32(replica.map.replica()).i16(meta.remaining()).put(meta);
-    encode(replica.map, out);
-    out.i32(replica.snapshots.size());
-    for (SnapshotRecord each : replica.snapshots) {
-      out.i32(each.snapshot.number()).i64(each.snapshot.version()).u8(each.folding ? 1 : 0);
-      encode(each.map, out);
-    }
-  }
-
-  private static void encode(FrozenMap map, Encoder out) {
-    out.i64(map.mappedBlocks()).i64(map.highestVersion()).i64(map.letGo());
-    out.i64(map.storedUnits()).u8(map.sealed() ? 1 : 0);
-    out.i32(map.shards().size());
-    for (Shard shard : map.shards().values()) {
-      out.i32(shard.number());
-      int runsAt = out.length;
-      out.u8(0);
-      int runs = encodeRuns(shard, out);
-      out.setU8(runsAt, runs);
-    }
-  }
-
-  /** Run-length encodes a map root and returns the number of runs. Trims produce long runs. */
-  private static int encodeRuns(Shard shard, Encoder out) {
-    int runs = 0;
-    int first = 0;
-    while (first < Shard.MIDS) {
-      int next = first + 1;
-      while (next < Shard.MIDS
-          && shard.version(next) == shard.version(first)
-          && shard.word(next) == shard.word(first)) {
-        next++;
-      }
-      if (shard.version(first) != 0 || shard.word(first) != NodeWord.NONE) {
-        out.u8(first).u8(next - first).i64(shard.version(first)).i64(shard.word(first));
-        runs++;
-      }
-      first = next;
-    }
-    return runs;
-  }
-
   /** Returns null if the record is malformed or has a different segment count. */
   public static CheckpointRecord decode(ByteBuffer source, int segmentCount) {
+    return decode(source.remaining(), source::slice, segmentCount);
+  }
+
+  /** The same for a record that is read piece by piece. */
+  public static CheckpointRecord decode(
+      int lengthBytes, Supplier<ByteBuffer> pieces, int segmentCount) {
     try {
-      CheckpointRecord record = read(source.slice().order(ByteOrder.LITTLE_ENDIAN));
+      CheckpointRecord record = read(new RecordInput(lengthBytes, pieces));
       return record != null && record.segments.states.length == segmentCount ? record : null;
     } catch (BufferUnderflowException | IllegalArgumentException | IllegalStateException notOne) {
       return null;
     }
   }
 
-  private static CheckpointRecord read(ByteBuffer in) {
+  private static CheckpointRecord read(RecordInput in) {
     long lsn = in.getLong();
     long lastSegment = in.getLong();
     int nextNumber = in.getInt();
@@ -195,12 +123,9 @@ public record CheckpointRecord(
       }
       replicas.add(replica);
     }
-    List<DeadNode> dead = new ArrayList<>();
+    List<DeadNode> dead = DeadNode.newList();
     for (int i = count(in, 21); i > 0; i--) {
-      int replica = in.getInt();
-      int flags = in.get();
-      boolean sealed = (flags & 2) != 0;
-      dead.add(new DeadNode(replica, (flags & 1) != 0, sealed, in.getLong(), in.getLong()));
+      dead.add(DeadNode.of(in.getInt(), in.get(), in.getLong(), in.getLong()));
     }
     return new CheckpointRecord(
         lsn,
@@ -213,7 +138,7 @@ public record CheckpointRecord(
         dead);
   }
 
-  private static SegmentTable readSegments(ByteBuffer in) {
+  private static SegmentTable readSegments(RecordInput in) {
     SegmentTable table = SegmentTable.blank(count(in, 1));
     for (int i = 0; i < table.states.length; i++) {
       table.states[i] = in.get();
@@ -232,14 +157,10 @@ public record CheckpointRecord(
     return table;
   }
 
-  private static ReplicaRecord readReplica(ByteBuffer in) {
+  private static ReplicaRecord readReplica(RecordInput in) {
     int number = in.getInt();
     int metaBytes = Short.toUnsignedInt(in.getShort());
-    if (metaBytes > in.remaining()) {
-      return null;
-    }
-    ReplicaMeta meta = MetaCodec.decode(in.slice(in.position(), metaBytes));
-    in.position(in.position() + metaBytes);
+    ReplicaMeta meta = MetaCodec.decode(in.bytes(metaBytes));
     FrozenMap map = readMap(in, number, 0);
     List<SnapshotRecord> snapshots = new ArrayList<>();
     for (int i = count(in, SNAPSHOT_BYTES_MIN); i > 0; i--) {
@@ -250,7 +171,7 @@ public record CheckpointRecord(
     return meta == null ? null : new ReplicaRecord(meta, map, snapshots);
   }
 
-  private static FrozenMap readMap(ByteBuffer in, int replica, int snapshot) {
+  private static FrozenMap readMap(RecordInput in, int replica, int snapshot) {
     long mapped = in.getLong();
     long highest = in.getLong();
     long letGo = in.getLong();
@@ -258,85 +179,30 @@ public record CheckpointRecord(
     boolean sealed = in.get() != 0;
     TreeMap<Integer, Shard> shards = new TreeMap<>();
     for (int i = count(in, 5); i > 0; i--) {
-      Shard shard = new Shard(in.getInt());
+      int number = in.getInt();
+      long[] versions = new long[Shard.MIDS];
+      long[] words = new long[Shard.MIDS];
       for (int runs = in.get(); runs > 0; runs--) {
         int first = in.get();
         int end = first + in.get();
         long version = in.getLong();
         long word = in.getLong();
         for (int mid = first; mid < Math.min(end, Shard.MIDS); mid++) {
-          shard.setVersion(mid, version);
-          shard.setWord(mid, word);
+          versions[mid] = version;
+          words[mid] = word;
         }
       }
-      shards.put(shard.number(), shard);
+      shards.put(number, Shard.of(number, versions, words));
     }
     return new FrozenMap(replica, snapshot, mapped, highest, letGo, storedUnits, sealed, shards);
   }
 
   /** Reads an element count, rejecting one that the remaining bytes cannot hold. */
-  private static int count(ByteBuffer in, int bytesEach) {
+  private static int count(RecordInput in, int bytesEach) {
     int count = in.getInt();
     if (count < 0 || count > in.remaining() / bytesEach) {
       throw new IllegalArgumentException("Invalid element count: " + count);
     }
     return count;
-  }
-
-  /** An encoder that only measures if it has no buffer. */
-  private static final class Encoder {
-    private final ByteBuffer bytes;
-    private int length;
-
-    Encoder(ByteBuffer bytes) {
-      this.bytes = bytes;
-    }
-
-    /** Counts the bytes, and returns whether to write them. */
-    private boolean advance(int more) {
-      length = Math.addExact(length, more);
-      return bytes != null;
-    }
-
-    Encoder u8(int value) {
-      if (advance(1)) {
-        bytes.put((byte) value);
-      }
-      return this;
-    }
-
-    Encoder i16(int value) {
-      if (advance(2)) {
-        bytes.putShort((short) value);
-      }
-      return this;
-    }
-
-    Encoder i32(int value) {
-      if (advance(4)) {
-        bytes.putInt(value);
-      }
-      return this;
-    }
-
-    Encoder i64(long value) {
-      if (advance(8)) {
-        bytes.putLong(value);
-      }
-      return this;
-    }
-
-    Encoder put(ByteBuffer more) {
-      if (advance(more.remaining())) {
-        bytes.put(more);
-      }
-      return this;
-    }
-
-    void setU8(int at, int value) {
-      if (bytes != null) {
-        bytes.put(at, (byte) value);
-      }
-    }
   }
 }

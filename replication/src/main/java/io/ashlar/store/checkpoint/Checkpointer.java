@@ -123,6 +123,10 @@ public final class Checkpointer {
     stopped = true;
   }
 
+  public boolean isStopped() {
+    return stopped;
+  }
+
   public boolean idle() {
     return state == State.IDLE;
   }
@@ -213,7 +217,8 @@ public final class Checkpointer {
   /** All index pages of the checkpoint are written. */
   public void indexWritten() {
     state = State.RECORD;
-    indexLog.write(record.encode(), this::recordWritten);
+    RecordEncoder encoder = new RecordEncoder(record);
+    indexLog.write(encoder.length(), encoder::next, this::recordWritten);
   }
 
   private void recordWritten(List<CheckpointPiece> pieces) {

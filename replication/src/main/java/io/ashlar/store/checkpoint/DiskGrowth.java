@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 
 /**
  * Extends the log over space that was appended to its disk. Zeroes the first and last page of each
- * new segment, as formatting does, then commits the segment count with a checkpoint. Invariant: no
- * new segment is used before that checkpoint is durable, so a crash leaves either the old or the
- * new size. Loop thread only.
+ * new segment, which may hold batches from before the disk was restored at a smaller size, then
+ * commits the segment count with a checkpoint. Invariant: no new segment is used before that
+ * checkpoint is durable, so a crash leaves either the old or the new size. Loop thread only.
  */
 public final class DiskGrowth {
   private final Disk disk;

@@ -20,6 +20,7 @@ import io.ashlar.store.gc.SubtreeReclaimer;
 import io.ashlar.store.gc.internal.Defragmenter;
 import io.ashlar.store.internal.DiskScheduler;
 import io.ashlar.store.internal.IoClass;
+import io.ashlar.store.internal.NodeBudget;
 import io.ashlar.store.log.Append;
 import io.ashlar.store.log.GroupCommit;
 import io.ashlar.store.log.IndexLog;
@@ -52,6 +53,9 @@ import java.util.function.Consumer;
  */
 public final class Engine {
 
+  /** The summaries that cleaning and scrubbing hold, page images, and the replay window. */
+  private static final long WORKING_BYTES = 6 << 20;
+
   public final Segments segments;
   public final MapCache cache;
   public final DiskScheduler scheduler;
@@ -70,6 +74,9 @@ public final class Engine {
   private final SegmentCleaner cleaner;
   private final GcScheduler gc;
   private final Scrubber scrubber;
+  private final OptionalCheckpoints optional;
+  private final IndexPageIo nodeIo;
+  private final NodeBudget node;
   private final ReplicaTable replicas;
   private final Consumer<String> onFailure;
 
@@ -181,11 +188,16 @@ public final class Engine {
             counters,
             options.scrub(),
             new ScrubHost());
-    found.nodeIo().setHost(new NodeHost());
+    this.optional = new OptionalCheckpoints(checkpointer, segments, found.stats().entries());
+    this.node = options.node();
+    this.nodeIo = found.nodeIo();
+    nodeIo.setHost(new NodeHost());
   }
 
   /** Starts the background work, once the recovered replicas are registered. */
   public void begin(Recovery found) {
+    tick();
+    gc.indexChanged();
     found.nodesLost().forEach(this::nodeLost);
     scrubber.start(found.scrubPosition());
     reclaimer.start();
@@ -194,7 +206,41 @@ public final class Engine {
     gc.schedule();
   }
 
+  /** Call every second. */
+  public void tick() {
+    if (node.allowsLongReplay()) {
+      gc.allowLongReplay();
+    }
+    cache.shrink();
+    optional.tick();
+  }
+
+  /** The heap that this disk needs, without its cached index pages. */
+  public long heapBytes() {
+    long bytes = WORKING_BYTES + segments.heapBytes() + reclaimer.heapBytes();
+    bytes +=
+        foreground.writer().heapBytes()
+            + gcStream.writer().heapBytes()
+            + indexLog.writer().heapBytes();
+    for (OpenReplica replica : replicas.all()) {
+      for (VolumeMap map : replica.content().maps()) {
+        bytes += map.heapBytes();
+      }
+    }
+    return bytes;
+  }
+
+  /** Ends the background work that writes, and takes a last checkpoint. */
+  public void park(Runnable done) {
+    gc.stop();
+    cleaner.stop();
+    defragmenter.stop();
+    merger.stop();
+    optional.saveAll(done);
+  }
+
   public void stop() {
+    nodeIo.stop();
     gc.stop();
     growth.stop();
     cleaner.stop();
@@ -207,6 +253,7 @@ public final class Engine {
     gcStream.stop();
     indexLog.stop();
     groupCommit.fail();
+    optional.ended();
   }
 
   private void nodeLost(LostNode node) {
@@ -279,6 +326,7 @@ public final class Engine {
       if (isForeground && append.entries[index].kind() != EntryKind.PROGRESS) {
         tailMarks.advance(foreground.writer().mark());
       }
+      optional.entryApplied();
       replicas.applied(append, index, place);
     }
 
@@ -311,9 +359,7 @@ public final class Engine {
     @Override
     public void idle() {
       checkpointer.quiet();
-      if (cache.wantsCheckpoint()) {
-        gc.schedule();
-      }
+      gc.indexChanged();
     }
 
     @Override
@@ -336,6 +382,7 @@ public final class Engine {
     @Override
     public void cleaningNeeded() {
       indexLog.pumpSoon();
+      gc.indexChanged();
     }
 
     @Override
@@ -400,6 +447,16 @@ public final class Engine {
     public void checkpointCorrupt() {
       checkpointer.start();
     }
+
+    @Override
+    public void savePosition() {
+      optional.request();
+    }
+
+    @Override
+    public boolean isHeapShort() {
+      return node.isHeapShort();
+    }
   }
 
   private final class CheckpointHost extends IoHost implements Checkpointer.Host {
@@ -426,6 +483,7 @@ public final class Engine {
     public FrozenMaps freeze(FrozenMaps.LiveTable live) {
       List<VolumeMap> maps = new ArrayList<>();
       replicas.all().forEach(replica -> maps.addAll(replica.content().maps()));
+      optional.frozen();
       return cache.freeze(maps, live);
     }
 
@@ -456,6 +514,8 @@ public final class Engine {
 
     @Override
     public void thawed() {
+      segments.releaseIndexReserve();
+      gc.indexChanged();
       cache.thawed();
     }
 
@@ -467,6 +527,7 @@ public final class Engine {
       indexLog.pump();
       gc.checkpointDone();
       defragmenter.pump();
+      optional.ended();
     }
   }
 }

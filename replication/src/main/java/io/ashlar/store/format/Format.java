@@ -22,7 +22,7 @@ public final class Format {
   public static final long DATA_OFFSET = 1 << 20;
 
   public static final int DATA_PAGE = (int) (DATA_OFFSET >> PAGE_SHIFT);
-  static final int ENTRY_BYTES = 48;
+  public static final int ENTRY_BYTES = 48;
   static final int HEADER_BYTES = 64;
   public static final int HEADER_CRC_OFFSET = 60;
 
@@ -36,7 +36,16 @@ public final class Format {
   /** Page numbers have 32 bits, which covers 16 TiB. */
   private static final long PAGES_MAX = 1L << 32;
 
+  private static final byte[] ZERO_PAGE = new byte[PAGE_BYTES];
+
   private Format() {}
+
+  /** Zeroes the first pages of a buffer. */
+  public static void zero(ByteBuffer buffer, int pages) {
+    for (int i = 0; i < pages; i++) {
+      buffer.put(i * PAGE_BYTES, ZERO_PAGE);
+    }
+  }
 
   /** The largest addressable number of segments of this size. */
   public static int segmentCountMax(int segmentPages) {

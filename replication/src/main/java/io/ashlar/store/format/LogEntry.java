@@ -6,6 +6,7 @@ import io.ashlar.block.BlockSeal;
 import io.ashlar.block.Codec;
 import io.ashlar.model.Address;
 import io.ashlar.model.Snapshot;
+import io.ashlar.store.internal.PackedList;
 import java.nio.ByteBuffer;
 
 /**
@@ -46,6 +47,15 @@ public record LogEntry(
     int storedBytes,
     BlockSeal seal) {
   private static final int CODEC_SHIFT = 4;
+
+  private static final PackedList.Rows<LogEntry> ROWS =
+      new PackedList.Rows<>(
+          Format.ENTRY_BYTES, (entry, row) -> entry.encode(row, 0), row -> decode(row, 0));
+
+  /** An empty list for a segment's entries, of which there can be half a million. */
+  public static PackedList<LogEntry> newList() {
+    return new PackedList<>(ROWS);
+  }
 
   private LogEntry(
       EntryKind kind,

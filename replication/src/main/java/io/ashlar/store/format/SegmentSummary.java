@@ -6,7 +6,6 @@ import static io.ashlar.store.format.Format.HEADER_CRC_OFFSET;
 import static io.ashlar.store.format.Format.PAGE_BYTES;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -101,7 +100,7 @@ public final class SegmentSummary {
     if (from.getInt(head + HEADER_CRC_OFFSET) != crc(from, header.pages)) {
       return null;
     }
-    List<LogEntry> entries = new ArrayList<>(header.entryCount);
+    List<LogEntry> entries = LogEntry.newList();
     for (int i = 0; i < header.entryCount; i++) {
       LogEntry entry = LogEntry.decode(from, entryOffset(i, head));
       if (entry == null) {

@@ -2,6 +2,7 @@ package io.ashlar.store.gc;
 
 import io.ashlar.env.Timers;
 import io.ashlar.store.checkpoint.Checkpointer;
+import io.ashlar.store.format.Format;
 import io.ashlar.store.log.LogSequence;
 import io.ashlar.store.map.MapCache;
 import io.ashlar.store.segment.SegmentReserve;
@@ -24,8 +25,17 @@ public final class GcScheduler {
   /** Bounds replay to 512 MiB of log, or less on a small disk. */
   private static final int REPLAY_SEGMENTS_MAX = 8;
 
-  /** Bounds replay memory, at about 512 bytes per entry. */
+  /** Bounds the CPU time of a replay. */
   private static final int ENTRIES_MAX = 300_000;
+
+  /** On a large disk, the log between checkpoints is this many times their recurring cost. */
+  private static final int AMORTIZATION = 32;
+
+  /** That stretches the replay bounds by at most this factor. */
+  private static final int STRETCH_MAX = 4;
+
+  /** A large disk frees this many segments with one checkpoint, unless space is short. */
+  private static final int FREED_AT_ONCE = 32;
 
   private final Timers timers;
   private final Segments segments;
@@ -36,6 +46,7 @@ public final class GcScheduler {
 
   private long segmentAtCheckpoint;
   private long entriesAtCheckpoint;
+  private boolean longReplay;
   private boolean needed;
   private int checkpointAttempts = CHECKPOINT_ATTEMPTS;
   private boolean due;
@@ -61,6 +72,25 @@ public final class GcScheduler {
     this.checkpointer = checkpointer;
 
     this.segmentAtCheckpoint = segmentAtCheckpoint;
+  }
+
+  /** Lets a large disk take checkpoints less often as they get larger. */
+  public void allowLongReplay() {
+    if (segments.isLarge()) {
+      longReplay = true;
+      cache.useLargeReserve();
+    }
+  }
+
+  /** Index pages were dirtied or written. */
+  public void indexChanged() {
+    int before = segments.indexSegments();
+    if (longReplay) {
+      segments.reserveForIndex(cache.unsavedBytes());
+    }
+    if (segments.indexSegments() > before || (cache.wantsCheckpoint() && checkpointer.idle())) {
+      schedule();
+    }
   }
 
   /** A writer is waiting for a free segment. */
@@ -107,7 +137,17 @@ public final class GcScheduler {
 
   /** Whether as many segments are free as garbage collection aims for. */
   public boolean hasSpareSegments() {
-    return segments.freeCount() >= wantedSegments();
+    return segments.freeCount() + freedAtOnce() > wantedSegments();
+  }
+
+  private int freedAtOnce() {
+    return segments.isLarge() ? FREED_AT_ONCE : 1;
+  }
+
+  private double stretch() {
+    double recurring = (double) (segments.checkpointBytes() + cache.dirtyInteriorBytes());
+    double usual = (double) REPLAY_SEGMENTS_MAX * segments.segmentPages() * Format.PAGE_BYTES;
+    return longReplay ? Math.clamp(AMORTIZATION * recurring / usual, 1, STRETCH_MAX) : 1;
   }
 
   private void decide() {
@@ -119,8 +159,8 @@ public final class GcScheduler {
     int record = segments.checkpointSegments();
     int behindMax = Math.clamp(segments.count() / 8, 2, REPLAY_SEGMENTS_MAX) + 2 * record;
     boolean behind =
-        sequence.lastSegment() - segmentAtCheckpoint >= behindMax
-            || sequence.entries() - entriesAtCheckpoint >= ENTRIES_MAX;
+        sequence.lastSegment() - segmentAtCheckpoint >= behindMax * stretch()
+            || sequence.entries() - entriesAtCheckpoint >= ENTRIES_MAX * stretch();
     if (behind || cache.wantsCheckpoint()) {
       checkpoint();
     }
@@ -130,7 +170,8 @@ public final class GcScheduler {
     int empty = segments.empty().size();
     int gain = Math.max(0, empty - record);
     boolean urgent = needed || free <= reserve + 1;
-    if ((needed && empty > 0) || (gain > 0 && (urgent || free + gain >= wanted))) {
+    boolean enough = gain >= freedAtOnce() && free + gain >= wanted;
+    if ((needed && empty > 0) || enough || (urgent && gain + segments.indexSegments() > 0)) {
       checkpoint();
     }
     if (free + gain < wanted) {

@@ -45,6 +45,9 @@ public final class SegmentCleaner {
     void collected(int blocks);
   }
 
+  /** Entries ordered together: a segment of uncompressed blocks, or part of a denser one. */
+  private static final int ORDERED_AT_ONCE = 16_384;
+
   /** Blocks read and moved in one piece. */
   private static final int BLOCKS_AT_ONCE = 240;
 
@@ -66,6 +69,9 @@ public final class SegmentCleaner {
 
   /** The victim's sequence. The segment may be freed and reused during the lookups. */
   private long victimSequence;
+
+  /** The entries after {@link #entries}, in log order. */
+  private Iterator<PlacedEntry> unordered = Collections.emptyIterator();
 
   private List<PlacedEntry> entries = List.of();
 
@@ -127,14 +133,27 @@ public final class SegmentCleaner {
   }
 
   private void summaryRead(List<PlacedEntry> found, boolean exact) {
-    entries = CleaningOrder.of(found);
+    unordered = found.iterator();
     allListed = exact;
     next = 0;
     chunks.start();
   }
 
+  private boolean hasNextEntry() {
+    if (next == entries.size() && unordered.hasNext()) {
+      List<PlacedEntry> window = new ArrayList<>();
+      while (unordered.hasNext() && window.size() < ORDERED_AT_ONCE) {
+        window.add(unordered.next());
+      }
+      entries = CleaningOrder.of(window);
+      next = 0;
+    }
+    return next < entries.size();
+  }
+
   private void done() {
     victim = -1;
+    unordered = Collections.emptyIterator();
     entries = List.of();
     host.collected(movedBlocks);
     movedBlocks = 0;
@@ -155,7 +174,7 @@ public final class SegmentCleaner {
   /** False if nothing is left. */
   private boolean startNextChunk() {
     List<PlacedEntry> some = new ArrayList<>();
-    while (next < entries.size() && some.size() < BLOCKS_AT_ONCE) {
+    while (hasNextEntry() && some.size() < BLOCKS_AT_ONCE) {
       PlacedEntry placed = entries.get(next++);
       if (placed.entry().isBlock() || placed.entry().kind() == EntryKind.NODE) {
         some.add(placed);

@@ -1,6 +1,7 @@
 package io.ashlar.store.gc;
 
 import io.ashlar.store.format.Format;
+import io.ashlar.store.internal.PackedList;
 import io.ashlar.store.map.DeadNode;
 import io.ashlar.store.map.LostNode;
 import io.ashlar.store.map.NodeReader;
@@ -8,9 +9,12 @@ import io.ashlar.store.map.NodeStore;
 import io.ashlar.store.map.NodeWord;
 import io.ashlar.store.map.Place;
 import io.ashlar.store.segment.Segments;
-import java.util.ArrayDeque;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Deferred freeing of trimmed or deleted subtrees, depth first to keep the queue short. Invariant:
@@ -27,12 +31,18 @@ public final class SubtreeReclaimer {
     void spaceReleased();
   }
 
+  private static final int LEAVES_AT_ONCE = 1024;
+
+  /** An interior page counts as this many leaves, which bounds the children that a step queues. */
+  private static final int INTERIOR_WEIGHT = 128;
+
   private final NodeStore nodes;
   private final Segments segments;
   private final Host host;
-  private final ArrayDeque<DeadNode> queue = new ArrayDeque<>();
+  private final PackedList<DeadNode> queue = DeadNode.newList();
+  private final Set<DeadNode> reading = new LinkedHashSet<>();
   private long units;
-  private boolean busy;
+
   private boolean stopped;
 
   public SubtreeReclaimer(NodeStore nodes, Segments segments, Host host) {
@@ -52,7 +62,11 @@ public final class SubtreeReclaimer {
 
   /** The number of queued index pages. */
   public int pending() {
-    return queue.size();
+    return queue.size() + reading.size();
+  }
+
+  public long heapBytes() {
+    return queue.heapBytes();
   }
 
   /** A lower bound on dead space that still counts as live, in units of 16 bytes. */
@@ -67,7 +81,9 @@ public final class SubtreeReclaimer {
   }
 
   public List<DeadNode> all() {
-    return List.copyOf(queue);
+    List<DeadNode> all = queue.copy();
+    all.addAll(reading);
+    return all;
   }
 
   public void stop() {
@@ -80,52 +96,51 @@ public final class SubtreeReclaimer {
   }
 
   public void start() {
-    if (!busy && !stopped && !queue.isEmpty()) {
-      busy = true;
-      DeadNode node = queue.peek();
-      nodes.readNode(
-          node.word(),
-          bytes -> {
-            if (stopped) {
-              return;
-            }
-            if (bytes == null || !NodeReader.read(bytes, node, new ChildVisitor(node))) {
-              // Its children count as live until their segments are cleaned.
-              nodes.nodeLost(
-                  new LostNode(
-                      node.replica(), node.leaf(), node.name(), NodeWord.place(node.word())));
-            }
-            done(node);
-          });
+    if (!reading.isEmpty() || stopped || queue.isEmpty()) {
+      return;
     }
+    List<DeadNode> batch = new ArrayList<>();
+    int weight = 0;
+    while (weight < LEAVES_AT_ONCE && !queue.isEmpty()) {
+      batch.add(queue.removeLast());
+      weight += batch.getLast().leaf() ? 1 : INTERIOR_WEIGHT;
+    }
+    reading.addAll(batch);
+    nodes.readNodes(
+        batch.stream().mapToLong(DeadNode::word).toArray(),
+        (index, bytes) -> release(batch.get(index), bytes));
+  }
+
+  private void release(DeadNode node, ByteBuffer bytes) {
+    if (stopped) {
+      return;
+    }
+    ChildVisitor children = new ChildVisitor();
+    if (bytes == null || !NodeReader.read(bytes, node, children)) {
+      // Its children count as live until their segments are cleaned.
+      nodes.nodeLost(
+          new LostNode(node.replica(), node.leaf(), node.name(), NodeWord.place(node.word())));
+    }
+    host.reclaimed(node, children.releasedUnits);
+    reading.remove(node);
+    units -= unitsBelow(node);
+    nodes.nodeLive(node.word(), -1);
+    host.spaceReleased();
+    start();
   }
 
   private final class ChildVisitor implements NodeReader.Visitor {
-    private final DeadNode node;
-
-    ChildVisitor(DeadNode node) {
-      this.node = node;
-    }
+    private int releasedUnits;
 
     @Override
     public void block(int page, int liveUnits) {
       segments.addLive(page, -liveUnits);
-      host.reclaimed(node, liveUnits);
+      releasedUnits += liveUnits;
     }
 
     @Override
     public void node(DeadNode child) {
-      queue.addFirst(child);
-      units += unitsBelow(child);
+      queue(child);
     }
-  }
-
-  private void done(DeadNode node) {
-    queue.remove(node);
-    units -= unitsBelow(node);
-    nodes.nodeLive(node.word(), -1);
-    busy = false;
-    host.spaceReleased();
-    start();
   }
 }

@@ -21,6 +21,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The log stream for index pages and checkpoint records. Invariant: at most one batch is in flight,
@@ -63,7 +64,8 @@ public final class IndexLog {
   private final MapCache cache;
   private final Host host;
   private Optional<FrozenMaps> checkpoint = Optional.empty();
-  private ByteBuffer record;
+  private Consumer<ByteBuffer> record;
+  private int recordLeft;
   private int piecePages;
   private PiecesDone recordDone;
   private List<CheckpointPiece> pieces = List.of();
@@ -118,8 +120,25 @@ public final class IndexLog {
   }
 
   public void write(ByteBuffer checkpointRecord, PiecesDone done) {
-    record = checkpointRecord;
-    int wanted = Format.pages(record.remaining() / PIECES_WANTED);
+    write(
+        checkpointRecord.remaining(),
+        piece -> {
+          int length = piece.remaining();
+          piece.put(checkpointRecord.slice(checkpointRecord.position(), length));
+          checkpointRecord.position(checkpointRecord.position() + length);
+        },
+        done);
+  }
+
+  /**
+   * Writes a record without holding all of it in memory.
+   *
+   * @param source fills a buffer with the next bytes
+   */
+  public void write(int lengthBytes, Consumer<ByteBuffer> source, PiecesDone done) {
+    record = source;
+    recordLeft = lengthBytes;
+    int wanted = Format.pages(recordLeft / PIECES_WANTED);
     piecePages = Math.clamp(wanted, PIECE_PAGES, PIECE_PAGES_MAX);
     recordDone = done;
     pieces = new ArrayList<>();
@@ -268,20 +287,23 @@ public final class IndexLog {
       return;
     }
     int pages = 1;
-    int pagesLeft = (record.remaining() + PAGE_BYTES - 1) >>> Format.PAGE_SHIFT;
+    int pagesLeft = (recordLeft + PAGE_BYTES - 1) >>> Format.PAGE_SHIFT;
     while (pages < Math.min(piecePages, pagesLeft) && writer.fits(1, pages + 1)) {
       pages++;
     }
-    int length = Math.min(record.remaining(), pages * PAGE_BYTES);
+    int length = Math.min(recordLeft, pages * PAGE_BYTES);
     int payloadPages = pages;
-    int crc = Format.crc(record, record.position(), length);
+    Payload content = pool.lease(length);
+    record.accept(content.view(0, length));
+    int crc = Format.crc(content.view(), 0, length);
     List<LogEntry> entries = List.of(LogEntry.checkpoint(pieces.size(), crc, length));
     long lsn = sequence.nextLsn();
     Payload buffer = writer.header(entries, 0, payloadPages, lsn);
     ByteBuffer batch = buffer.view();
-    batch.put(PAGE_BYTES, record, record.position(), length);
+    batch.put(PAGE_BYTES, content.view(), 0, length);
+    content.release();
     clear(batch, PAGE_BYTES + length);
-    record.position(record.position() + length);
+    recordLeft -= length;
     CheckpointPiece piece =
         new CheckpointPiece(
             segments.diskPage(writer.segment(), writer.firstPayloadPage(1)), length, crc);
@@ -303,7 +325,7 @@ public final class IndexLog {
   }
 
   private void pieceWritten() {
-    if (!record.hasRemaining()) {
+    if (recordLeft == 0) {
       record = null;
       recordDone.done(pieces);
     }

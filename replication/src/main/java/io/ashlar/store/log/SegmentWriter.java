@@ -10,10 +10,10 @@ import io.ashlar.store.format.BatchLayout;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.format.SegmentSummary;
+import io.ashlar.store.internal.PackedList;
 import io.ashlar.store.segment.SegmentReserve;
 import io.ashlar.store.segment.Segments;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -22,7 +22,6 @@ import java.util.TreeSet;
  * Invariant: a summary is written only after everything it lists is durable. Loop thread only.
  */
 public final class SegmentWriter {
-  private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
   /**
    * Small entries fill few segments but cost as much replay memory, so their count can trigger a
@@ -52,7 +51,7 @@ public final class SegmentWriter {
   private final Shared shared;
   private final Host host;
 
-  private final List<LogEntry> entries = new ArrayList<>();
+  private PackedList<LogEntry> entries = LogEntry.newList();
   private int segment = -1;
 
   /** Where the next batch goes. */
@@ -75,6 +74,11 @@ public final class SegmentWriter {
 
   void stop() {
     stopped = true;
+  }
+
+  /** The heap that the open segment's entries take. */
+  public long heapBytes() {
+    return entries.heapBytes();
   }
 
   int segment() {
@@ -118,7 +122,6 @@ public final class SegmentWriter {
       page = 0;
       appliedPage = 0;
       durablePage = 0;
-      entries.clear();
       host.spaceChanged();
     }
     return true;
@@ -157,9 +160,7 @@ public final class SegmentWriter {
             packedBytes);
     Payload buffer = shared.pool.lease(header.pages() * PAGE_BYTES);
     ByteBuffer into = Format.littleEndian(buffer.view());
-    for (int i = 0; i < headerPages; i++) {
-      into.put(i * PAGE_BYTES, ZEROS);
-    }
+    Format.zero(into, headerPages);
     for (int i = 0; i < batch.size(); i++) {
       batch.get(i).encode(into, BatchHeader.entryOffset(i));
     }
@@ -198,7 +199,8 @@ public final class SegmentWriter {
   private void close() {
     int full = segment;
     int endPage = page;
-    List<LogEntry> listed = List.copyOf(entries);
+    List<LogEntry> listed = entries;
+    entries = LogEntry.newList();
     shared.segments.closing(full);
     closing.add(shared.segments.sequence(full));
     segment = -1;
@@ -214,7 +216,7 @@ public final class SegmentWriter {
     int pages = SegmentSummary.pagesFor(listed.size());
     Payload buffer = shared.pool.lease(pages * PAGE_BYTES);
     ByteBuffer into = buffer.view();
-    into.put(0, new byte[pages * PAGE_BYTES]);
+    Format.zero(into, pages);
     SegmentSummary.Use filling =
         new SegmentSummary.Use(shared.segments.sequence(full), shared.generation);
     SegmentSummary.encode(into, shared.diskId, filling, endPage, listed);

@@ -1,6 +1,6 @@
 package io.ashlar.store.map;
 
-/** The split of the cache's memory between leaves and interior pages, in pages. */
+/** A disk's share of the cache, in pages of each kind. Clean pages may use either part. */
 record CacheBudget(int leavesMax, int midsMax) {
 
   /** Interior pages get one quarter of the budget. */
@@ -19,6 +19,18 @@ record CacheBudget(int leavesMax, int midsMax) {
   CacheBudget forDirtyPages() {
     CacheBudget most = of(64L << 20);
     return leavesMax > most.leavesMax ? most : this;
+  }
+
+  /**
+   * The budget for dirty pages where the reserve grows with them. Random writes dirty every
+   * interior page, and each that does not fit costs them another 4.5 KiB.
+   */
+  CacheBudget forDirtyPagesOfLargeDisk() {
+    return new CacheBudget(forDirtyPages().leavesMax, Math.min(2 * midsMax, 1 << 15));
+  }
+
+  long bytes() {
+    return leafBytesMax() + midBytesMax();
   }
 
   long midBytesMax() {

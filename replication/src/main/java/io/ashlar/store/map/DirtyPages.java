@@ -12,57 +12,97 @@ import java.util.Optional;
  * only.
  */
 final class DirtyPages {
+  /** Bounds the heap for the copies of pages that change during a checkpoint. */
+  private static final long IMAGE_BYTES_MAX = 4 << 20;
+
   private final NodeStore store;
-  private final CacheBudget budget;
+  private final CacheBudget share;
+  private final ReplayCost replay;
+  private CacheBudget budget;
+  private boolean large;
 
   private final PageList dirtyLeaves = new PageList(PageList.DIRTY);
   private final PageList dirtyMids = new PageList(PageList.DIRTY);
   private Optional<FrozenMaps> checkpoint = Optional.empty();
   private int leavesCleaned;
 
-  DirtyPages(NodeStore store, CacheBudget budget) {
+  /** Interior pages with a dirty leaf. They cannot be evicted, and a checkpoint writes them. */
+  private int parents;
+
+  DirtyPages(NodeStore store, CacheBudget share, ReplayCost replay) {
     this.store = store;
-    this.budget = budget;
+    this.share = share;
+    this.replay = replay;
+    this.budget = share.forDirtyPages();
+  }
+
+  void useLargeReserve() {
+    if (!large) {
+      large = true;
+      budget = share.forDirtyPagesOfLargeDisk();
+    }
+  }
+
+  long dirtyInteriorBytes() {
+    return (long) Math.max(dirtyMids.size(), parents) * PageCodec.MID_BYTES_MAX;
   }
 
   long dirtyBytes() {
-    return dirtyLeaves.bytes() * PageCodec.LEAF_BYTES_MAX_OF_SLOT / 16
-        + (long) dirtyMids.size() * PageCodec.MID_BYTES_MAX;
+    return dirtyLeaves.bytes() * PageCodec.LEAF_BYTES_MAX_OF_SLOT / 16 + dirtyInteriorBytes();
   }
 
   boolean tooDirty() {
-    return dirtyLeaves.bytes() > budget.leafBytesMax() / 2 || dirtyMids.size() > budget.midsMax();
+    return dirtyLeaves.bytes() > budget.leafBytesMax() / 2
+        || Math.max(dirtyMids.size(), parents) > budget.midsMax()
+        || (checkpoint.isPresent() && checkpoint.get().imageBytes() > IMAGE_BYTES_MAX);
+  }
+
+  /** Saves the page's content if the running checkpoint has yet to write it. */
+  void preserve(Node node) {
+    if (node.inCheckpoint && node.frozen == null) {
+      checkpoint.orElseThrow().saveImage(node);
+    }
   }
 
   /** Marks a page dirty. Must be called before each change. */
   void markDirty(Node node) {
-    if (node.inCheckpoint && node.frozen == null) {
-      FrozenMaps.saveImage(node);
-    }
+    preserve(node);
     if (!node.dirty) {
       node.dirty = true;
       (node.isLeaf() ? dirtyLeaves : dirtyMids).add(node);
-      if (manyDirtyLeaves() || dirtyMids.size() > budget.midsMax() / 2) {
+      if (node instanceof Leaf leaf && leaf.mid.dirtyLeaves++ == 0) {
+        parents++;
+      }
+      replay.dirtied(node);
+      if (replay.isTooHigh() || manyDirtyLeaves() || areManyMids(dirtyMids.size())) {
         store.cleaningNeeded();
       }
     }
   }
 
+  /** A fixed reserve must hold the flushed leaves too, in case a replay cannot adopt them. */
   boolean wantsCheckpoint() {
-    return leavesCleaned > budget.leavesMax();
+    return replay.isTooHigh() || (!large && leavesCleaned > budget.leavesMax());
   }
 
   void markClean(Node node) {
     node.dirty = false;
     (node.isLeaf() ? dirtyLeaves : dirtyMids).remove(node);
+    if (node instanceof Leaf leaf && --leaf.mid.dirtyLeaves == 0) {
+      parents--;
+    }
   }
 
   boolean needsFlush() {
-    return checkpoint.isEmpty() && (manyDirtyLeaves() || dirtyMids.size() > budget.midsMax() / 2);
+    return checkpoint.isEmpty() && (manyDirtyLeaves() || areManyMids(dirtyMids.size()));
   }
 
   private boolean manyDirtyLeaves() {
-    return dirtyLeaves.bytes() > budget.leafBytesMax() / 4;
+    return dirtyLeaves.bytes() > budget.leafBytesMax() / 4 || areManyMids(parents);
+  }
+
+  private boolean areManyMids(int count) {
+    return count > budget.midsMax() / 4 * 3;
   }
 
   List<NodeWrite> takeToFlush(NodeBuffer into) {
@@ -76,7 +116,7 @@ final class DirtyPages {
       take(node, into, writes);
       node = next;
     }
-    node = dirtyMids.size() > budget.midsMax() / 2 ? dirtyMids.oldest() : null;
+    node = areManyMids(dirtyMids.size()) ? dirtyMids.oldest() : null;
     while (node != null && into.hasRoom(PageCodec.MID_BYTES_MAX)) {
       Node next = dirtyMids.after(node);
       take(node, into, writes);
@@ -91,6 +131,7 @@ final class DirtyPages {
       markClean(node);
       node.writing = true;
       leavesCleaned += node.isLeaf() ? 1 : 0;
+      replay.flushed(write);
       writes.add(write);
     }
   }
@@ -127,6 +168,7 @@ final class DirtyPages {
       markDirty(((Leaf) leaf).mid);
     }
     leavesCleaned = 0;
+    replay.checkpointStarted();
     FrozenMaps frozen = new FrozenMaps(maps, live);
     takeAll(dirtyLeaves, frozen);
     takeAll(dirtyMids, frozen);
@@ -153,7 +195,7 @@ final class DirtyPages {
     if (leaf.dirty) {
       dirtyLeaves.remove(leaf);
     }
-    leaf.widen(wideSlots, wideSlots.allocate());
+    leaf.widen(wideSlots);
     if (leaf.dirty) {
       dirtyLeaves.add(leaf);
     }

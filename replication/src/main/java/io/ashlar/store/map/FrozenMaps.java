@@ -32,6 +32,7 @@ public final class FrozenMaps {
   private final ArrayDeque<Node> leaves = new ArrayDeque<>();
   private final ArrayDeque<Node> mids = new ArrayDeque<>();
   private int outstanding;
+  private long imageBytes;
 
   FrozenMaps(Iterable<VolumeMap> all, LiveTable live) {
     this.live = live;
@@ -61,7 +62,7 @@ public final class FrozenMaps {
   }
 
   /** Saves the page's content before it changes. */
-  static void saveImage(Node node) {
+  void saveImage(Node node) {
     if (node instanceof Leaf leaf) {
       NodeBuffer bytes =
           new NodeBuffer(NodeWrite.littleEndian(new byte[PageCodec.LEAF_BYTES_MAX]), 1);
@@ -73,6 +74,11 @@ public final class FrozenMaps {
       node.frozen = new byte[InteriorPage.SLOT_BYTES];
       node.memory.get(node.base, node.frozen);
     }
+    imageBytes += node.frozen.length;
+  }
+
+  long imageBytes() {
+    return imageBytes;
   }
 
   /** Encodes the next pages. Returns none when finished, or while waiting for leaf writes. */
@@ -86,12 +92,13 @@ public final class FrozenMaps {
     return writes;
   }
 
-  private static void takeFrom(
+  private void takeFrom(
       ArrayDeque<Node> nodes, int bytesMax, NodeBuffer into, List<NodeWrite> writes) {
     while (!nodes.isEmpty() && into.hasRoom(bytesMax)) {
       Node node = nodes.poll();
       writes.add(NodeWrite.ofCheckpoint(node, into));
       node.inCheckpoint = false;
+      imageBytes -= node.frozen == null ? 0 : node.frozen.length;
       node.frozen = null;
       node.writing = true;
     }

@@ -1,5 +1,8 @@
 package io.ashlar.store.map;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * An interior index page, covering 64 MiB: a version and a leaf reference for each of 256 extents.
  * Invariant: an extent's version is at least that of every block applied in it since it was last
@@ -11,13 +14,22 @@ final class InteriorPage extends Node {
   static final int ENTRY_BYTES = 2 * Long.BYTES;
   static final int SLOT_BYTES = LEAVES * ENTRY_BYTES;
 
+  private static final int GROUP = 16;
+
   final Shard shard;
   final int index;
-  private final Leaf[] leaves = new Leaf[LEAVES];
-  private int cachedLeaves;
 
-  InteriorPage(VolumeMap map, Shard shard, int index, SlabAllocator slots, int slot) {
-    super(map, slots, slot);
+  /** The cached leaves, in groups that exist only while they have one. */
+  private final Leaf[][] groups = new Leaf[LEAVES / GROUP][];
+
+  int dirtyLeaves;
+
+  // For ReadAhead: the leaf after the last one read, and how many reads in a row were in order.
+  int readEnd;
+  int streak;
+
+  InteriorPage(VolumeMap map, Shard shard, int index) {
+    super(map);
     this.shard = shard;
     this.index = index;
   }
@@ -51,17 +63,26 @@ final class InteriorPage extends Node {
 
   /** The leaf if it is in memory, else null. */
   Leaf leaf(int i) {
-    return leaves[i];
+    Leaf[] group = groups[i / GROUP];
+    return group == null ? null : group[i % GROUP];
   }
 
   void attach(Leaf leaf) {
-    leaves[leaf.index] = leaf;
-    cachedLeaves++;
+    if (groups[leaf.index / GROUP] == null) {
+      groups[leaf.index / GROUP] = new Leaf[GROUP];
+    }
+    groups[leaf.index / GROUP][leaf.index % GROUP] = leaf;
   }
 
   void detach(Leaf leaf) {
-    leaves[leaf.index] = null;
-    cachedLeaves--;
+    Leaf[] group = groups[leaf.index / GROUP];
+    group[leaf.index % GROUP] = null;
+    for (Leaf other : group) {
+      if (other != null) {
+        return;
+      }
+    }
+    groups[leaf.index / GROUP] = null;
   }
 
   /** Data blocks according to the leaf references; exact if no leaf is dirty. */
@@ -77,7 +98,7 @@ final class InteriorPage extends Node {
   int currentMappedBlocks(int first, int end) {
     int count = 0;
     for (int i = first; i < end; i++) {
-      Leaf leaf = leaves[i];
+      Leaf leaf = leaf(i);
       boolean ahead = leaf != null && (leaf.dirty || leaf.inCheckpoint || leaf.writing);
       count += ahead ? leaf.mappedBlocks() : NodeWord.mappedBlocks(word(i));
     }
@@ -112,8 +133,15 @@ final class InteriorPage extends Node {
     shard.setWord(index, word);
   }
 
-  @Override
-  boolean childless() {
-    return cachedLeaves == 0;
+  List<Leaf> cachedLeaves() {
+    List<Leaf> cached = new ArrayList<>();
+    for (Leaf[] group : groups) {
+      for (int i = 0; group != null && i < GROUP; i++) {
+        if (group[i] != null) {
+          cached.add(group[i]);
+        }
+      }
+    }
+    return cached;
   }
 }

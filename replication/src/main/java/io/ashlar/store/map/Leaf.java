@@ -42,8 +42,8 @@ final class Leaf extends Node {
   /** The number of data blocks in {@link #frozen}. */
   int frozenMapped;
 
-  Leaf(InteriorPage mid, int index, SlabAllocator slots, int slot) {
-    super(mid.map, slots, slot);
+  Leaf(InteriorPage mid, int index) {
+    super(mid.map);
     this.mid = mid;
     this.index = index;
   }
@@ -53,14 +53,12 @@ final class Leaf extends Node {
   }
 
   /** Moves to a wide slot. The caller frees the old one. */
-  void widen(SlabAllocator slots, int wideSlot) {
-    ByteBuffer wide = slots.memory(wideSlot);
-    int at = slots.offset(wideSlot);
-    wide.put(at, memory, base, SLOT_BYTES);
-    for (int i = SLOT_BYTES; i < WIDE_SLOT_BYTES; i += Long.BYTES) {
-      wide.putLong(at + i, 0);
-    }
-    moveTo(slots, wideSlot);
+  void widen(SlabAllocator slots) {
+    ByteBuffer narrow = memory;
+    int at = base;
+    slots.allocate(this);
+    memory.put(base, narrow, at, SLOT_BYTES);
+    memory.put(base + SLOT_BYTES, EMPTY, 0, WIDE_SLOT_BYTES - SLOT_BYTES);
   }
 
   long version(int i) {
@@ -210,8 +208,13 @@ final class Leaf extends Node {
     mid.setWord(index, word);
   }
 
-  @Override
-  boolean childless() {
-    return true;
+  /** Whether encoding it leaves out tombstones, because they have expired. */
+  boolean hasExpiredTombstones() {
+    for (int i = 0; i < EXTENT_BLOCKS; i++) {
+      if (page(i) == 0 && version(i) != 0 && version(i) <= map.letGo()) {
+        return true;
+      }
+    }
+    return false;
   }
 }

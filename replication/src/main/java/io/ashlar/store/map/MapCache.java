@@ -1,5 +1,7 @@
 package io.ashlar.store.map;
 
+import io.ashlar.store.internal.NodeBudget;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,7 +34,11 @@ public final class MapCache {
     void done(Hold hold);
   }
 
+  /** Bounds the pause of {@link #shrink} to a few milliseconds. */
+  private static final int SHRINK_PAGES = 16_384;
+
   private final NodeStore store;
+  private final ReplayCost replay;
   private final CacheBudget budget;
   private final DirtyPages dirty;
   private final ResidentPages resident;
@@ -44,11 +50,17 @@ public final class MapCache {
    * @param budgetBytes memory for index pages; raised to the minimum that a few operations need
    */
   public MapCache(NodeStore store, long budgetBytes) {
+    this(store, budgetBytes, NodeBudget.NONE);
+  }
+
+  /** A cache that also borrows what the node's other disks do not use. */
+  public MapCache(NodeStore store, long budgetBytes, NodeBudget node) {
     this.store = store;
     this.budget = CacheBudget.of(budgetBytes);
-    this.dirty = new DirtyPages(store, budget.forDirtyPages());
-    this.resident = new ResidentPages(budget, dirty);
-    this.loader = new PageLoader(store, resident);
+    this.replay = new ReplayCost(budget, node);
+    this.dirty = new DirtyPages(store, budget, replay);
+    this.resident = new ResidentPages(budget, dirty, node);
+    this.loader = new PageLoader(store, resident, new ReadAhead(budget), replay);
   }
 
   NodeStore store() {
@@ -61,7 +73,27 @@ public final class MapCache {
   }
 
   public long limitBytes() {
-    return budget.leafBytesMax() + budget.midBytesMax();
+    return resident.limitBytes();
+  }
+
+  /** Returns borrowed memory that other disks now need. */
+  public void shrink() {
+    resident.evict(SHRINK_PAGES);
+  }
+
+  /** Allows more dirty pages. The caller reserves space for {@link #unsavedBytes} from now on. */
+  public void useLargeReserve() {
+    dirty.useLargeReserve();
+  }
+
+  /** The index bytes that a checkpoint would write after a crash now. */
+  public long unsavedBytes() {
+    return dirty.dirtyBytes() + replay.bytes() * PageCodec.LEAF_BYTES_MAX_OF_SLOT / 16;
+  }
+
+  /** The part of {@link #dirtyBytes} that random writes soon dirty again. */
+  public long dirtyInteriorBytes() {
+    return dirty.dirtyInteriorBytes();
   }
 
   /** Blocks that reads, writes and garbage collection have looked up. */
@@ -83,6 +115,7 @@ public final class MapCache {
   public void stop() {
     waiting.clear();
     loader.stop();
+    resident.abandon();
   }
 
   /** Fails all current and future waiters. */
@@ -157,7 +190,60 @@ public final class MapCache {
 
   /** Prefetches with blocking I/O, during recovery. */
   public void loadNow(Wanted wanted) {
+    holdNow(wanted).release();
+  }
+
+  /** Like {@link #loadNow}, and pins the pages, which dirty ones could otherwise push out. */
+  public Hold holdNow(Wanted wanted) {
     loader.loadNow(wanted.midsWanted, wanted.leavesWanted);
+    Hold hold = new Hold();
+    for (PageKey key : wanted.leavesWanted) {
+      Leaf leaf = key.map().leaf(key.number());
+      Node page = leaf != null ? leaf : key.map().mid(key.number());
+      if (page != null) {
+        hold.add(page);
+      }
+    }
+    resident.evict(2 * budget.leavesMax());
+    return hold;
+  }
+
+  /**
+   * During a replay, marks dirty leaves clean if the log holds equal copies, so that replay memory
+   * does not grow with the log. The copies must be durable. Blocking.
+   *
+   * @param words the location of a copy of each map's extent
+   */
+  public void adoptNow(List<VolumeMap> maps, long[] extents, long[] words) {
+    ByteBuffer current = NodeWrite.littleEndian(new byte[PageCodec.LEAF_BYTES_MAX]);
+    store.readNodesNow(
+        words,
+        (i, stored) -> {
+          Leaf leaf = maps.get(i).leaf(extents[i]);
+          if (leaf != null && leaf.dirty) {
+            NodeWrite write = NodeWrite.ofMemory(leaf, new NodeBuffer(current, 1));
+            if (current.slice(0, write.lengthBytes()).equals(stored)) {
+              dirty.markClean(leaf);
+              dirty.written(
+                  write,
+                  NodeWord.of(
+                      NodeWord.place(words[i]),
+                      NodeWord.offsetBytes(words[i]),
+                      write.lengthBytes(),
+                      write.mappedBlocks()));
+            }
+          }
+        });
+  }
+
+  /** Whether the extent's leaf differs from its stored copy. */
+  public boolean isDirty(VolumeMap map, long extent) {
+    Leaf leaf = map.leaf(extent);
+    return leaf != null && leaf.dirty;
+  }
+
+  boolean tryEvict(Node node) {
+    return resident.tryEvict(node);
   }
 
   Leaf loadLeaf(VolumeMap map, long extent) {
@@ -181,8 +267,7 @@ public final class MapCache {
   }
 
   /**
-   * Whether so many leaves have changed since the last checkpoint that replay would far exceed the
-   * memory budget.
+   * Whether a replay of the changes since the last checkpoint would take too much memory or time.
    */
   public boolean wantsCheckpoint() {
     return dirty.wantsCheckpoint();

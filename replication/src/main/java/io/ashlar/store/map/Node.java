@@ -35,9 +35,8 @@ abstract class Node {
   Node dirtiedBefore;
   Node dirtiedAfter;
 
-  Node(VolumeMap map, SlabAllocator slots, int slot) {
+  Node(VolumeMap map) {
     this.map = map;
-    moveTo(slots, slot);
   }
 
   /** Points the page at another slot. */
@@ -67,6 +66,8 @@ abstract class Node {
 
   abstract void setWord(long word);
 
-  /** Whether none of its children is cached. */
-  abstract boolean childless();
+  /** Whether its stored copy is current and no operation uses it. */
+  final boolean isEvictable() {
+    return pins == 0 && !dirty && !inCheckpoint && !writing;
+  }
 }

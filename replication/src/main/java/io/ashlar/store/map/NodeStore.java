@@ -17,6 +17,17 @@ public interface NodeStore {
     void node(int index, ByteBuffer bytes);
   }
 
+  /**
+   * Reads several pages, joining those that are close on the disk. Delivers them in any order, and
+   * never inside the call.
+   */
+  default void readNodes(long[] words, NodeReceiver receiver) {
+    for (int i = 0; i < words.length; i++) {
+      int index = i;
+      readNode(words[i], bytes -> receiver.node(index, bytes));
+    }
+  }
+
   /** Reads several pages with blocking I/O, delivering them in any order. */
   void readNodesNow(long[] words, NodeReceiver receiver);
 

@@ -3,6 +3,7 @@ package io.ashlar.store.map;
 import io.ashlar.model.Address;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,10 +18,14 @@ final class PageLoader {
   private final ResidentPages resident;
 
   private final Map<PageKey, List<PinRequest>> loading = new LinkedHashMap<>();
+  private final ReadAhead readAhead;
+  private final ReplayCost replay;
   private long reads;
   private boolean stopped;
 
-  PageLoader(NodeStore store, ResidentPages resident) {
+  PageLoader(NodeStore store, ResidentPages resident, ReadAhead readAhead, ReplayCost replay) {
+    this.readAhead = readAhead;
+    this.replay = replay;
     this.store = store;
     this.resident = resident;
   }
@@ -42,20 +47,49 @@ final class PageLoader {
   }
 
   void load(PageKey key, long word, PinRequest waiter) {
-    List<PinRequest> waiters = loading.get(key);
-    if (waiters == null) {
-      waiters = new ArrayList<>();
-      loading.put(key, waiters);
-      reads++;
-      store.readNode(word, bytes -> readDone(key, word, bytes));
+    if (!loading.containsKey(key) && !(key.leaf() && readWithFollowing(key))) {
+      begin(key);
+      replay.readStarted();
+      store.readNode(
+          word,
+          bytes -> {
+            replay.readEnded();
+            readDone(key, word, bytes);
+          });
     }
-    waiters.add(waiter);
+    loading.get(key).add(waiter);
+  }
+
+  private void begin(PageKey key) {
+    loading.put(key, new ArrayList<>());
+    reads++;
+  }
+
+  /** Returns false, having read nothing, unless the leaf continues a walk. */
+  private boolean readWithFollowing(PageKey leaf) {
+    InteriorPage mid = leaf.map().mid(leaf.number());
+    int[] indexes = readAhead.select(mid, VolumeMap.indexInMid(leaf.number()));
+    if (indexes.length == 1) {
+      return false;
+    }
+    List<PageKey> keys =
+        Arrays.stream(indexes)
+            .mapToObj(i -> new PageKey(mid.map, true, mid.firstExtent() + i))
+            .filter(key -> !loading.containsKey(key))
+            .toList();
+    long[] words = keys.stream().mapToLong(key -> mid.map.leafWord(key.number())).toArray();
+    keys.forEach(this::begin);
+    store.readNodes(words, (i, bytes) -> readDone(keys.get(i), words[i], bytes));
+    return true;
   }
 
   private void readDone(PageKey key, long word, ByteBuffer bytes) {
     List<PinRequest> waiters = loading.remove(key);
     if (stopped || waiters == null) {
       return;
+    }
+    if (bytes == null && waiters.isEmpty()) {
+      return; // a read error may pass before the page is needed
     }
     if (!isStillReferenced(key, word)) {
       // The page was rewritten, trimmed or created during the read, so the waiters retry.
@@ -191,6 +225,5 @@ final class PageLoader {
                   : resident.newInterior(key.map(), midExtent(key.number()));
           install(key, words[index], node, bytes);
         });
-    resident.evict();
   }
 }

@@ -78,11 +78,14 @@ final class PinRequest {
   private void pinInterior(long from, long until, boolean create) {
     long extent = MapWalk.extent(from);
     InteriorPage mid = map.mid(extent);
+    // Trimming a cached page would queue each of its leaves for reclamation.
+    if (need == Need.ASSIGN
+        && MapWalk.isWholeMid(from, until)
+        && map.assignsWholeMid(extent, version)
+        && (mid == null || resident.tryEvict(mid))) {
+      return;
+    }
     if (mid == null) {
-      boolean whole = MapWalk.isWholeMid(from, until);
-      if (need == Need.ASSIGN && whole && map.assignsWholeMid(extent, version)) {
-        return;
-      }
       if (NodeWord.isNode(map.midWord(extent))) {
         load(false, extent >>> InteriorPage.LEAVES_SHIFT, map.midWord(extent));
         return;

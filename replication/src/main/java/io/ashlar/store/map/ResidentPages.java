@@ -1,8 +1,11 @@
 package io.ashlar.store.map;
 
+import io.ashlar.store.internal.NodeBudget;
+import java.util.List;
+
 /**
  * Allocates off-heap slots for index pages and evicts the least recently used. Invariant: a page
- * that is pinned, dirty, being written or has cached children is never evicted. Loop thread only.
+ * that is pinned, dirty or being written is never evicted, nor is its parent. Loop thread only.
  */
 final class ResidentPages {
 
@@ -11,13 +14,18 @@ final class ResidentPages {
   private final CacheBudget budget;
   private final DirtyPages dirty;
 
-  private final SlabAllocator leafSlots = new SlabAllocator(Leaf.SLOT_BYTES);
-  private final SlabAllocator wideSlots = new SlabAllocator(Leaf.WIDE_SLOT_BYTES);
-  private final SlabAllocator midSlots = new SlabAllocator(InteriorPage.SLOT_BYTES);
+  private final NodeBudget shared;
+  private final SlabAllocator leafSlots;
+  private final SlabAllocator wideSlots;
+  private final SlabAllocator midSlots;
   private final PageList leaves = new PageList(PageList.BY_USE);
   private final PageList mids = new PageList(PageList.BY_USE);
 
-  ResidentPages(CacheBudget budget, DirtyPages dirty) {
+  ResidentPages(CacheBudget budget, DirtyPages dirty, NodeBudget shared) {
+    this.shared = shared;
+    this.leafSlots = new SlabAllocator(Leaf.SLOT_BYTES, shared);
+    this.wideSlots = new SlabAllocator(Leaf.WIDE_SLOT_BYTES, shared);
+    this.midSlots = new SlabAllocator(InteriorPage.SLOT_BYTES, shared);
     this.budget = budget;
     this.dirty = dirty;
   }
@@ -28,12 +36,23 @@ final class ResidentPages {
 
   /** Bytes of cached index pages. */
   long usedBytes() {
-    return leafSlots.usedBytes() + wideSlots.usedBytes() + midSlots.usedBytes();
+    return leaves.bytes() + mids.bytes();
+  }
+
+  /** The disk's share, or more while other disks do not use theirs. */
+  long limitBytes() {
+    return shared == NodeBudget.NONE
+        ? budget.bytes()
+        : Math.max(budget.bytes(), usedBytes() + shared.spareCacheBytes());
+  }
+
+  void abandon() {
+    List.of(leafSlots, wideSlots, midSlots).forEach(SlabAllocator::abandon);
   }
 
   Leaf newLeaf(VolumeMap map, long extent) {
-    Leaf leaf =
-        new Leaf(map.mid(extent), VolumeMap.indexInMid(extent), leafSlots, leafSlots.allocate());
+    Leaf leaf = new Leaf(map.mid(extent), VolumeMap.indexInMid(extent));
+    leafSlots.allocate(leaf);
     leaf.mid.attach(leaf);
     leaves.add(leaf);
     return leaf;
@@ -42,8 +61,8 @@ final class ResidentPages {
   InteriorPage newInterior(VolumeMap map, long extent) {
     long number = extent >>> InteriorPage.LEAVES_SHIFT;
     Shard shard = map.shardForWrite(number);
-    InteriorPage mid =
-        new InteriorPage(map, shard, VolumeMap.indexInShard(number), midSlots, midSlots.allocate());
+    InteriorPage mid = new InteriorPage(map, shard, VolumeMap.indexInShard(number));
+    midSlots.allocate(mid);
     shard.attach(mid);
     mids.add(mid);
     return mid;
@@ -56,31 +75,45 @@ final class ResidentPages {
   }
 
   void evict() {
-    // Dense volumes need one interior page in 256, so leaves may use the rest of that share.
-    evict(leaves, budget.leafBytesMax() + Math.max(0, budget.midBytesMax() - mids.bytes()));
-    evict(mids, budget.midBytesMax());
+    evict(EVICTION_TRIES);
   }
 
-  private void evict(PageList chain, long bytesMax) {
-    for (int i = 0; i < EVICTION_TRIES && chain.bytes() > bytesMax; i++) {
+  /** An interior page serves 256 leaves, so those go first until they have half of the cache. */
+  void evict(int tries) {
+    int blocked = 0;
+    for (int i = 0;
+        i < tries && usedBytes() > budget.bytes() && shared.spareCacheBytes() < 0;
+        i++) {
+      boolean otherKind = blocked % 4 == 3; // all pages of one kind may be dirty
+      PageList chain =
+          leaves.size() == 0 || (mids.bytes() > leaves.bytes()) != otherKind ? mids : leaves;
       Node node = chain.oldest();
-      if (mayBeEvicted(node)) {
-        remove(node);
-      } else {
+      if (!tryEvict(node)) {
         chain.touch(node);
+        blocked++;
       }
     }
   }
 
-  private static boolean mayBeEvicted(Node node) {
-    return node.pins == 0 && !node.dirty && !node.inCheckpoint && !node.writing && node.childless();
+  /** Evicts a page together with its leaves, or else nothing. */
+  boolean tryEvict(Node node) {
+    if (!node.isEvictable()) {
+      return false;
+    }
+    if (node instanceof InteriorPage mid) {
+      List<Leaf> children = mid.cachedLeaves();
+      if (!children.stream().allMatch(Node::isEvictable)) {
+        return false;
+      }
+      children.forEach(this::remove);
+    }
+    remove(node);
+    return true;
   }
 
   /** Removes a page from the cache, saving its image if the running checkpoint needs it. */
   void remove(Node node) {
-    if (node.inCheckpoint && node.frozen == null) {
-      FrozenMaps.saveImage(node);
-    }
+    dirty.preserve(node);
     node.dead = true;
     if (node.dirty) {
       dirty.markClean(node);

@@ -1,50 +1,61 @@
 package io.ashlar.store.map;
 
-import static io.ashlar.model.Invariants.check;
-
+import io.ashlar.store.internal.NodeBudget;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
-/** An off-heap slab allocator for slots of one size. Never shrinks. Loop thread only. */
+/**
+ * Off-heap slots of one size. The last page moves into a freed slot, so the slab has no holes and
+ * can return memory for other sizes and disks. Loop thread only.
+ */
 final class SlabAllocator {
-  private static final int CHUNK_BYTES = 1 << 20;
-
+  private final NodeBudget node;
   private final int slotBytes;
   private final int slotsInChunk;
   private final List<ByteBuffer> chunks = new ArrayList<>();
-  private int[] free = new int[16];
-  private int freeCount;
-  private int used;
+  private final List<Node> owners = new ArrayList<>();
+  private boolean abandoned;
 
-  SlabAllocator(int slotBytes) {
+  SlabAllocator(int slotBytes, NodeBudget node) {
+    this.node = node;
     this.slotBytes = slotBytes;
-    this.slotsInChunk = CHUNK_BYTES / slotBytes;
+    this.slotsInChunk = NodeBudget.CHUNK_BYTES / slotBytes;
   }
 
   int slotBytes() {
     return slotBytes;
   }
 
-  long usedBytes() {
-    return (long) used * slotBytes;
-  }
-
-  /** A slot with undefined content. */
-  int allocate() {
-    if (freeCount == 0) {
-      grow();
+  /** Points the page at a slot with undefined content. */
+  void allocate(Node page) {
+    if (owners.size() == chunks.size() * slotsInChunk) {
+      chunks.add(source().takeChunk());
     }
-    used++;
-    return free[--freeCount];
+    page.moveTo(this, owners.size());
+    owners.add(page);
   }
 
+  /** May move another page, so callers must not keep any page's memory across this call. */
   void free(int slot) {
-    check(used > 0, "Slot freed twice");
-    used--;
-    push(slot);
+    Node last = owners.removeLast();
+    if (slot != owners.size()) {
+      memory(slot).put(offset(slot), last.memory, last.base, slotBytes);
+      last.moveTo(this, slot);
+      owners.set(slot, last);
+    }
+    if (owners.size() + slotsInChunk / 2 < (chunks.size() - 1) * slotsInChunk) {
+      source().returnChunk(chunks.removeLast());
+    }
+  }
+
+  private NodeBudget source() {
+    return abandoned ? NodeBudget.NONE : node;
+  }
+
+  void abandon() {
+    source().abandonChunks(chunks.size());
+    abandoned = true;
   }
 
   /** The memory that holds the slot, little-endian. */
@@ -55,20 +66,5 @@ final class SlabAllocator {
   /** Where in {@link #memory} it begins. */
   int offset(int slot) {
     return slot % slotsInChunk * slotBytes;
-  }
-
-  private void grow() {
-    int first = chunks.size() * slotsInChunk;
-    chunks.add(ByteBuffer.allocateDirect(CHUNK_BYTES).order(ByteOrder.LITTLE_ENDIAN));
-    for (int slot = first + slotsInChunk - 1; slot >= first; slot--) {
-      push(slot);
-    }
-  }
-
-  private void push(int slot) {
-    if (freeCount == free.length) {
-      free = Arrays.copyOf(free, free.length * 2);
-    }
-    free[freeCount++] = slot;
   }
 }

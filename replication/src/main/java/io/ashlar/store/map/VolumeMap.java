@@ -25,6 +25,9 @@ public final class VolumeMap {
 
   private static final int MID_BLOCKS_SHIFT = EXTENT_SHIFT + InteriorPage.LEAVES_SHIFT;
 
+  /** A map without roots, and what else a disk keeps for each snapshot. */
+  private static final int OVERHEAD_BYTES = 512;
+
   private final MapCache cache;
   private final int replica;
   private final int snapshot;
@@ -43,6 +46,12 @@ public final class VolumeMap {
 
   private long countedAbove;
   private long countedEnd;
+
+  /** The interior page in which {@link ReadAhead} last saw a walk. */
+  long walkedMid = Long.MIN_VALUE;
+
+  /** Negative if the roots may have changed. */
+  private long heapBytes = -1;
 
   /**
    * @param replica its number on this disk
@@ -183,6 +192,14 @@ public final class VolumeMap {
     countedEnd = 0;
   }
 
+  /** The heap that the roots take. */
+  public long heapBytes() {
+    if (heapBytes < 0) {
+      heapBytes = OVERHEAD_BYTES + shards.values().stream().mapToLong(Shard::heapBytes).sum();
+    }
+    return heapBytes;
+  }
+
   public Collection<Shard> shards() {
     return shards.values();
   }
@@ -198,6 +215,7 @@ public final class VolumeMap {
   }
 
   Shard shardForWrite(long midNumber) {
+    heapBytes = -1;
     return shards.computeIfAbsent((int) (midNumber >>> Shard.MIDS_SHIFT), Shard::new);
   }
 
@@ -542,6 +560,7 @@ public final class VolumeMap {
     }
     if (version > mid.shard.version(mid.index)) {
       mid.shard.setVersion(mid.index, version);
+      heapBytes = -1;
     }
     highestVersion = Math.max(highestVersion, version);
   }
@@ -744,17 +763,19 @@ public final class VolumeMap {
 
   /** Releases all blocks and index pages of a deleted replica or snapshot. */
   public void drop() {
-    for (Shard shard : shards.values()) {
+    // Each root is released before the next one adds to the reclamation queue.
+    while (!shards.isEmpty()) {
+      Shard shard = shards.pollFirstEntry().getValue();
       for (int i = 0; i < Shard.MIDS; i++) {
         InteriorPage mid = shard.mid(i);
-        if (mid == null) {
+        if (mid == null || cache.tryEvict(mid)) {
           reclaimSubtree(false, shard.firstMid() + i, shard.word(i));
         } else {
           drop(mid);
         }
       }
     }
-    shards.clear();
+    heapBytes = -1;
     restartCount();
     mappedBlocks = 0;
   }

@@ -9,14 +9,15 @@ import io.ashlar.store.format.Format;
 import io.ashlar.store.map.NodeStore.NodeReceiver;
 import io.ashlar.store.map.NodeWord;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
- * Bulk reads of index pages during recovery. Coalesces nearby pages, and reads the next group while
- * decoding the current one. Single use; blocks the calling thread.
+ * Reads many index pages in disk order, joining nearby ones. Single use, on the loop or blocking.
  */
 final class BulkPageReader {
   /** The largest gap that is cheaper to read than to skip. */
@@ -25,11 +26,14 @@ final class BulkPageReader {
   private static final int RUN_PAGES_MAX = 64;
   private static final int RUNS_AT_ONCE = 32;
 
+  /** The reads in flight beside client I/O. */
+  private static final int QUEUE_DEPTH = 4;
+
   private final Disk disk;
   private final PayloadPool pool;
   private final long[] words;
   private final NodeReceiver receiver;
-  private final List<Run> retries = new ArrayList<>();
+  private final ArrayDeque<Run> queued = new ArrayDeque<>();
 
   BulkPageReader(Disk disk, PayloadPool pool, long[] words, NodeReceiver receiver) {
     this.disk = disk;
@@ -44,9 +48,33 @@ final class BulkPageReader {
   /** Runs whose reads are in flight. */
   private record InFlight(List<Run> runs, Payload[] payloads, Disk.Reading reading) {}
 
+  /** Reads on the loop, until all pages are delivered or the disk is no longer open. */
+  void start(BooleanSupplier open) {
+    queued.addAll(runs(words));
+    for (int i = 0; i < QUEUE_DEPTH; i++) {
+      readNext(open);
+    }
+  }
+
+  private void readNext(BooleanSupplier open) {
+    if (queued.isEmpty() || !open.getAsBoolean()) {
+      return;
+    }
+    Run run = queued.remove();
+    Payload pages = pool.lease(run.pages * PAGE_BYTES);
+    disk.read(
+        run.firstPage << Format.PAGE_SHIFT,
+        pages.view(),
+        errno -> {
+          completed(run, pages, errno);
+          readNext(open);
+        });
+  }
+
+  /** Blocks, and reads the next group while decoding the current one. */
   void run() {
     readAll(runs(words));
-    readAll(List.copyOf(retries));
+    readAll(List.copyOf(queued));
   }
 
   private void readAll(List<Run> runs) {
@@ -111,16 +139,19 @@ final class BulkPageReader {
   private void finish(InFlight begun) {
     int[] outcomes = begun.reading.await();
     for (int i = 0; i < outcomes.length; i++) {
-      Run run = begun.runs.get(i);
-      if (outcomes[i] == 0) {
-        receive(run, begun.payloads[i]);
-      } else if (run.indexes.length > 1) {
-        retries.addAll(splitRun(run));
-      } else {
-        receiver.node(run.indexes[0], null);
-      }
-      begun.payloads[i].release();
+      completed(begun.runs.get(i), begun.payloads[i], outcomes[i]);
     }
+  }
+
+  private void completed(Run run, Payload pages, int errno) {
+    if (errno == 0) {
+      receive(run, pages);
+    } else if (run.indexes.length > 1) {
+      queued.addAll(splitRun(run));
+    } else {
+      receiver.node(run.indexes[0], null);
+    }
+    pages.release();
   }
 
   private void receive(Run run, Payload pages) {

@@ -31,6 +31,7 @@ public final class IndexPageIo implements NodeStore {
   private final PayloadPool pool;
   private final Segments segments;
   private Host host;
+  private boolean stopped;
 
   /**
    * @param opening the host until {@link #setHost} is called
@@ -44,6 +45,11 @@ public final class IndexPageIo implements NodeStore {
 
   public void setHost(Host running) {
     host = running;
+  }
+
+  /** Ends bulk reads early. */
+  public void stop() {
+    stopped = true;
   }
 
   private static long offset(long word) {
@@ -67,6 +73,19 @@ public final class IndexPageIo implements NodeStore {
           done.done(errno == 0 ? bytes(pages, word) : null);
           pages.release();
         });
+  }
+
+  @Override
+  public void readNodes(long[] words, NodeReceiver receiver) {
+    for (long word : words) {
+      segments.pin(NodeWord.place(word));
+    }
+    NodeReceiver unpinning =
+        (index, bytes) -> {
+          segments.unpin(NodeWord.place(words[index]));
+          receiver.node(index, bytes);
+        };
+    new BulkPageReader(disk, pool, words, unpinning).start(() -> !stopped);
   }
 
   @Override

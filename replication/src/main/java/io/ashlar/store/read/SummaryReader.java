@@ -56,7 +56,7 @@ public final class SummaryReader {
     private final long sequence;
     private final Done done;
     private final int segmentPages = segments.segmentPages();
-    private final List<LogEntry> entries = new ArrayList<>();
+    private final List<LogEntry> entries = LogEntry.newList();
 
     Listing(int segment, Done done) {
       this.segment = segment;

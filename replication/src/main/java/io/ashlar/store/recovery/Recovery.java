@@ -5,9 +5,10 @@ import static io.ashlar.store.format.Format.PAGE_BYTES;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
-import io.ashlar.model.Blocks;
 import io.ashlar.model.ReplicaMeta;
+import io.ashlar.store.ScrubPlan;
 import io.ashlar.store.StoreOpenException;
+import io.ashlar.store.StoreOptions;
 import io.ashlar.store.checkpoint.CheckpointRecord;
 import io.ashlar.store.checkpoint.CheckpointRecord.ReplicaRecord;
 import io.ashlar.store.format.CheckpointPiece;
@@ -24,16 +25,17 @@ import io.ashlar.store.map.DeadNode;
 import io.ashlar.store.map.LostNode;
 import io.ashlar.store.map.MapCache;
 import io.ashlar.store.map.Place;
-import io.ashlar.store.map.VolumeMap;
 import io.ashlar.store.read.IndexPageIo;
+import io.ashlar.store.recovery.LogMerge.Replayed;
 import io.ashlar.store.replica.ReplicaContent;
-import io.ashlar.store.segment.PlacedEntry;
 import io.ashlar.store.segment.Segments;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -62,9 +64,6 @@ public final class Recovery {
       List<LogEntry> entries,
       SegmentScanner.Scan scan) {}
 
-  /** An entry to replay; {@code meta} holds a META payload if it was already read. */
-  private record Replayed(PlacedEntry placed, int segment, ByteBuffer meta) {}
-
   private final Disk disk;
   private final PayloadPool pool;
   private final Superblock superblock;
@@ -74,7 +73,7 @@ public final class Recovery {
   private final TailMarks tailMarks;
   private final TreeMap<Integer, ReplicaContent> contents = new TreeMap<>();
   private final TreeMap<Integer, Replayed> lastMetas = new TreeMap<>();
-  private final List<DeadNode> deadNodes = new ArrayList<>();
+  private final List<DeadNode> deadNodes = DeadNode.newList();
   private final List<LostNode> nodesLost = new ArrayList<>();
 
   /** Released after replay, because it can be large. */
@@ -96,14 +95,18 @@ public final class Recovery {
   public record Stats(int segments, int entries) {}
 
   private Recovery(
-      Disk disk, PayloadPool pool, Superblock superblock, long mapCacheBytes, TailMarks tailMarks) {
+      Disk disk,
+      PayloadPool pool,
+      Superblock superblock,
+      StoreOptions options,
+      TailMarks tailMarks) {
     this.tailMarks = tailMarks;
     this.disk = disk;
     this.pool = pool;
     this.superblock = superblock;
     this.segments = new Segments(superblock.segmentCount(), superblock.segmentPages());
     this.nodeIo = new IndexPageIo(disk, pool, segments, new RecoveryHost());
-    this.cache = new MapCache(nodeIo, mapCacheBytes);
+    this.cache = new MapCache(nodeIo, options.mapCacheBytes(), options.node());
   }
 
   private final class RecoveryHost implements IndexPageIo.Host {
@@ -127,12 +130,22 @@ public final class Recovery {
 
   public static Recovery run(Disk disk, PayloadPool pool, long mapCacheBytes, TailMarks tailMarks)
       throws IOException {
+    return run(disk, pool, new StoreOptions(mapCacheBytes, ScrubPlan.NEVER), tailMarks);
+  }
+
+  public static Recovery run(Disk disk, PayloadPool pool, StoreOptions options, TailMarks tailMarks)
+      throws IOException {
     SuperblockPair pair = SuperblockPair.read(disk, pool);
     Recovery recovery =
-        new Recovery(disk, pool, pair.current().withNextGeneration(), mapCacheBytes, tailMarks);
-    recovery.replay();
-    pair.write(recovery.superblock);
-    disk.syncNow();
+        new Recovery(disk, pool, pair.current().withNextGeneration(), options, tailMarks);
+    try {
+      recovery.replay();
+      pair.write(recovery.superblock);
+      disk.syncNow();
+    } catch (IOException refused) {
+      recovery.cache.stop();
+      throw refused;
+    }
     recovery.aIsOlder = pair.currentIsA();
     return recovery;
   }
@@ -207,11 +220,15 @@ public final class Recovery {
       Set<Integer> used = found.stream().map(LogSegment::segment).collect(Collectors.toSet());
       segments.restoreFree(
           record.segments().free().stream().filter(free -> !used.contains(free)).toList());
-      List<Replayed> replayed = entriesToReplay(found);
-      apply(replayed);
-      stats = new Stats(found.size(), replayed.size());
-      long lsn = replayed.isEmpty() ? record.lsn() : replayed.getLast().placed.lsn();
-      sequence = new LogSequence(lsn, lastSegment(found), replayed.size());
+      LogMerge log = new LogMerge(record.lsn());
+      found.forEach(
+          one ->
+              log.add(one.segment, one.entries, one.scan == null ? List.of() : one.scan.metas()));
+      LogReplay replay = new LogReplay(segments, cache, contents, this::apply);
+      replay.run(log);
+      stats = new Stats(found.size(), replay.entries());
+      long lsn = Math.max(record.lsn(), replay.lastLsn());
+      sequence = new LogSequence(lsn, lastSegment(found), replay.entries());
       applyMetas(window);
     }
     if (record.nodesLost()) {
@@ -232,22 +249,35 @@ public final class Recovery {
     for (CheckpointPiece piece : superblock.checkpoint().pieces()) {
       length += piece.lengthBytes();
     }
-    ByteBuffer bytes = ByteBuffer.allocate(length);
-    for (CheckpointPiece piece : superblock.checkpoint().pieces()) {
-      Payload pages = pool.lease(piece.pages() * PAGE_BYTES);
-      disk.readNow(Integer.toUnsignedLong(piece.place()) << Format.PAGE_SHIFT, pages.view());
-      boolean intact = Format.crc(pages.view(), 0, piece.lengthBytes()) == piece.crc();
-      bytes.put(pages.view(0, piece.lengthBytes()));
-      pages.release();
-      if (!intact) {
-        throw corruptRecord(piece);
-      }
+    Iterator<CheckpointPiece> pieces = superblock.checkpoint().pieces().iterator();
+    CheckpointRecord read;
+    try {
+      read = CheckpointRecord.decode(length, () -> readPiece(pieces.next()), segments.count());
+    } catch (UncheckedIOException unreadable) {
+      throw unreadable.getCause();
     }
-    CheckpointRecord read = CheckpointRecord.decode(bytes.flip(), segments.count());
     if (read == null || read.lsn() != superblock.checkpoint().lsn()) {
       throw corruptRecord(superblock.checkpoint().pieces().getFirst());
     }
     return read;
+  }
+
+  private ByteBuffer readPiece(CheckpointPiece piece) {
+    Payload pages = pool.lease(piece.pages() * PAGE_BYTES);
+    try {
+      disk.readNow(Integer.toUnsignedLong(piece.place()) << Format.PAGE_SHIFT, pages.view());
+      boolean intact = Format.crc(pages.view(), 0, piece.lengthBytes()) == piece.crc();
+      if (!intact) {
+        throw corruptRecord(piece);
+      }
+      return ByteBuffer.allocate(piece.lengthBytes())
+          .put(pages.view(0, piece.lengthBytes()))
+          .flip();
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    } finally {
+      pages.release();
+    }
   }
 
   private static StoreOpenException corruptRecord(CheckpointPiece piece) {
@@ -312,7 +342,7 @@ public final class Recovery {
     for (int segment = 0; segment < segments.count(); segment++) {
       if (record.segments().states()[segment] == CheckpointRecord.OPEN) {
         long mine = record.segments().sequences()[segment];
-        add(found, readSegment(window, segment, mine, mine));
+        add(found, readSegment(window, segment, mine, mine, true));
       }
     }
     int untouched = 0;
@@ -321,7 +351,10 @@ public final class Recovery {
         break;
       }
       boolean added =
-          add(found, readSegment(window, segment, record.lastSegment() + 1, Long.MAX_VALUE));
+          add(
+              found,
+              readSegment(
+                  window, segment, record.lastSegment() + 1, Long.MAX_VALUE, untouched == 0));
       untouched = added ? 0 : untouched + 1;
     }
     return found;
@@ -341,7 +374,8 @@ public final class Recovery {
   }
 
   /** The segment's entries if its sequence is within the bounds, otherwise null. */
-  private LogSegment readSegment(SegmentWindow window, int segment, long lowest, long highest)
+  private LogSegment readSegment(
+      SegmentWindow window, int segment, long lowest, long highest, boolean expected)
       throws IOException {
     LogSegment closed = readSummary(window, segment);
     if (closed != null && closed.sequence >= lowest && closed.sequence <= highest) {
@@ -349,7 +383,7 @@ public final class Recovery {
     }
     SegmentScanner scanner =
         new SegmentScanner(window, superblock, segment, lowest, highest, record.lsn());
-    SegmentScanner.Scan scan = scanner.scan(tailMarks.endPages());
+    SegmentScanner.Scan scan = scanner.scan(tailMarks.endPages(), expected);
     return scan.entries().isEmpty()
         ? null
         : new LogSegment(segment, scan.sequence(), scan.generation(), scan.entries(), scan);
@@ -436,7 +470,7 @@ public final class Recovery {
   private void close(int segment, SegmentScanner.Scan scan) throws IOException {
     int pages = SegmentSummary.pagesFor(scan.entries().size());
     Payload buffer = pool.lease(pages * PAGE_BYTES);
-    buffer.view().put(0, new byte[pages * PAGE_BYTES]);
+    Format.zero(buffer.view(), pages);
     SegmentSummary.encode(
         buffer.view(),
         superblock.identity().diskId(),
@@ -448,59 +482,8 @@ public final class Recovery {
     buffer.release();
   }
 
-  /** All entries after the checkpoint, in LSN order. */
-  private List<Replayed> entriesToReplay(List<LogSegment> found) {
-    List<Replayed> all = new ArrayList<>();
-    for (LogSegment one : found) {
-      int metaIndex = 0;
-      for (PlacedEntry placed : PlacedEntry.place(one.entries)) {
-        ByteBuffer meta = null;
-        if (placed.entry().kind() == EntryKind.META && one.scan != null) {
-          meta = one.scan.metas().get(metaIndex++);
-        }
-        if (placed.lsn() > record.lsn()) {
-          all.add(new Replayed(placed, one.segment, meta));
-        }
-      }
-    }
-    all.sort(Comparator.comparingLong(entry -> entry.placed.lsn())); // stable within a batch
-    return all;
-  }
-
-  /** Applies entries in order, prefetching their index pages in bulk. */
-  private void apply(List<Replayed> replayed) {
-    int at = 0;
-    while (at < replayed.size()) {
-      int end = at;
-      MapCache.Wanted wanted = cache.wanted();
-      while (end < replayed.size() && !wanted.isFull()) {
-        LogEntry entry = replayed.get(end++).placed.entry();
-        ReplicaContent content = contents.get(entry.replica());
-        if (content != null && entry.isBlock()) {
-          addPrefetch(wanted, content, entry);
-        }
-      }
-      cache.loadNow(wanted);
-      replayed.subList(at, end).forEach(this::apply);
-      at = end;
-    }
-  }
-
-  /** Prefetches the entry's map, and the snapshot map that receives the replaced block. */
-  private static void addPrefetch(MapCache.Wanted wanted, ReplicaContent content, LogEntry entry) {
-    long extent = entry.block() >>> Blocks.EXTENT_SHIFT;
-    VolumeMap map = content.map(entry.snapshot());
-    if (map != null) {
-      wanted.add(map, extent);
-    }
-    content.snapshots().newest().ifPresent(kept -> wanted.add(kept.map, extent));
-  }
-
   private void apply(Replayed replayed) {
-    LogEntry entry = replayed.placed.entry();
-    if (entry.kind() == EntryKind.NODE || entry.kind() == EntryKind.CHECKPOINT) {
-      return;
-    }
+    LogEntry entry = replayed.placed().entry();
     int number = entry.replica();
     nextNumber = Math.max(nextNumber, number + 1);
     if (entry.kind() == EntryKind.META) { // a replica's first entry, and never after its DELETE
@@ -518,7 +501,9 @@ public final class Recovery {
       return;
     }
     long place =
-        entry.kind().hasPayload() ? replayed.placed.place(segments, replayed.segment) : Place.NONE;
+        entry.kind().hasPayload()
+            ? replayed.placed().place(segments, replayed.segment())
+            : Place.NONE;
     content.replay(entry, place);
   }
 
@@ -533,10 +518,11 @@ public final class Recovery {
   }
 
   private static ReplicaMeta decode(SegmentWindow window, Replayed found) throws IOException {
-    LogEntry entry = found.placed.entry();
-    ByteBuffer bytes = found.meta;
+    LogEntry entry = found.placed().entry();
+    ByteBuffer bytes = found.meta();
     if (bytes == null) {
-      bytes = window.readExactly(found.segment, found.placed.page(), 1).limit(entry.storedBytes());
+      bytes =
+          window.readExactly(found.segment(), found.placed().page(), 1).limit(entry.storedBytes());
     }
     boolean intact = Format.crc(bytes, 0, entry.storedBytes()) == entry.crc();
     ReplicaMeta meta = intact ? MetaCodec.decode(bytes) : null;
@@ -544,7 +530,7 @@ public final class Recovery {
       throw new StoreOpenException(
           "segment %s: the metadata of replica number %s is corrupt; the disk's"
               + " replicas must be rebuilt from other nodes",
-          found.segment, entry.replica());
+          found.segment(), entry.replica());
     }
     return meta;
   }

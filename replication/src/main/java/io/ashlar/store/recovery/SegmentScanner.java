@@ -49,7 +49,7 @@ public final class SegmentScanner {
 
   private BatchHeader first;
   private int page;
-  private final List<LogEntry> entries = new ArrayList<>();
+  private final List<LogEntry> entries = LogEntry.newList();
   private final List<ByteBuffer> metas = new ArrayList<>();
 
   /**
@@ -74,21 +74,23 @@ public final class SegmentScanner {
   }
 
   public Scan scan() throws IOException {
-    return scan(Map.of());
+    return scan(Map.of(), true);
   }
 
   /**
    * @param tailMarks by segment sequence, the page before which no batch is torn
+   * @param expected whether the log would continue in this segment. Others need only a short
+   *     search, since formatting leaves foreign data in them
    */
-  Scan scan(Map<Long, Integer> tailMarks) throws IOException {
+  Scan scan(Map<Long, Integer> tailMarks, boolean expected) throws IOException {
     BatchHeader header = headerAt(page);
     while (header != null
         && takeBatch(header, page < tailMarks.getOrDefault(header.sequence(), 0))) {
       page += header.pages();
       header = headerAt(page);
     }
-    if (header == null
-        && durableBeyond(page, startsWithOlderUse() ? SHORT_SEARCH_PAGES : segmentPages)) {
+    boolean unused = first == null && (!expected || startsWithOlderUse());
+    if (header == null && durableBeyond(page, unused ? SHORT_SEARCH_PAGES : segmentPages)) {
       throw new StoreOpenException(
           "segment %s, page %s: the header of a durable batch is corrupt; the disk's"
               + " replicas must be rebuilt from other nodes",
@@ -205,10 +207,14 @@ public final class SegmentScanner {
     if (broken == 0 && first == null && isZero(0)) {
       return false;
     }
-    for (int at = broken + 1; at < Math.min(end, segmentPages); at++) {
+    int until = Math.min(end, segmentPages);
+    for (int at = broken + 1; at < until; at++) {
       BatchHeader later = headerAt(at);
       if (later != null && later.durablePage() > broken) {
         return true;
+      }
+      if (later != null) {
+        until = segmentPages; // the segment is in use after all
       }
     }
     return false;

@@ -26,6 +26,7 @@ import io.ashlar.store.replica.OpenReplica;
 import io.ashlar.store.segment.PlacedEntry;
 import io.ashlar.store.segment.Segments;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -42,9 +43,25 @@ public final class Scrubber {
 
     /** A superblock or checkpoint record, possibly the current one, is corrupt. */
     void checkpointCorrupt();
+
+    /** The position has advanced far enough to be worth a checkpoint. */
+    default void savePosition() {}
+
+    /** Whether loading a summary should wait. */
+    default boolean isHeapShort() {
+      return false;
+    }
   }
 
-  private static final int PAGES_AT_ONCE = 64;
+  private static final int PAGES_AT_ONCE = 256;
+
+  /** Read without a pause, because each pause costs a hard disk a seek. */
+  private static final long BURST_BYTES = 8 << 20;
+
+  private static final long SAVE_NANOS = Duration.ofHours(1).toNanos();
+
+  /** A shortage of memory slows scrubbing down, but must not end it. */
+  private static final int WAITS_MAX = 3;
 
   private final Disk disk;
   private final PayloadPool pool;
@@ -59,6 +76,10 @@ public final class Scrubber {
   private int segment = -1;
   private List<PlacedEntry> entries = List.of();
   private int next;
+  private int finished;
+  private int waits;
+  private long burstBytes;
+  private long unsavedNanos;
   private boolean stopped;
 
   public Scrubber(
@@ -85,18 +106,19 @@ public final class Scrubber {
   /**
    * Scrubs until stopped.
    *
-   * @param at the segment to resume at, so that restarts do not repeat the same range
+   * @param at the segment to resume after, so that restarts do not repeat the same range
    */
   public void start(int at) {
     if (!plan.never()) {
       segment = at;
+      finished = at;
       pause(segmentBytes(), this::nextSegment);
     }
   }
 
-  /** The segment being scrubbed. */
+  /** The last segment that was scrubbed to its end. */
   public int position() {
-    return Math.max(0, segment);
+    return finished;
   }
 
   public void stop() {
@@ -109,8 +131,11 @@ public final class Scrubber {
   }
 
   private void pause(long bytes, Runnable then) {
+    long nanos = plan.pauseNanos(bytes, disk.sizeBytes());
+    unsavedNanos += nanos;
+    burstBytes = 0;
     timers.after(
-        plan.pauseNanos(bytes, disk.sizeBytes()),
+        nanos,
         () -> {
           if (!stopped) {
             then.run();
@@ -118,13 +143,27 @@ public final class Scrubber {
         });
   }
 
+  private void segmentDone(long pauseBytes) {
+    finished = segment;
+    if (unsavedNanos >= SAVE_NANOS && segments.liveTotal() > 0) {
+      unsavedNanos = 0;
+      host.savePosition();
+    }
+    pause(pauseBytes, this::nextSegment);
+  }
+
   private void nextSegment() {
+    if (host.isHeapShort() && waits++ < WAITS_MAX) {
+      pause(segmentBytes(), this::nextSegment);
+      return;
+    }
+    waits = 0;
     segment = (segment + 1) % segments.count();
     if (segment == 0) {
       checkSuperblocks();
     }
     if (segments.state(segment) != Segments.State.CLOSED || segments.liveUnits(segment) == 0) {
-      pause(segmentBytes(), this::nextSegment);
+      segmentDone(segmentBytes());
       return;
     }
     segments.pin(segments.diskPage(segment, 0));
@@ -154,7 +193,7 @@ public final class Scrubber {
     if (first == next || segments.liveUnits(segment) == 0) {
       entries = List.of();
       segments.unpin(segments.diskPage(segment, 0));
-      pause(PAGE_BYTES, this::nextSegment);
+      segmentDone(burstBytes + PAGE_BYTES);
     } else {
       read(entries.subList(first, next), span);
     }
@@ -187,7 +226,12 @@ public final class Scrubber {
             for (PlacedEntry placed : some) {
               check(placed, errno == 0 ? bytes.view() : null, from);
             }
-            pause((long) pages * PAGE_BYTES, this::nextPiece);
+            burstBytes += (long) pages * PAGE_BYTES;
+            if (burstBytes < BURST_BYTES) {
+              nextPiece();
+            } else {
+              pause(burstBytes, this::nextPiece);
+            }
           }
           bytes.release();
         });

@@ -4,7 +4,9 @@ import io.ashlar.store.format.BatchLayout;
 import io.ashlar.store.format.EntryKind;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.LogEntry;
+import io.ashlar.store.internal.PackedList;
 import io.ashlar.store.map.Place;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,28 +18,51 @@ import java.util.List;
  * @param lsn of its batch
  */
 public record PlacedEntry(LogEntry entry, int page, int offsetBytes, long lsn) {
-  /** Computes positions from the BATCH marks among the entries. */
+  private static final int PAGE_AT = Format.ENTRY_BYTES;
+  private static final int OFFSET_AT = PAGE_AT + Integer.BYTES;
+  private static final int LSN_AT = OFFSET_AT + Integer.BYTES;
+  private static final PackedList.Rows<PlacedEntry> ROWS =
+      new PackedList.Rows<>(LSN_AT + Long.BYTES, PlacedEntry::encode, PlacedEntry::decode);
+
+  private void encode(ByteBuffer row) {
+    entry.encode(row, 0);
+    row.putInt(PAGE_AT, page).putInt(OFFSET_AT, offsetBytes).putLong(LSN_AT, lsn);
+  }
+
+  private static PlacedEntry decode(ByteBuffer row) {
+    return new PlacedEntry(
+        LogEntry.decode(row, 0), row.getInt(PAGE_AT), row.getInt(OFFSET_AT), row.getLong(LSN_AT));
+  }
+
+  /** Computes positions from the BATCH marks among the entries. Read the result in order. */
   public static List<PlacedEntry> place(List<LogEntry> entries) {
-    List<PlacedEntry> placed = new ArrayList<>(entries.size());
+    List<PlacedEntry> placed = new PackedList<>(ROWS);
     int mark = 0;
     while (mark < entries.size()) {
-      int end = mark + 1;
-      while (end < entries.size() && entries.get(end).kind() != EntryKind.BATCH) {
-        end++;
-      }
-      placeBatch(entries.get(mark), entries.subList(mark + 1, end), placed);
-      mark = end;
+      List<PlacedEntry> batch = placeBatch(entries, mark);
+      placed.addAll(batch);
+      mark += 1 + batch.size();
     }
     return placed;
   }
 
-  private static void placeBatch(LogEntry mark, List<LogEntry> batch, List<PlacedEntry> placed) {
+  /** The entries of the batch whose mark is at this index. */
+  public static List<PlacedEntry> placeBatch(List<LogEntry> entries, int markIndex) {
+    LogEntry mark = entries.get(markIndex);
+    List<LogEntry> batch = new ArrayList<>();
+    for (int i = markIndex + 1;
+        i < entries.size() && entries.get(i).kind() != EntryKind.BATCH;
+        i++) {
+      batch.add(entries.get(i));
+    }
+    List<PlacedEntry> placed = new ArrayList<>(batch.size());
     BatchLayout layout = BatchLayout.of(batch);
     for (int i = 0; i < batch.size(); i++) {
       int page = (int) mark.first() + layout.at(i) / Format.PAGE_BYTES;
       int offset = layout.at(i) % Format.PAGE_BYTES;
       placed.add(new PlacedEntry(batch.get(i), page, offset, mark.version()));
     }
+    return placed;
   }
 
   /** The disk location of the payload. */

@@ -15,10 +15,11 @@ public enum SegmentReserve {
 
   public int segments(Segments table) {
     int record = table.checkpointSegments();
+    int index = table.indexSegments();
     return switch (this) {
-      case FOREGROUND -> 5 + 2 * record;
-      case GC -> Math.max(3, 2 + record);
-      case INDEX_FLUSH -> 2 + record;
+      case FOREGROUND -> 5 + 2 * record + index;
+      case GC -> Math.max(3, 2 + record) + index;
+      case INDEX_FLUSH -> 2 + record + index;
       case CHECKPOINT -> 0;
     };
   }

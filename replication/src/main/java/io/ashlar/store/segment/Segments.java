@@ -8,6 +8,7 @@ import io.ashlar.store.map.NodeWord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -39,6 +40,12 @@ public final class Segments {
 
   private static final double USED_MAX_GREEDY = 0.95;
 
+  /** From this count on, the segments that capacity excludes can hold a larger reserve. */
+  private static final int LARGE_COUNT = 1024;
+
+  /** A row of the table, its copy in a checkpoint, and the defragmenter's notes. */
+  private static final int HEAP_BYTES_EACH = 112;
+
   private final int segmentPages;
   private State[] states;
   private long[] sequences;
@@ -51,6 +58,11 @@ public final class Segments {
   private long[] cleanedAt;
 
   private final ArrayDeque<Integer> free = new ArrayDeque<>();
+
+  /** Includes every closed segment without live data, so that finding them needs no scan. */
+  private final BitSet maybeEmpty = new BitSet();
+
+  private int indexSegments;
   private long liveTotal;
   private long checkpointUnits;
   private boolean indexPagesLost;
@@ -87,6 +99,34 @@ public final class Segments {
 
   public int count() {
     return states.length;
+  }
+
+  public boolean isLarge() {
+    return count() >= LARGE_COUNT;
+  }
+
+  public long heapBytes() {
+    return (long) count() * HEAP_BYTES_EACH;
+  }
+
+  /** The segments that are reserved for index pages, besides the fixed reserve. */
+  public int indexSegments() {
+    return indexSegments;
+  }
+
+  /** Only raises the reserve, because only a checkpoint wakes the writers that it blocks. */
+  public void reserveForIndex(long bytes) {
+    long wanted = bytes / NodeWord.UNIT_BYTES / payloadUnits();
+    indexSegments = Math.clamp(wanted, indexSegments, count() / 128);
+  }
+
+  public void releaseIndexReserve() {
+    indexSegments = 0;
+  }
+
+  /** The size of the durable checkpoint record. */
+  public long checkpointBytes() {
+    return checkpointUnits * NodeWord.UNIT_BYTES;
   }
 
   public int segmentPages() {
@@ -151,6 +191,7 @@ public final class Segments {
     states[segment] = State.CLOSED;
     sequences[segment] = sequence;
     closedAt[segment] = closedAtLsn;
+    maybeEmpty.set(segment);
     liveUnits[segment] += units;
     liveTotal += units;
   }
@@ -190,6 +231,7 @@ public final class Segments {
   public void close(int segment, long lsn) {
     transition(segment, State.CLOSING, State.CLOSED);
     closedAt[segment] = lsn;
+    maybeEmpty.set(segment);
   }
 
   /** Excludes the segment from victim selection until it is reused. */
@@ -224,6 +266,7 @@ public final class Segments {
       if (states[i] == State.CLOSED && cleanedAt[i] >= 0 && cleanedAt[i] < checkpointLsn) {
         liveTotal -= liveUnits[i];
         liveUnits[i] = 0;
+        maybeEmpty.set(i);
       }
     }
   }
@@ -241,8 +284,10 @@ public final class Segments {
   /** Closed segments without live data or readers. */
   public List<Integer> empty() {
     List<Integer> found = new ArrayList<>();
-    for (int i = 0; i < states.length; i++) {
-      if (states[i] == State.CLOSED && liveUnits[i] == 0 && pins[i] == 0) {
+    for (int i = maybeEmpty.nextSetBit(0); i >= 0; i = maybeEmpty.nextSetBit(i + 1)) {
+      if (states[i] != State.CLOSED || liveUnits[i] != 0) {
+        maybeEmpty.clear(i);
+      } else if (pins[i] == 0) {
         found.add(i);
       }
     }
@@ -250,13 +295,20 @@ public final class Segments {
   }
 
   public void addLive(int place, int units) {
-    liveUnits[segmentOf(place)] += units;
+    addUnits(segmentOf(place), units);
     liveTotal += units;
+  }
+
+  private void addUnits(int segment, int units) {
+    liveUnits[segment] += units;
+    if (liveUnits[segment] == 0) {
+      maybeEmpty.set(segment);
+    }
   }
 
   /** Counts a checkpoint piece in its segment, but not in {@link #liveTotal}. */
   public void addCheckpointPiece(int place, int units) {
-    liveUnits[segmentOf(place)] += units;
+    addUnits(segmentOf(place), units);
   }
 
   /** Records the size of the durable checkpoint record, which predicts that of the next one. */

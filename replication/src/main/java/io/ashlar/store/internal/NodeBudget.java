@@ -1,0 +1,43 @@
+package io.ashlar.store.internal;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/** What the disks of a node share: memory, and the bounds on a restart. Thread-safe. */
+public interface NodeBudget {
+  /** The unit in which map caches take memory. */
+  int CHUNK_BYTES = 256 << 10;
+
+  /** For a store on its own, which keeps to its {@code mapCacheBytes} and has no clock. */
+  NodeBudget NONE = new NodeBudget() {};
+
+  /** Off-heap memory with undefined content. Never refused: the caller evicts afterwards. */
+  default ByteBuffer takeChunk() {
+    return ByteBuffer.allocateDirect(CHUNK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  default void returnChunk(ByteBuffer chunk) {}
+
+  /** Stops counting the chunks of a closed disk, which late callbacks may still touch. */
+  default void abandonChunks(int count) {}
+
+  /** Map cache that no disk uses. While it is negative, each disk shrinks to its own share. */
+  default long spareCacheBytes() {
+    return -1;
+  }
+
+  /** Whether work that takes heap and can wait should wait. */
+  default boolean isHeapShort() {
+    return false;
+  }
+
+  /** A monotonic clock, to predict the duration of a log replay. */
+  default long nanos() {
+    return 0;
+  }
+
+  /** False while a release whose replay memory grows with the log may have to open the disk. */
+  default boolean allowsLongReplay() {
+    return true;
+  }
+}
