@@ -1,5 +1,7 @@
 package io.ashlar.protocol;
 
+import io.ashlar.model.Snapshot;
+import java.util.List;
 import io.ashlar.env.Link;
 import io.ashlar.model.VolumeId;
 import io.ashlar.wire.Message;
@@ -15,4 +17,9 @@ public interface ReplicaEffects {
 
   /** Logs one line. */
   void log(VolumeId volume, String event);
+
+/**
+ * The snapshots that the volume's replica has to keep when its coordinator wants only these.
+ */
+default List<Snapshot> snapshotsToKeep(VolumeId volume, List<Snapshot> wanted) { return wanted; }
 }

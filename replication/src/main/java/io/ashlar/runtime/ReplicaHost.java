@@ -1,5 +1,9 @@
 package io.ashlar.runtime;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import io.ashlar.model.Snapshot;
+import java.util.stream.Stream;
 import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.env.Link;
@@ -190,7 +194,25 @@ public final class ReplicaHost {
     return fillings.containsKey(volume) && fillings.get(volume).isDeferred();
   }
 
-  /** Does nothing unless hydration is deferred. */
+  /**
+ * The volume's snapshots that clones in this pool still read, other than the wanted ones. Those
+ * clones start to hydrate. The controller overlooks a clone whose record was lost.
+ */
+public List<Snapshot> retainForClones(VolumeId volume, List<Snapshot> wanted) {
+  checkLoop();
+  List<Snapshot> retained = new ArrayList<>();
+  fillings.keySet().forEach(clone ->
+      stores.get(clone).meta().source()
+          .filter(it -> it.volume().equals(volume) && !wanted.contains(it.snapshot()))
+          .filter(it -> sources.state(it) == SourceState.HERE)
+          .ifPresent(it -> {
+            retained.add(it.snapshot());
+            ports.timers().after(0, () -> startHydration(clone));
+          }));
+  return retained;
+}
+
+/** Does nothing unless hydration is deferred. */
   public void startHydration(VolumeId volume) {
     checkLoop();
     Optional.ofNullable(fillings.get(volume)).ifPresent(it -> it.endDeferral("requested"));
@@ -440,6 +462,13 @@ public final class ReplicaHost {
   }
 
   private final class Effects implements ReplicaEffects {
+@Override
+public List<Snapshot> snapshotsToKeep(VolumeId volume, List<Snapshot> wanted) {
+  List<Snapshot> retained = retainForClones(volume, wanted);
+  return retained.isEmpty() ? wanted
+      : Stream.concat(wanted.stream(), retained.stream()).distinct().sorted(Comparator.comparingInt(Snapshot::number)).toList();
+}
+
     @Override
     public void connect(Message.Source source, Link.Handler<Message> handler) {
       ReplicaHost.this.connect(ports, new NodeId(source.node()), handler);
