@@ -1,5 +1,6 @@
 package io.ashlar.backup;
 
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -10,7 +11,7 @@ import java.util.Optional;
 /** The JSON of a repository: unknown fields are ignored, missing ones are an error. */
 final class Documents {
   private static final JsonMapper JSON =
-      JsonMapper.builder()
+      JsonMapper.builder().addModule(new Jdk8Module())
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .enable(
               DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
@@ -40,7 +41,7 @@ final class Documents {
   private static <T> T read(byte[] json, Class<T> type) throws IOException {
     if (type == Manifest.class && JSON.readTree(json) instanceof ObjectNode manifest) {
       manifest.putIfAbsent("role", manifest.textNode(""));
-      manifest.putIfAbsent("sameAs", manifest.textNode(""));
+      manifest.putIfAbsent("sameAs", manifest.textNode("")); manifest.putIfAbsent("lineage", manifest.nullNode()); manifest.putIfAbsent("intervalSeconds", manifest.nullNode());
       return JSON.treeToValue(manifest, type);
     }
     return JSON.readValue(json, type);

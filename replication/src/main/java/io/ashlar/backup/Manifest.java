@@ -1,5 +1,6 @@
 package io.ashlar.backup;
 
+import io.ashlar.backup.internal.Lineage;
 import static io.ashlar.model.Invariants.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -23,6 +24,8 @@ import java.util.TreeMap;
  * @param groupSize number of those backups; 1 for a backup on its own
  * @param role {@link #FINAL} or empty; absent from the JSON while empty, like {@code sameAs}
  * @param sameAs a final backup of another volume that has the same content, or empty
+ * @param lineage absent up to 0.3.0
+ * @param intervalSeconds the longest gap between its schedule's next runs; absent up to 0.3.0
  */
 public record Manifest(
     @StoredAs("id") String id,
@@ -35,7 +38,9 @@ public record Manifest(
     @StoredAs("content") Content content,
     @StoredAs(value = "role", since = 3) @JsonInclude(JsonInclude.Include.NON_EMPTY) String role,
     @StoredAs(value = "sameAs", since = 3) @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        String sameAs) {
+        String sameAs,
+ @StoredAs(value = "lineage", since = Lineage.LEVEL) @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Lineage> lineage,
+ @StoredAs(value = "intervalSeconds", since = Lineage.LEVEL) @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Long> intervalSeconds) {
   /** The role of a backup whose volume was demoted, and takes no more writes. */
   public static final String FINAL = "final";
 
@@ -45,7 +50,12 @@ public record Manifest(
     require(isId(id), "invalid backup id");
     role = Objects.requireNonNullElse(role, "");
     sameAs = Objects.requireNonNullElse(sameAs, "");
-  }
+ lineage = Objects.requireNonNullElse(lineage, Optional.empty());
+ intervalSeconds = Objects.requireNonNullElse(intervalSeconds, Optional.empty()); }
+
+/** With no lineage. */
+public Manifest(String id, String name, String schedule, String group, int groupSize, Volume volume, Point snapshot, Content content, String role, String sameAs) {
+ this(id, name, schedule, group, groupSize, volume, snapshot, content, role, sameAs, Optional.empty(), Optional.empty()); }
 
   /** With no part in a switchover. */
   public Manifest(
@@ -142,17 +152,19 @@ public record Manifest(
   }
 
   public Manifest with(Point next) {
-    return new Manifest(id, name, schedule, group, groupSize, volume, next, content, role, sameAs);
+    return new Manifest(id, name, schedule, group, groupSize, volume, next, content, role, sameAs, lineage, intervalSeconds);
   }
 
   Manifest with(Content next) {
-    return new Manifest(id, name, schedule, group, groupSize, volume, snapshot, next, role, sameAs);
+    return new Manifest(id, name, schedule, group, groupSize, volume, snapshot, next, role, sameAs, lineage, intervalSeconds);
   }
 
   public Manifest withSwitchover(String nextRole, String nextSameAs) {
     return new Manifest(
-        id, name, schedule, group, groupSize, volume, snapshot, content, nextRole, nextSameAs);
-  }
+        id, name, schedule, group, groupSize, volume, snapshot, content, nextRole, nextSameAs, lineage, intervalSeconds); }
+
+public Manifest withHistory(Optional<Lineage> nextLineage, Optional<Long> nextIntervalSeconds) {
+ return new Manifest(id, name, schedule, group, groupSize, volume, snapshot, content, role, sameAs, nextLineage, nextIntervalSeconds); }
 
   public String toJson() {
     return new String(Documents.encode(this), UTF_8);
