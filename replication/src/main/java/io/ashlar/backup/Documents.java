@@ -1,9 +1,9 @@
 package io.ashlar.backup;
 
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -11,7 +11,8 @@ import java.util.Optional;
 /** The JSON of a repository: unknown fields are ignored, missing ones are an error. */
 final class Documents {
   private static final JsonMapper JSON =
-      JsonMapper.builder().addModule(new Jdk8Module())
+      JsonMapper.builder()
+          .addModule(new Jdk8Module())
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .enable(
               DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
@@ -41,7 +42,9 @@ final class Documents {
   private static <T> T read(byte[] json, Class<T> type) throws IOException {
     if (type == Manifest.class && JSON.readTree(json) instanceof ObjectNode manifest) {
       manifest.putIfAbsent("role", manifest.textNode(""));
-      manifest.putIfAbsent("sameAs", manifest.textNode("")); manifest.putIfAbsent("lineage", manifest.nullNode()); manifest.putIfAbsent("intervalSeconds", manifest.nullNode());
+      manifest.putIfAbsent("sameAs", manifest.textNode(""));
+      manifest.putIfAbsent("lineage", manifest.nullNode());
+      manifest.putIfAbsent("intervalSeconds", manifest.nullNode());
       return JSON.treeToValue(manifest, type);
     }
     return JSON.readValue(json, type);

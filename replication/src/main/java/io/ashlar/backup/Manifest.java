@@ -1,10 +1,10 @@
 package io.ashlar.backup;
 
-import io.ashlar.backup.internal.Lineage;
 import static io.ashlar.model.Invariants.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ashlar.backup.internal.Lineage;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.VolumeId;
@@ -39,8 +39,11 @@ public record Manifest(
     @StoredAs(value = "role", since = 3) @JsonInclude(JsonInclude.Include.NON_EMPTY) String role,
     @StoredAs(value = "sameAs", since = 3) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         String sameAs,
- @StoredAs(value = "lineage", since = Lineage.LEVEL) @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Lineage> lineage,
- @StoredAs(value = "intervalSeconds", since = Lineage.LEVEL) @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Long> intervalSeconds) {
+    @StoredAs(value = "lineage", since = Lineage.LEVEL) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        Optional<Lineage> lineage,
+    @StoredAs(value = "intervalSeconds", since = Lineage.LEVEL)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        Optional<Long> intervalSeconds) {
   /** The role of a backup whose volume was demoted, and takes no more writes. */
   public static final String FINAL = "final";
 
@@ -50,12 +53,36 @@ public record Manifest(
     require(isId(id), "invalid backup id");
     role = Objects.requireNonNullElse(role, "");
     sameAs = Objects.requireNonNullElse(sameAs, "");
- lineage = Objects.requireNonNullElse(lineage, Optional.empty());
- intervalSeconds = Objects.requireNonNullElse(intervalSeconds, Optional.empty()); }
+    lineage = Objects.requireNonNullElse(lineage, Optional.empty());
+    intervalSeconds = Objects.requireNonNullElse(intervalSeconds, Optional.empty());
+  }
 
-/** With no lineage. */
-public Manifest(String id, String name, String schedule, String group, int groupSize, Volume volume, Point snapshot, Content content, String role, String sameAs) {
- this(id, name, schedule, group, groupSize, volume, snapshot, content, role, sameAs, Optional.empty(), Optional.empty()); }
+  /** With no lineage. */
+  public Manifest(
+      String id,
+      String name,
+      String schedule,
+      String group,
+      int groupSize,
+      Volume volume,
+      Point snapshot,
+      Content content,
+      String role,
+      String sameAs) {
+    this(
+        id,
+        name,
+        schedule,
+        group,
+        groupSize,
+        volume,
+        snapshot,
+        content,
+        role,
+        sameAs,
+        Optional.empty(),
+        Optional.empty());
+  }
 
   /** With no part in a switchover. */
   public Manifest(
@@ -152,19 +179,68 @@ public Manifest(String id, String name, String schedule, String group, int group
   }
 
   public Manifest with(Point next) {
-    return new Manifest(id, name, schedule, group, groupSize, volume, next, content, role, sameAs, lineage, intervalSeconds);
+    return new Manifest(
+        id,
+        name,
+        schedule,
+        group,
+        groupSize,
+        volume,
+        next,
+        content,
+        role,
+        sameAs,
+        lineage,
+        intervalSeconds);
   }
 
   Manifest with(Content next) {
-    return new Manifest(id, name, schedule, group, groupSize, volume, snapshot, next, role, sameAs, lineage, intervalSeconds);
+    return new Manifest(
+        id,
+        name,
+        schedule,
+        group,
+        groupSize,
+        volume,
+        snapshot,
+        next,
+        role,
+        sameAs,
+        lineage,
+        intervalSeconds);
   }
 
   public Manifest withSwitchover(String nextRole, String nextSameAs) {
     return new Manifest(
-        id, name, schedule, group, groupSize, volume, snapshot, content, nextRole, nextSameAs, lineage, intervalSeconds); }
+        id,
+        name,
+        schedule,
+        group,
+        groupSize,
+        volume,
+        snapshot,
+        content,
+        nextRole,
+        nextSameAs,
+        lineage,
+        intervalSeconds);
+  }
 
-public Manifest withHistory(Optional<Lineage> nextLineage, Optional<Long> nextIntervalSeconds) {
- return new Manifest(id, name, schedule, group, groupSize, volume, snapshot, content, role, sameAs, nextLineage, nextIntervalSeconds); }
+  public Manifest withHistory(Optional<Lineage> nextLineage, Optional<Long> nextIntervalSeconds) {
+    return new Manifest(
+        id,
+        name,
+        schedule,
+        group,
+        groupSize,
+        volume,
+        snapshot,
+        content,
+        role,
+        sameAs,
+        nextLineage,
+        nextIntervalSeconds);
+  }
 
   public String toJson() {
     return new String(Documents.encode(this), UTF_8);

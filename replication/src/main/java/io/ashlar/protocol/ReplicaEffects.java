@@ -1,11 +1,11 @@
 package io.ashlar.protocol;
 
-import io.ashlar.model.Snapshot;
-import java.util.List;
 import io.ashlar.env.Link;
+import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Source;
+import java.util.List;
 
 /**
  * The side effects of a {@link ReplicaMachine}. Implementations never call back synchronously. Loop
@@ -18,8 +18,8 @@ public interface ReplicaEffects {
   /** Logs one line. */
   void log(VolumeId volume, String event);
 
-/**
- * The snapshots that the volume's replica has to keep when its coordinator wants only these.
- */
-default List<Snapshot> snapshotsToKeep(VolumeId volume, List<Snapshot> wanted) { return wanted; }
+  /** The snapshots that the volume's replica has to keep when its coordinator wants only these. */
+  default List<Snapshot> snapshotsToKeep(VolumeId volume, List<Snapshot> wanted) {
+    return wanted;
+  }
 }

@@ -219,7 +219,14 @@ public final class ReplicaMachine {
       case Message.Write write -> blockIo.write(session, write);
       case Message.WriteRange range -> blockIo.writeRange(session, range);
       case Message.Read read -> blockIo.read(session, read);
-      case Message.KeepSnapshots keep -> blockIo.keepSnapshots(session, new Message.KeepSnapshots(keep.request(), keep.epoch(), keep.watermark(), effects.snapshotsToKeep(meta().volume(), keep.snapshots())));
+      case Message.KeepSnapshots keep ->
+          blockIo.keepSnapshots(
+              session,
+              new Message.KeepSnapshots(
+                  keep.request(),
+                  keep.epoch(),
+                  keep.watermark(),
+                  effects.snapshotsToKeep(meta().volume(), keep.snapshots())));
       case Message.Sync sync -> blockIo.sync(session, sync, status.isTrusted());
       case Message.BeginAttempt begin -> resync.begin(session, begin);
       case Message.Pull pull -> resync.pull(session, pull);

@@ -1,9 +1,5 @@
 package io.ashlar.runtime;
 
-import java.util.ArrayList;
-import java.util.Comparator;
-import io.ashlar.model.Snapshot;
-import java.util.stream.Stream;
 import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.env.Link;
@@ -11,6 +7,7 @@ import io.ashlar.env.Timers;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaMeta;
+import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import io.ashlar.protocol.ReplicaEffects;
@@ -27,8 +24,10 @@ import io.ashlar.wire.Message.PullHello;
 import io.ashlar.wire.Message.Refused;
 import io.ashlar.wire.Message.Seal;
 import io.ashlar.wire.internal.Forwarded;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +36,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Hosts the replicas of one pool, one machine each, and routes incoming links to them or to the
@@ -195,24 +195,31 @@ public final class ReplicaHost {
   }
 
   /**
- * The volume's snapshots that clones in this pool still read, other than the wanted ones. Those
- * clones start to hydrate. The controller overlooks a clone whose record was lost.
- */
-public List<Snapshot> retainForClones(VolumeId volume, List<Snapshot> wanted) {
-  checkLoop();
-  List<Snapshot> retained = new ArrayList<>();
-  fillings.keySet().forEach(clone ->
-      stores.get(clone).meta().source()
-          .filter(it -> it.volume().equals(volume) && !wanted.contains(it.snapshot()))
-          .filter(it -> sources.state(it) == SourceState.HERE)
-          .ifPresent(it -> {
-            retained.add(it.snapshot());
-            ports.timers().after(0, () -> startHydration(clone));
-          }));
-  return retained;
-}
+   * The volume's snapshots that clones in this pool still read, other than the wanted ones. Those
+   * clones start to hydrate. The controller overlooks a clone whose record was lost.
+   */
+  public List<Snapshot> retainForClones(VolumeId volume, List<Snapshot> wanted) {
+    checkLoop();
+    List<Snapshot> retained = new ArrayList<>();
+    fillings
+        .keySet()
+        .forEach(
+            clone ->
+                stores
+                    .get(clone)
+                    .meta()
+                    .source()
+                    .filter(it -> it.volume().equals(volume) && !wanted.contains(it.snapshot()))
+                    .filter(it -> sources.state(it) == SourceState.HERE)
+                    .ifPresent(
+                        it -> {
+                          retained.add(it.snapshot());
+                          ports.timers().after(0, () -> startHydration(clone));
+                        }));
+    return retained;
+  }
 
-/** Does nothing unless hydration is deferred. */
+  /** Does nothing unless hydration is deferred. */
   public void startHydration(VolumeId volume) {
     checkLoop();
     Optional.ofNullable(fillings.get(volume)).ifPresent(it -> it.endDeferral("requested"));
@@ -462,12 +469,16 @@ public List<Snapshot> retainForClones(VolumeId volume, List<Snapshot> wanted) {
   }
 
   private final class Effects implements ReplicaEffects {
-@Override
-public List<Snapshot> snapshotsToKeep(VolumeId volume, List<Snapshot> wanted) {
-  List<Snapshot> retained = retainForClones(volume, wanted);
-  return retained.isEmpty() ? wanted
-      : Stream.concat(wanted.stream(), retained.stream()).distinct().sorted(Comparator.comparingInt(Snapshot::number)).toList();
-}
+    @Override
+    public List<Snapshot> snapshotsToKeep(VolumeId volume, List<Snapshot> wanted) {
+      List<Snapshot> retained = retainForClones(volume, wanted);
+      return retained.isEmpty()
+          ? wanted
+          : Stream.concat(wanted.stream(), retained.stream())
+              .distinct()
+              .sorted(Comparator.comparingInt(Snapshot::number))
+              .toList();
+    }
 
     @Override
     public void connect(Message.Source source, Link.Handler<Message> handler) {

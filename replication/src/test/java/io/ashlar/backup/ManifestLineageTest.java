@@ -1,16 +1,25 @@
 package io.ashlar.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Map;
+
+import io.ashlar.backup.internal.Lineage;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import io.ashlar.backup.internal.Lineage;
+
 final class ManifestLineageTest {
-  private static final Manifest PLAIN = new Manifest("bak-%020x-%08x".formatted(1, 1), "name", "", "group", 1,
-      new Manifest.Volume("vol-1", "data", "", "", "", Map.of(), "", "", List.of()),
-      new Manifest.Point(1, 1, 1, 1, 1, "FORMATTED", "ext4"), Manifest.Content.NONE);
+  private static final Manifest PLAIN =
+      new Manifest(
+          "bak-%020x-%08x".formatted(1, 1),
+          "name",
+          "",
+          "group",
+          1,
+          new Manifest.Volume("vol-1", "data", "", "", "", Map.of(), "", "", List.of()),
+          new Manifest.Point(1, 1, 1, 1, 1, "FORMATTED", "ext4"),
+          Manifest.Content.NONE);
 
   @Test
   void aManifestWithoutALineageHasTheReleasedFields() {
@@ -26,7 +35,11 @@ final class ManifestLineageTest {
       String volume = "vol-" + random.nextInt(60);
       int snapshot = random.nextInt(1000);
       long sequence = random.nextInt(round + 1);
-      lineage = lineage.superseding(volume, sequence, snapshot).from(volume, snapshot, random.nextBoolean()).since(random.nextLong());
+      lineage =
+          lineage
+              .superseding(volume, sequence, snapshot)
+              .from(volume, snapshot, random.nextBoolean())
+              .since(random.nextLong());
       Manifest manifest = PLAIN.withHistory(Optional.of(lineage), Optional.of(random.nextLong()));
       assertThat(Manifest.parse(manifest.toJson())).isEqualTo(manifest);
       assertThat(lineage.sequence()).isGreaterThan(sequence);

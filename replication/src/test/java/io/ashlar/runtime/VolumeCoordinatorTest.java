@@ -288,30 +288,35 @@ final class VolumeCoordinatorTest {
     return coordinator;
   }
 
-  /** The record has lost both the snapshot and the clone, as after a restore of the metadata store. */
-@Test
-void aReplicaKeepsTheSnapshotThatALocalCloneReads() {
-  ReplicaStore source = create(meta(COPY, 2, 4));
-  Snapshot snapshot = new Snapshot(1, Version.of(3, 1));
-  source.applyIfNewer(data(0, Version.of(3, 1)), false, VolumeCoordinatorTest::ok);
-  source.keepSnapshots(List.of(snapshot), VolumeCoordinatorTest::ok);
-  pass(1);
-  VolumeId forgotten = new VolumeId("vol-forgotten");
-  host.create(meta(forgotten, 3, 4).clonedFrom(new CloneSource(COPY, snapshot)), 3600 * SECOND, problem -> assertThat(problem).isEmpty());
-  pass(1);
+  /**
+   * The record has lost both the snapshot and the clone, as after a restore of the metadata store.
+   */
+  @Test
+  void aReplicaKeepsTheSnapshotThatALocalCloneReads() {
+    ReplicaStore source = create(meta(COPY, 2, 4));
+    Snapshot snapshot = new Snapshot(1, Version.of(3, 1));
+    source.applyIfNewer(data(0, Version.of(3, 1)), false, VolumeCoordinatorTest::ok);
+    source.keepSnapshots(List.of(snapshot), VolumeCoordinatorTest::ok);
+    pass(1);
+    VolumeId forgotten = new VolumeId("vol-forgotten");
+    host.create(
+        meta(forgotten, 3, 4).clonedFrom(new CloneSource(COPY, snapshot)),
+        3600 * SECOND,
+        problem -> assertThat(problem).isEmpty());
+    pass(1);
 
-  record.begin(Version.of(3, 1));
-  open().close();
-  pass(5);
-  ReplicaStore clone = host.store(forgotten).orElseThrow();
-  assertThat(clone.meta().source()).isEmpty();
-  assertThat(kinds(clone)).startsWith(BlockKind.DATA);
+    record.begin(Version.of(3, 1));
+    open().close();
+    pass(5);
+    ReplicaStore clone = host.store(forgotten).orElseThrow();
+    assertThat(clone.meta().source()).isEmpty();
+    assertThat(kinds(clone)).startsWith(BlockKind.DATA);
 
-  var _ = open();
-  assertThat(source.snapshots()).isEmpty();
-}
+    var _ = open();
+    assertThat(source.snapshots()).isEmpty();
+  }
 
-/** It would else look for the copies for ever. */
+  /** It would else look for the copies for ever. */
   @Test
   void coordinatorOfADeletedVolumeEnds() {
     create(meta(COPY, 2, 4));

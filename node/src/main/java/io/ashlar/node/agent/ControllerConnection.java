@@ -117,6 +117,7 @@ final class ControllerConnection implements AutoCloseable {
               .setNodeId(reports.registration().getNodeId())
               .setInstance(reports.registration().getInstance())
               .addAllPools(reports.pools())
+              .setClockMillis(System.currentTimeMillis())
               .setStoreAge(reports.storeAge());
       peers.addVersionTo(request);
       Consumer<HeartbeatReply> onReply = reports.sending(request);

@@ -116,7 +116,8 @@ public final class AttachmentKeys {
         controller.orElseThrow().apply(request).getDataKey().toByteArray(), wrapped);
   }
 
-  private static List<Origin> origins(VolumeView view) {
+  /** The volumes that its blocks were written to: a clone's sources, then itself. */
+  public static List<Origin> origins(VolumeView view) {
     List<Origin> origins = new ArrayList<>();
     view.getOriginsList()
         .forEach(

@@ -28,6 +28,7 @@ import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.agent.ControllerClient;
+import io.ashlar.node.attach.AttachmentKeys;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.backup.Job.Outcome;
 import io.ashlar.node.backup.internal.FileSystemChecker;
@@ -115,6 +116,10 @@ public final class DataMover {
   Outcome run(JobSpec job, Meter meter) {
     if (job.hasImportImage()) {
       write(job.getImportImage(), (writer, _) -> serveImport(job.getId(), writer));
+      return Outcome.done(Optional.empty(), Map.of());
+    }
+    if (job.hasRollBack()) {
+      write(job.getRollBack(), (_, _) -> {}); // a coordinator serves only after the rollback
       return Outcome.done(Optional.empty(), Map.of());
     }
     if (job.hasCheckFileSystem()) {
@@ -230,7 +235,8 @@ public final class DataMover {
     VolumeWriter writer = new VolumeWriter(home.loop(), home.pool(), home, volume);
     Thread watcher = Thread.ofVirtual().start(() -> abandonWhenDeleted(volume, writer));
     try (writer) {
-      writer.open(access.getGeneration(), key.map(it -> VolumeKey.of(it, volume)));
+      writer.open(
+          access.getGeneration(), key.map(it -> new VolumeKey(it, AttachmentKeys.origins(view))));
       action.accept(writer, key);
     } finally {
       watcher.interrupt();

@@ -38,7 +38,7 @@ final class Jobs implements AutoCloseable {
           case RESTORE -> restores;
           case CHECK_FILE_SYSTEM -> checks;
           case DELETE -> deletions;
-          case IMPORT_IMAGE -> imports;
+          case IMPORT_IMAGE, ROLL_BACK -> imports;
           case WORK_NOT_SET -> throw new IllegalArgumentException("unknown kind of job");
         };
     if (jobs.putIfAbsent(spec.getId(), job) == null) {

@@ -1,8 +1,9 @@
 package io.ashlar.backup.internal;
 
+import io.ashlar.model.StoredAs;
 import java.util.ArrayList;
 import java.util.List;
-import io.ashlar.model.StoredAs;
+
 /**
  * Where a volume's data comes from. It is in the volume's record and in each of its manifests, so
  * that volumes are ordered without comparing clocks.
@@ -46,8 +47,11 @@ public record Lineage(
 
   /** The last snapshot of that volume that this one replaces; -1 if it does not know the volume. */
   public int supersededUpTo(String volume) {
-    return supersedes.stream().filter(it -> it.volume().equals(volume))
-        .mapToInt(Superseded::upTo).findFirst().orElse(-1);
+    return supersedes.stream()
+        .filter(it -> it.volume().equals(volume))
+        .mapToInt(Superseded::upTo)
+        .findFirst()
+        .orElse(-1);
   }
 
   public boolean knows(String volume) {
@@ -55,7 +59,8 @@ public record Lineage(
   }
 
   public Lineage since(long millis) {
-    return new Lineage(cluster, Math.max(1, sequence), millis, predecessor, forkPoint, promoted, supersedes);
+    return new Lineage(
+        cluster, Math.max(1, sequence), millis, predecessor, forkPoint, promoted, supersedes);
   }
 
   public Lineage from(String volume, int snapshot, boolean asStandby) {
@@ -66,7 +71,13 @@ public record Lineage(
     List<Superseded> next = new ArrayList<>(supersedes);
     next.removeIf(it -> it.volume().equals(volume));
     next.add(new Superseded(volume, upTo));
-    return new Lineage(cluster, Math.max(sequence, itsSequence + 1), sinceMillis, predecessor, forkPoint, promoted,
+    return new Lineage(
+        cluster,
+        Math.max(sequence, itsSequence + 1),
+        sinceMillis,
+        predecessor,
+        forkPoint,
+        promoted,
         next.subList(Math.max(0, next.size() - SUPERSEDED_MAX), next.size()));
   }
 }

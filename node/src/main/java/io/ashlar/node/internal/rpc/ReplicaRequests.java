@@ -129,10 +129,13 @@ final class ReplicaRequests {
       LocalReplicas.Pool pool, VolumeId volume, long incarnation, Consumer<Optional<String>> done) {
     if (pool.awaitsDisks().getAsBoolean()) {
       done.accept(Optional.of("the disks of class " + pool.diskClass() + " are missing"));
-    } else if (pool.replicas().replica(volume).filter(it -> it.meta().incarnation() == incarnation).isPresent()
- && !pool.replicas().retainForClones(volume, List.of()).isEmpty()) {
- done.accept(Optional.of("a clone is still copying its data"));
-} else {
+    } else if (pool.replicas()
+            .replica(volume)
+            .filter(it -> it.meta().incarnation() == incarnation)
+            .isPresent()
+        && !pool.replicas().retainForClones(volume, List.of()).isEmpty()) {
+      done.accept(Optional.of("a clone is still copying its data"));
+    } else {
       pool.replicas().delete(volume, incarnation, done);
     }
   }
