@@ -59,7 +59,9 @@ export function TransferProgress({
 export function ResyncProgress({ replica: { node, resync } }: { replica: Replica }) {
   if (!resync) return null;
   const note =
-    resync.secondsLeft > 0 ? `${byteRate(resync.bytesPerSecond)}, ${duration(resync.secondsLeft)} left` : "Estimating…";
+    resync.secondsLeft > 0
+      ? `${bytes(resync.leftBytes)} at ${byteRate(resync.bytesPerSecond)}, ${duration(resync.secondsLeft)} left`
+      : "Estimating…";
   return (
     <Progress
       label={`Resync to ${node}`}

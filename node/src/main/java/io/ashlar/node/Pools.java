@@ -61,7 +61,9 @@ final class Pools implements DiskClasses, AutoCloseable {
     this.ports = ports;
     this.postponed = new ConcurrentSkipListMap<>(opened.postponed());
     NodeDisks disks = opened.pools().get(DiskClass.DEFAULT);
-    ReplicaHost host = new ReplicaHost(ports.apply(node.store(DiskClass.DEFAULT)), disks.pool());
+    ReplicaHost host =
+        new ReplicaHost(
+            ports.apply(node.store(DiskClass.DEFAULT)), disks.pool(), node.level::current);
     this.replicas =
         new LocalReplicas(
             new LocalReplicas.Pool(DiskClass.DEFAULT, node.storeLoop, host, disks::awaitsDisks));

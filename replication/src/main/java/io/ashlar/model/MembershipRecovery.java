@@ -1,5 +1,6 @@
 package io.ashlar.model;
 
+import io.ashlar.model.internal.ResumeToken;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -166,6 +167,7 @@ public final class MembershipRecovery {
     int promised = copies.stream().mapToInt(Copy::promisedEpoch).max().orElse(0);
     return recorded
         .withCoordinator(Optional.empty())
+        .withMembers(recorded.members().stream().map(ResumeToken::revoked).toList())
         .withEpoch(Math.max(recorded.epoch(), promised) + JUMP)
         .withSnapshots(commonSnapshots(of(copies, List.copyOf(recorded.inSync()))));
   }

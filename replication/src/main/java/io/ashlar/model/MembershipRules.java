@@ -1,6 +1,7 @@
 package io.ashlar.model;
 
 import io.ashlar.model.internal.MultiAttachRules;
+import io.ashlar.model.internal.ResumeToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -335,6 +336,7 @@ public final class MembershipRules {
         members.add(member.withLastInSync(Math.min(member.lastInSync(), common)));
       }
     }
+    members.replaceAll(ResumeToken::revoked);
     return new Membership(
         before.lineage(),
         before.epoch(),

@@ -1,5 +1,6 @@
 package io.ashlar.model;
 
+import io.ashlar.model.internal.ResyncMarks;
 import java.util.Optional;
 
 /**
@@ -38,7 +39,11 @@ public record ReplicaMeta(
   public record Promise(int epoch, View view, Optional<CoordinatorRef> holder) {}
 
   /** A resync attempt: until its join only blocks above {@code base} may be wrong. */
-  public record Incomplete(long attempt, long base) {}
+  public record Incomplete(long attempt, long base, ResyncMarks progress) {
+    public Incomplete(long attempt, long base) {
+      this(attempt, base, ResyncMarks.NONE);
+    }
+  }
 
   public static ReplicaMeta created(
       VolumeId volume, long replica, long incarnation, long sizeBytes, View view) {

@@ -4,6 +4,7 @@ import io.ashlar.block.BlockRequest;
 import io.ashlar.block.Payload;
 import io.ashlar.env.Link;
 import io.ashlar.env.RecordStore;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.VolumeId;
@@ -49,5 +50,10 @@ public interface CoordinatorEffects {
   /** {@link io.ashlar.env.Timers#stalledNanos} of the coordinator's loop. */
   default long stalledNanos(long windowNanos) {
     return 0;
+  }
+
+  /** The cluster feature level in force. */
+  default int featureLevel() {
+    return FeatureLevel.FIRST;
   }
 }

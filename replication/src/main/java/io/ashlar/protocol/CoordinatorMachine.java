@@ -331,12 +331,40 @@ public final class CoordinatorMachine {
                     it.state().name(),
                     it.extentsDone(),
                     it.extentsLeft(),
-                    it.startedAt()));
+                    it.startedAt(),
+                    it.doneBytes(),
+                    it.leftBytes(),
+                    it.bytesPerSecond()));
   }
 
-  /** Progress of a resync, in extents of 256 KiB. */
+  /** Progress of a resync. An extent counts 256 KiB of transferred data. */
   public record Progress(
-      long replica, String state, long extentsDone, long extentsLeft, long startedAt) {}
+      long replica,
+      String state,
+      long extentsDone,
+      long extentsLeft,
+      long startedAt,
+      long doneBytes,
+      long leftBytes,
+      long bytesPerSecond) {
+    public Progress(
+        long replica, String state, long extentsDone, long extentsLeft, long startedAt) {
+      this(
+          replica,
+          state,
+          extentsDone,
+          extentsLeft,
+          startedAt,
+          extentsDone * Blocks.EXTENT_BYTES,
+          extentsLeft * Blocks.EXTENT_BYTES,
+          0);
+    }
+
+    /** At the recent rate; 0 if that is unknown. */
+    public long secondsLeft() {
+      return bytesPerSecond == 0 ? 0 : Math.ceilDiv(leftBytes, bytesPerSecond);
+    }
+  }
 
   // ---- state machine
 

@@ -21,6 +21,8 @@ import io.ashlar.wire.Message.Refused;
 import io.ashlar.wire.Message.Release;
 import io.ashlar.wire.Message.Renew;
 import io.ashlar.wire.Message.Seal;
+import io.ashlar.wire.internal.Probe;
+import io.ashlar.wire.internal.Sweep;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -117,6 +119,7 @@ public final class ReplicaMachine {
   /** Runs the periodic sync when it is due. */
   public void tick(long now) {
     blockIo.syncIfStale(now);
+    resync.tick();
   }
 
   /** Persists a larger volume size; a smaller one is ignored. */
@@ -193,9 +196,16 @@ public final class ReplicaMachine {
     }
     switch (message) {
       case Seal seal -> epochs.seal(seal, now, session::send);
+      case Probe probe -> session.done(probe.request(), Message.Outcome.OK, status.stalledNanos());
+      case Sweep.Request request -> {
+        if (epochs.admit(session, request, request.epoch())) {
+          dispatch(session, request);
+        }
+      }
       case Ordered request -> {
         if (epochs.admit(session, request)) {
           dispatch(session, request, now);
+          resync.streamAdvanced();
         } else {
           message.discard();
         }
@@ -206,6 +216,15 @@ public final class ReplicaMachine {
         session.endAndClose();
         sessions.closed(session);
       }
+    }
+  }
+
+  private void dispatch(ReplicaSession session, Sweep.Request request) {
+    switch (request) {
+      case Sweep.Begin begin -> resync.begin(session, begin);
+      case Sweep.Advance advance -> resync.advance(session, advance);
+      case Sweep.ListChanges list -> source.listChanges(session, list);
+      case Sweep.Describe describe -> source.describe(session, describe);
     }
   }
 

@@ -4,6 +4,8 @@ import io.ashlar.env.Link;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.store.ReplicaStore;
+import io.ashlar.store.internal.IoClass;
+import io.ashlar.store.internal.IoOwner;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Done;
 import io.ashlar.wire.Message.Outcome;
@@ -34,6 +36,7 @@ public final class ReplicaSession {
   /** The connected coordinator; null if the peer is a resync target. */
   private final CoordinatorRef from;
 
+  private final IoOwner owner;
   private long granted;
   private long used;
   private boolean ended;
@@ -42,6 +45,12 @@ public final class ReplicaSession {
     this.link = link;
     this.store = store;
     this.from = from;
+    this.owner = new IoOwner(from == null ? IoClass.RESYNC : IoClass.CLIENT, this::ended);
+  }
+
+  /** Its queued reads are dropped when it ends. */
+  public IoOwner owner() {
+    return owner;
   }
 
   public CoordinatorRef from() {

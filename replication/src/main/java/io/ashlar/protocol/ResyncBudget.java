@@ -1,6 +1,7 @@
 package io.ashlar.protocol;
 
 import io.ashlar.env.Clock;
+import io.ashlar.model.Blocks;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -142,10 +143,13 @@ public final class ResyncBudget {
   }
 
   /** Parts that start out of turn must not build up a debt that stalls all others. */
-  private void charge(int extents, long now) {
-    if (extentsPerSecond > 0 && paidUntil < now + WAIT_NANOS_MAX) {
-      paidUntil = Math.max(paidUntil, now - BURST_NANOS) + extents * SECOND / extentsPerSecond;
+  private long charge(int extents, long now) {
+    if (extentsPerSecond == 0 || paidUntil >= now + WAIT_NANOS_MAX) {
+      return 0;
     }
+    long nanos = extents * SECOND / extentsPerSecond;
+    paidUntil = Math.max(paidUntil, now - BURST_NANOS) + nanos;
+    return nanos;
   }
 
   /** One replica's claim on the budget, over all its resync attempts. */
@@ -162,6 +166,7 @@ public final class ResyncBudget {
     private boolean failedBefore;
     private long failedAt;
     private long backoffNanos;
+    private long chargedNanos;
 
     /** A resync that fails repeatedly ranks last for a while, or it would starve the others. */
     public void attemptBegins() {
@@ -189,6 +194,18 @@ public final class ResyncBudget {
     public void partEnded() {
       transitionTo(State.IDLE, clock.nanos());
       schedule();
+    }
+
+    /** Ends a part and corrects its charge to the bytes that it really transferred. */
+    public void partEnded(long bytes) {
+      if (state == State.TRANSFERRING && chargedNanos > 0) {
+        paidUntil += bytes * SECOND / (extentsPerSecond * Blocks.EXTENT_BYTES) - chargedNanos;
+      }
+      partEnded();
+    }
+
+    public Clock clock() {
+      return clock;
     }
 
     /** Keeps the slot during work other than a transfer. */
@@ -228,7 +245,7 @@ public final class ResyncBudget {
     }
 
     private void start(long now) {
-      charge(demand.extents, now);
+      chargedNanos = charge(demand.extents, now);
       begun = true;
       transitionTo(State.TRANSFERRING, now);
       part.start();

@@ -9,10 +9,10 @@ import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.protocol.ReplicaMachine;
 import io.ashlar.runtime.ClonedStore.SourceState;
 import io.ashlar.store.ReplicaStore;
-import io.ashlar.store.ReplicaStore.ExtentVersions;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.internal.IoOwner;
 import java.util.ArrayDeque;
@@ -28,7 +28,7 @@ import java.util.TreeSet;
  * a restart forgets that. Loop thread only.
  */
 final class CloneHydrator {
-  private static final int EXTENTS_LISTED = 256;
+
   private static final long RETRY_NANOS = 1_000_000_000L;
   private static final long DEFERRED_POLL_NANOS = RETRY_NANOS / 5;
   private static final long DAMAGED_RETRY_NANOS = 10 * RETRY_NANOS;
@@ -131,8 +131,8 @@ final class CloneHydrator {
       after(DEFERRED_POLL_NANOS);
     } else if (!extents.isEmpty()) {
       copy(source, extents.poll());
-    } else if (nextToList >= 0) {
-      sources.store(source).extentsAbove(Version.NONE, nextToList, EXTENTS_LISTED, this::listed);
+    } else if (nextToList < ChangedExtents.END) {
+      sources.store(source).changes(Version.NONE, nextToList, this::listed);
     } else if (damaged.isEmpty()) {
       own.sync(this::synced);
     } else {
@@ -148,26 +148,21 @@ final class CloneHydrator {
     after(RETRY_NANOS);
   }
 
-  private void listed(Result result, ExtentVersions found) {
+  private void listed(Result result, ChangedExtents found) {
     if (result != Result.OK) {
       after(RETRY_NANOS);
       return;
     }
-    for (long extent : found.extents()) {
-      extents.add(extent);
-      nextToList = extent + 1;
-    }
-    nextToList = found.extents().length < EXTENTS_LISTED ? -1 : nextToList;
+    ChangedExtents page = found.below(Blocks.extentsIn(machine.meta().sizeBytes()));
+    page.extentsWithData().forEach(extents::add);
+    nextToList = page.end();
     step();
   }
 
   private void copy(CloneSource source, long extent) {
     long first = extent * EXTENT_BLOCKS;
     long left = Blocks.blocksIn(machine.meta().sizeBytes()) - first;
-    if (left <= 0) {
-      step(); // the source has grown since
-      return;
-    }
+
     int count = (int) Math.min(EXTENT_BLOCKS, left);
     long address = Address.of(source.snapshot().number(), first);
     ReplicaStore from = sources.store(source);

@@ -10,6 +10,8 @@ import io.ashlar.model.CloneSource;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.ChangedExtents;
+import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.ExtentVersions;
@@ -19,11 +21,14 @@ import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.ReplicaStore.TailCallback;
 import io.ashlar.store.internal.IoClass;
 import io.ashlar.store.internal.IoOwner;
+import io.ashlar.store.internal.Layers;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 
 /**
@@ -245,6 +250,81 @@ final class ClonedStore implements ReplicaStore {
     return new ExtentVersions(
         all.keySet().stream().limit(limit).mapToLong(Long::longValue).toArray(),
         all.values().stream().limit(limit).mapToLong(Long::longValue).toArray());
+  }
+
+  @Override
+  public void changes(long version, long fromExtent, BiConsumer<Result, ChangedExtents> done) {
+    boolean wasFilled = filled();
+    own.changes(
+        version,
+        fromExtent,
+        (result, its) -> {
+          if (result != Result.OK || wasFilled) {
+            done.accept(result, its);
+          } else if (filled()) {
+            own.changes(version, fromExtent, done);
+          } else if (sourceState() == SourceState.HERE) {
+            addSourceData(version, fromExtent, its, done);
+          } else {
+            done.accept(Result.GONE, null);
+          }
+        });
+  }
+
+  /** An extent is a hole only if the source has no data beneath it. */
+  private void addSourceData(
+      long version, long fromExtent, ChangedExtents its, BiConsumer<Result, ChangedExtents> done) {
+    boolean lacksSource = version < source().settled();
+    BinaryOperator<ChangedExtents.Range> overlay =
+        (upper, lower) ->
+            lower != null && lower.hasData() && (upper != null || lacksSource) ? lower : upper;
+    sources
+        .store(source())
+        .changes(
+            Version.NONE,
+            fromExtent,
+            (result, below) -> {
+              if (filled()) { // the source may have dropped its snapshot
+                own.changes(version, fromExtent, done);
+              } else if (result != Result.OK || sourceState() != SourceState.HERE) {
+                done.accept(Result.GONE, null);
+              } else {
+                done.accept(
+                    result, its.merge(below, overlay).below(Blocks.extentsIn(meta().sizeBytes())));
+              }
+            });
+  }
+
+  @Override
+  public long blocksNearChanges(long version, long fromExtent) {
+    long blocks = own.blocksNearChanges(version, fromExtent);
+    return filled() || version >= source().settled() || sourceState() != SourceState.HERE
+        ? blocks
+        : Math.max(blocks, sources.store(source()).blocksNearChanges(Version.NONE, fromExtent));
+  }
+
+  @Override
+  public void layers(long extent, long sinceVersion, BiConsumer<Result, ExtentLayers> done) {
+    if (filled()) {
+      own.layers(extent, sinceVersion, done);
+      return;
+    }
+    own.layers(
+        extent,
+        sinceVersion,
+        (result, its) ->
+            peek(
+                extent << Blocks.EXTENT_SHIFT,
+                Blocks.EXTENT_BLOCKS,
+                (peeked, run) -> {
+                  if (filled()) { // it may have snapshots by now
+                    own.layers(extent, sinceVersion, done);
+                  } else if (result != Result.OK || peeked != Result.OK) {
+                    done.accept(Result.GONE, null);
+                  } else {
+                    done.accept(result, Layers.withoutSnapshots(its.version(), run));
+                  }
+                }));
   }
 
   /** A volume that was made from something is not empty, and must not be formatted. */

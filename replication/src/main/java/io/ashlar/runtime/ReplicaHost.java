@@ -5,6 +5,7 @@ import static io.ashlar.model.Invariants.check;
 import io.ashlar.env.Link;
 import io.ashlar.env.Timers;
 import io.ashlar.model.CloneSource;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
@@ -36,6 +37,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -61,21 +63,31 @@ public final class ReplicaHost {
 
   private final ForwardingServers forwarding;
 
+  private final IntSupplier featureLevel;
   private boolean stopped;
 
   public ReplicaHost(NodePorts ports, StoreEngine engine) {
-    this(ports, engine, new CopyOnWriteArrayList<>());
+    this(ports, engine, () -> FeatureLevel.FIRST);
+  }
+
+  /**
+   * @param featureLevel the cluster feature level in force; thread-safe
+   */
+  public ReplicaHost(NodePorts ports, StoreEngine engine, IntSupplier featureLevel) {
+    this(ports, engine, featureLevel, new CopyOnWriteArrayList<>());
     hosts.add(this);
   }
 
   /** A host for another pool of this node, on the loop of these ports. Any thread. */
   public ReplicaHost sibling(NodePorts itsPorts, StoreEngine itsEngine) {
-    ReplicaHost sibling = new ReplicaHost(itsPorts, itsEngine, hosts);
+    ReplicaHost sibling = new ReplicaHost(itsPorts, itsEngine, featureLevel, hosts);
     hosts.add(sibling);
     return sibling;
   }
 
-  private ReplicaHost(NodePorts ports, StoreEngine engine, List<ReplicaHost> hosts) {
+  private ReplicaHost(
+      NodePorts ports, StoreEngine engine, IntSupplier featureLevel, List<ReplicaHost> hosts) {
+    this.featureLevel = featureLevel;
     this.hosts = hosts;
     this.forwarding = hosts.isEmpty() ? new ForwardingServers() : hosts.getFirst().forwarding;
     this.ports = ports;
@@ -142,6 +154,11 @@ public final class ReplicaHost {
   /** Any thread. */
   public NodePorts ports() {
     return ports;
+  }
+
+  /** Any thread. */
+  int featureLevel() {
+    return featureLevel.getAsInt();
   }
 
   private void tick() {

@@ -8,10 +8,12 @@ import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.store.ReplicaStore;
-import io.ashlar.store.ReplicaStore.ExtentVersions;
 import io.ashlar.store.ReplicaStore.Result;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -21,7 +23,6 @@ import java.util.function.Consumer;
  * one. It compares versions and reads no data. Loop thread only.
  */
 public final class SnapshotBlocks {
-  private static final int EXTENTS_IN_PAGE = 512;
 
   /** First block and number of blocks. */
   public record Range(long first, long count) {}
@@ -36,8 +37,8 @@ public final class SnapshotBlocks {
   private final Optional<Snapshot> base;
   private final Consumer<Optional<Page>> done;
   private final List<Range> ranges = new ArrayList<>();
-  private ExtentVersions extents;
-  private int next;
+  private final Deque<ChangedExtents.Range> unvisited = new ArrayDeque<>();
+  private long nextBlock;
 
   private SnapshotBlocks(
       ReplicaStore store, int snapshot, Optional<Snapshot> base, Consumer<Optional<Page>> done) {
@@ -60,32 +61,39 @@ public final class SnapshotBlocks {
       Consumer<Optional<Page>> done) {
     SnapshotBlocks blocks = new SnapshotBlocks(store, snapshot, base, done);
     long above = base.map(Snapshot::version).orElse(Version.NONE);
-    store.extentsAbove(above, fromBlock / EXTENT_BLOCKS, EXTENTS_IN_PAGE, blocks::listed);
+    store.changes(above, fromBlock / EXTENT_BLOCKS, blocks::listed);
   }
 
-  private void listed(Result result, ExtentVersions found) {
-    if (result != Result.OK) {
+  private void listed(Result result, ChangedExtents found) {
+    // The data of a deleted snapshot looks like holes.
+    if (result != Result.OK
+        || store.snapshots().stream().noneMatch(it -> it.number() == snapshot)) {
       done.accept(Optional.empty());
       return;
     }
-    extents = found;
+    ChangedExtents page = found.below(Blocks.extentsIn(store.meta().sizeBytes()));
+    boolean listsHoles = base.filter(it -> !store.snapshots().contains(it)).isPresent();
+    page.ranges().stream().filter(range -> range.hasData() || listsHoles).forEach(unvisited::add);
+    nextBlock = page.end() == ChangedExtents.END ? -1 : page.end() * EXTENT_BLOCKS;
     nextExtent();
   }
 
   private void nextExtent() {
-    if (next == extents.extents().length) {
-      boolean last = next < EXTENTS_IN_PAGE;
-      long behind = last ? -1 : (extents.extents()[next - 1] + 1) * EXTENT_BLOCKS;
-      done.accept(Optional.of(new Page(ranges, behind)));
-      return;
-    }
-    long first = extents.extents()[next++] * EXTENT_BLOCKS;
     long end = Blocks.blocksIn(store.meta().sizeBytes());
-    int count = (int) Math.min(EXTENT_BLOCKS, end - first);
-    if (count <= 0) {
-      nextExtent();
+    while (!unvisited.isEmpty() && !unvisited.peek().hasData()) {
+      ChangedExtents.Range hole = unvisited.poll();
+      addRange(hole.first() * EXTENT_BLOCKS, Math.min(end, hole.end() * EXTENT_BLOCKS));
+    }
+    if (unvisited.isEmpty()) {
+      done.accept(Optional.of(new Page(ranges, nextBlock)));
       return;
     }
+    ChangedExtents.Range next = unvisited.poll();
+    if (next.end() > next.first() + 1) {
+      unvisited.addFirst(next.within(next.first() + 1, next.end()));
+    }
+    long first = next.first() * EXTENT_BLOCKS;
+    int count = (int) Math.min(EXTENT_BLOCKS, end - first);
     store.peek(
         Address.of(snapshot, first),
         count,
@@ -149,11 +157,15 @@ public final class SnapshotBlocks {
   }
 
   private void add(long block) {
+    addRange(block, block + 1);
+  }
+
+  private void addRange(long block, long end) {
     Range last = ranges.isEmpty() ? null : ranges.getLast();
     if (last != null && last.first + last.count == block) {
-      ranges.set(ranges.size() - 1, new Range(last.first, last.count + 1));
+      ranges.set(ranges.size() - 1, new Range(last.first, end - last.first));
     } else {
-      ranges.add(new Range(block, 1));
+      ranges.add(new Range(block, end - block));
     }
   }
 }

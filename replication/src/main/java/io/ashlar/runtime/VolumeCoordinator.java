@@ -222,6 +222,11 @@ public final class VolumeCoordinator implements BlockDevice {
     }
 
     @Override
+    public int featureLevel() {
+      return replicas.featureLevel();
+    }
+
+    @Override
     public void recordChanged() {
       listener.recordChanged(VolumeCoordinator.this);
     }

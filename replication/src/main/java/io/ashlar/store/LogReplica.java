@@ -9,6 +9,8 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.ChangedExtents;
+import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.store.ReplicaStore.ExtentsCallback;
 import io.ashlar.store.ReplicaStore.ReadCallback;
@@ -36,6 +38,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -164,7 +167,7 @@ public final class LogReplica implements ReplicaStore {
 
   @Override
   public void replace(BlockRun run, long keepFrom, Callback done) {
-    state.checkRange(run.firstBlock(), run.count());
+    state.checkRange(Address.block(run.firstBlock()), run.count());
     state.hold(run, done, hold -> replaceHeld(run, keepFrom, hold, done));
   }
 
@@ -360,6 +363,29 @@ public final class LogReplica implements ReplicaStore {
   @Override
   public void extentsAbove(long version, long fromExtent, int limit, ExtentsCallback done) {
     new ExtentScan(content.map(), io, version, fromExtent, limit, done).start();
+  }
+
+  @Override
+  public void changes(long version, long fromExtent, BiConsumer<Result, ChangedExtents> done) {
+    changes(version, fromExtent, ChangedExtents.END, done);
+  }
+
+  /** Stops at {@code endExtent}. */
+  public void changes(
+      long version, long fromExtent, long endExtent, BiConsumer<Result, ChangedExtents> done) {
+    BiConsumer<Result, ChangedExtents> unlessDeleted =
+        (result, page) -> done.accept(state.isDeleted() ? Result.GONE : result, page);
+    new ChangeScan(content, io, version, fromExtent, endExtent, unlessDeleted).start();
+  }
+
+  @Override
+  public long blocksNearChanges(long version, long fromExtent) {
+    return ChangeScan.blocksNearChanges(content.map(), version, fromExtent);
+  }
+
+  @Override
+  public void layers(long extent, long sinceVersion, BiConsumer<Result, ExtentLayers> done) {
+    new LayerLookup(state, io, extent, sinceVersion, done).start(owner.scheduler());
   }
 
   @Override

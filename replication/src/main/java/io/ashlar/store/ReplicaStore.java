@@ -4,13 +4,17 @@ import io.ashlar.block.BlockRun;
 import io.ashlar.block.TailEntry;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.internal.ChangedExtents;
+import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.store.internal.DiskScheduler;
 import io.ashlar.store.internal.IoClass;
 import io.ashlar.store.internal.IoOwner;
 import io.ashlar.store.internal.MonitoredDisk;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -102,7 +106,8 @@ public interface ReplicaStore {
 
   /**
    * Overwrites blocks regardless of version, for a resync, except those stored with at least
-   * version {@code keepFrom}. Takes ownership of the payload; may give NO_SPACE.
+   * version {@code keepFrom}. With a snapshot's address it changes that snapshot's own map. Takes
+   * ownership of the payload; may give NO_SPACE.
    *
    * <p>A CORRUPT block is stored as corrupt, unless it has no version or this replica has the same
    * version, which may be intact.
@@ -227,6 +232,40 @@ public interface ReplicaStore {
 
   /** Extents whose version is above this, at most {@code limit} from {@code fromExtent} on. */
   void extentsAbove(long version, long fromExtent, int limit, ExtentsCallback done);
+
+  /**
+   * Lists a page of the extents whose version is above this, with holes as ranges. A page may be
+   * empty before the end. Without an override, every extent counts as data.
+   */
+  default void changes(long version, long fromExtent, BiConsumer<Result, ChangedExtents> done) {
+    extentsAbove(
+        version,
+        fromExtent,
+        512,
+        (result, found) -> {
+          List<ChangedExtents.Range> ranges = new ArrayList<>();
+          for (int i = 0; found != null && i < found.extents().length; i++) {
+            long extent = found.extents()[i];
+            ranges.add(new ChangedExtents.Range(extent, extent + 1, found.versions()[i], true));
+          }
+          done.accept(
+              result,
+              new ChangedExtents(
+                  ranges, ranges.isEmpty() ? ChangedExtents.END : ranges.getLast().end()));
+        });
+  }
+
+  /**
+   * Estimates, without I/O, the data blocks from an extent on whose 64 MiB changed since a version.
+   */
+  default long blocksNearChanges(long version, long fromExtent) {
+    return 0;
+  }
+
+  /** Reads an extent's index, for the volume and the snapshots from this version on. */
+  default void layers(long extent, long sinceVersion, BiConsumer<Result, ExtentLayers> done) {
+    throw new UnsupportedOperationException("this store does not support feature level 4");
+  }
 
   /** Number of blocks that hold data. */
   long mappedBlocks();

@@ -33,6 +33,7 @@ final class BodyReader {
   private static final int TEXT_BYTES_MAX = 4096;
   private static final int TAIL_ENTRY_BYTES = 25;
   private static final int SNAPSHOT_BYTES = 12;
+  private static final int SOURCE_BYTES_MIN = 28;
 
   /** Block addresses have 40 bits. */
   private static final long EXTENTS_MAX = (1L << 40) / EXTENT_BLOCKS;
@@ -177,6 +178,15 @@ final class BodyReader {
 
   private static void checkExtent(long extent) throws FrameException {
     require(extent >= 0 && extent < EXTENTS_MAX, "extent %s", extent);
+  }
+
+  List<Message.Source> sources() throws FrameException {
+    int count = count(SOURCE_BYTES_MIN);
+    List<Message.Source> sources = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      sources.add(new Message.Source(i64(), i64(), text(), i64()));
+    }
+    return sources;
   }
 
   CoordinatorRef coordinator() throws FrameException {

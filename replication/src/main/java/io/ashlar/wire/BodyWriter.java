@@ -113,6 +113,14 @@ final class BodyWriter {
     return this;
   }
 
+  BodyWriter sources(List<Message.Source> sources) {
+    i32(sources.size());
+    for (Message.Source source : sources) {
+      i64(source.replica()).i64(source.incarnation()).text(source.node()).i64(source.startId());
+    }
+    return this;
+  }
+
   BodyWriter view(View view) {
     i32(view.epoch()).i64(view.lineage()).i64(view.generation());
     return longs(view.inSync().stream().mapToLong(Long::longValue).toArray());

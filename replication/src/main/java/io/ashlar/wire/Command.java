@@ -39,9 +39,17 @@ public enum Command {
   FORWARD_PING(33),
   FORWARD_ENDED(34),
   FORWARD_REQUEST(35),
-  FORWARD_RESPONSE(36);
+  FORWARD_RESPONSE(36),
+  PROBE(37),
+  SWEEP_BEGIN(38),
+  SWEEP_ADVANCE(39),
+  SWEEP_ADVANCED(40),
+  LIST_CHANGES(41),
+  CHANGES(42),
+  DESCRIBE(43),
+  DESCRIBED(44);
 
-  private static final Command[] BY_CODE = new Command[37];
+  private static final Command[] BY_CODE = new Command[values().length + 1];
 
   static {
     for (Command command : values()) {

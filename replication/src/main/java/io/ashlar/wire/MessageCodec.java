@@ -30,16 +30,15 @@ import io.ashlar.wire.Message.Release;
 import io.ashlar.wire.Message.Renew;
 import io.ashlar.wire.Message.Seal;
 import io.ashlar.wire.Message.Sealed;
-import io.ashlar.wire.Message.Source;
 import io.ashlar.wire.Message.Sync;
 import io.ashlar.wire.Message.Welcome;
 import io.ashlar.wire.Message.Write;
 import io.ashlar.wire.Message.WriteMode;
 import io.ashlar.wire.Message.WriteRange;
 import io.ashlar.wire.internal.Forwarded;
+import io.ashlar.wire.internal.Probe;
+import io.ashlar.wire.internal.Sweep;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Messages to frames and back. Pure; docs/internals/protocol.md has the bodies in the order written
@@ -47,7 +46,6 @@ import java.util.List;
  */
 public final class MessageCodec {
   private static final int SMALL_BODY_BYTES = 256;
-  private static final int SOURCE_BYTES_MIN = 28;
 
   private MessageCodec() {}
 
@@ -105,6 +103,7 @@ public final class MessageCodec {
   private static int epochOf(Message message) {
     return switch (message) {
       case Ordered order -> order.epoch();
+      case Sweep.Request sweep -> sweep.epoch();
       case Seal seal -> seal.epoch();
       case Sealed sealed -> sealed.epoch();
       case Pending pending -> pending.epoch();
@@ -176,6 +175,8 @@ public final class MessageCodec {
         yield Command.EXTENT_DATA;
       }
       case Ordered m -> writeOrder(m, to);
+      case Probe _ -> Command.PROBE;
+      case Sweep m -> SweepCodec.write(m, to);
       case Forwarded m -> ForwardedCodec.write(m, to);
       default -> throw new IllegalArgumentException("no command for " + message.getClass());
     };
@@ -212,11 +213,7 @@ public final class MessageCodec {
         yield Command.BEGIN_ATTEMPT;
       }
       case Pull m -> {
-        to.i64(m.attempt()).i64(m.liveFrom()).longs(m.extents()).i32(m.sources().size());
-        for (Source source : m.sources()) {
-          to.i64(source.replica()).i64(source.incarnation()).text(source.node());
-          to.i64(source.startId());
-        }
+        to.i64(m.attempt()).i64(m.liveFrom()).longs(m.extents()).sources(m.sources());
         yield Command.PULL;
       }
       case ListExtents m -> {
@@ -319,7 +316,7 @@ public final class MessageCodec {
       case BEGIN_ATTEMPT ->
           new BeginAttempt(request, epoch, in.i64(), in.i64(), in.bool(), in.snapshots());
       case BEGUN -> new Begun(request, in.i64(), in.i32(), in.extentRanges());
-      case PULL -> new Pull(request, epoch, in.i64(), in.i64(), in.extentAddresses(), sources(in));
+      case PULL -> new Pull(request, epoch, in.i64(), in.i64(), in.extentAddresses(), in.sources());
       case LIST_EXTENTS -> new ListExtents(request, epoch, in.i64(), in.extent());
       case EXTENTS -> new Extents(request, in.extents(), in.i64());
       case DIGEST -> new Digest(request, epoch, in.extentAddresses());
@@ -334,6 +331,9 @@ public final class MessageCodec {
       case MARK_CLEAN -> new MarkClean(request, epoch);
       case FORWARD_OPEN -> ForwardedCodec.open(request, in);
       case FORWARD_SERVING -> new Forwarded.Serving(request, in.i64(), in.i64());
+      case PROBE -> new Probe(request);
+      case SWEEP_BEGIN, SWEEP_ADVANCE, SWEEP_ADVANCED, LIST_CHANGES, CHANGES, DESCRIBE, DESCRIBED ->
+          SweepCodec.read(header, in);
       case FORWARD_PING -> new Forwarded.Ping(request);
       case FORWARD_ENDED -> new Forwarded.Ended(request, in.text());
       case FORWARD_REQUEST -> ForwardedCodec.request(request, in, payload);
@@ -359,14 +359,5 @@ public final class MessageCodec {
       }
     }
     throw new FrameException("outcome " + code);
-  }
-
-  private static List<Source> sources(BodyReader in) throws FrameException {
-    int count = in.count(SOURCE_BYTES_MIN);
-    List<Source> sources = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      sources.add(new Source(in.i64(), in.i64(), in.text(), in.i64()));
-    }
-    return sources;
   }
 }

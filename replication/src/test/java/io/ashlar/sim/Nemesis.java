@@ -4,6 +4,7 @@ import io.ashlar.model.Attachment;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.wire.Message;
+import io.ashlar.wire.internal.Sweep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -125,7 +126,8 @@ final class Nemesis {
     boolean binding =
         message instanceof Message.Sealed
             || message instanceof Message.Extents
-            || message instanceof Message.Digests;
+            || message instanceof Message.Digests
+            || message instanceof Sweep.Advanced;
     if (active && binding && rng.oneIn(25)) {
       cluster.events().after(rng.between(0, SECOND / 2_000), () -> kill(from));
     }

@@ -68,6 +68,7 @@ public final class SimCluster {
   private final SimEvents events = new SimEvents();
   private final SimRng rng;
   private final SimPool pool = new SimPool();
+  private final SimHardware hardware;
   private final SimNetwork network;
   private final SimRecordStore records;
   private final Map<NodeId, SimNode> nodes = new TreeMap<>();
@@ -104,6 +105,7 @@ public final class SimCluster {
     this.hotSpots = rng.fork("hot spots");
     this.options = SimOptions.of(rng.fork("options"), balances());
     events.runUntil(SECOND);
+    this.hardware = new SimHardware(events, rng.fork("hardware"));
     this.commits = new SimCommits(this, rng.fork("commits"));
     this.network =
         new SimNetwork(
@@ -113,7 +115,8 @@ public final class SimCluster {
             this::sent,
             this::answered,
             summary.coverage,
-            commits::isReleased);
+            commits::isReleased,
+            hardware);
     for (int i = 1; i <= options.nodes(); i++) {
       NodeId id = new NodeId("n" + i);
       SimRng own = rng.fork("node" + i);
@@ -543,6 +546,10 @@ public final class SimCluster {
 
   SimEvents events() {
     return events;
+  }
+
+  SimHardware hardware() {
+    return hardware;
   }
 
   SimNetwork network() {

@@ -41,6 +41,7 @@ public final class SimDisk implements Disk {
   /** Null for a disk that load never slows. */
   private DiskProfile profile;
 
+  private int sizeScale = 1;
   private long head;
   private long reads;
   private long failures;
@@ -81,6 +82,13 @@ public final class SimDisk implements Disk {
     return this;
   }
 
+  /**
+   * Transfers take as long as ones this many times larger, so that little data makes a long queue.
+   */
+  void scaleSizes(int factor) {
+    sizeScale = factor;
+  }
+
   /** A disk with a profile serves no new request for this long. */
   public void hang(long nanos) {
     queue.serve(events.now(), nanos);
@@ -94,7 +102,9 @@ public final class SimDisk implements Disk {
   private long transferNanos(boolean write, long offset, int bytes) {
     boolean seeks = offset != head;
     head = offset + bytes;
-    return profile == null ? 0 : queued(profile.serviceNanos(write, bytes, seeks));
+    return profile == null
+        ? 0
+        : queued(profile.serviceNanos(write, (long) bytes * sizeScale, seeks));
   }
 
   private long syncNanos() {

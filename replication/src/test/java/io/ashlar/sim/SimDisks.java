@@ -40,7 +40,9 @@ final class SimDisks {
     List<SimDisk> all = new ArrayList<>();
     for (SimMedium medium : mediums) {
       if (!broken.contains(medium)) {
-        all.add(new SimDisk(medium, cluster.events(), handles.fork("disk" + all.size())));
+        all.add(
+            new SimDisk(medium, cluster.events(), handles.fork("disk" + all.size()))
+                .profile(cluster.hardware().disk()));
       }
     }
     open = all;

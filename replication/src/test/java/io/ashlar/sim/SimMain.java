@@ -49,7 +49,11 @@ public final class SimMain {
 
   /** Runs one seed for the planted-bug runner; throws on a violation. */
   static void runSeed(long seed) {
-    new SimCluster(seed, false).run();
+    if (seed >= Liveness.FIRST_SEED) {
+      Liveness.run(seed);
+    } else {
+      new SimCluster(seed, false).run();
+    }
   }
 
   private static long number(List<String> options, String name, long otherwise) {
@@ -69,7 +73,7 @@ public final class SimMain {
       }
       SimCluster cluster = new SimCluster(seed, verbose);
       try {
-        passed(seed, cluster, cluster.run());
+        passed(seed, cluster, seed >= Liveness.FIRST_SEED ? Liveness.run(seed) : cluster.run());
       } catch (SimFailure e) {
         failed(seed, cluster, e);
       }

@@ -68,4 +68,10 @@ final class SimMessages {
       throw new SimFailure("codec: " + e.getMessage(), e);
     }
   }
+
+  static long frameBytes(Message message) {
+    MessageCodec.Frame frame = MessageCodec.encode(message);
+    return (long) frame.head().remaining()
+        + (frame.payload() == null ? 0 : frame.payload().lengthBytes());
+  }
 }

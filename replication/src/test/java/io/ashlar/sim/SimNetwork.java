@@ -36,6 +36,7 @@ public final class SimNetwork {
   private final BiConsumer<SimNode, Message> sent;
   private final BiFunction<SimNode, BlockRun, BlockRun> answered;
   private final SimCoverage coverage;
+  private final SimHardware hardware;
   private final Predicate<NodeId> released;
   private final Set<String> cutDirections = new TreeSet<>();
   private final List<End> ends = new ArrayList<>();
@@ -59,7 +60,9 @@ public final class SimNetwork {
       BiConsumer<SimNode, Message> sent,
       BiFunction<SimNode, BlockRun, BlockRun> answered,
       SimCoverage coverage,
-      Predicate<NodeId> released) {
+      Predicate<NodeId> released,
+      SimHardware hardware) {
+    this.hardware = hardware;
     this.released = released;
     this.coverage = coverage;
     this.sent = sent;
@@ -247,7 +250,8 @@ public final class SimNetwork {
         arrive(message, 1); // overtakes the writes under way
         return;
       }
-      lastArrival = Math.max(lastArrival + 1, events.now() + delay());
+      lastArrival =
+          Math.max(lastArrival + 1, events.now() + delay() + hardware.transmit(from.id(), message));
       arrive(message, lastArrival - events.now());
     }
 

@@ -184,7 +184,7 @@ public final class SimNode {
             ports.timers(),
             roster.of(this, thisLife, cluster.events(), rng.fork("roster" + thisLife)));
     cluster.balance().processStarted(this, engine);
-    replicas = new ReplicaHost(ports, engine);
+    replicas = new ReplicaHost(ports, engine, () -> cluster.hardware().featureLevel(id));
     replicas.start();
     if (cluster.contended()) {
       new CompetingResync(

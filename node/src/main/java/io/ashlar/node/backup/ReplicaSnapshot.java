@@ -15,14 +15,15 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.runtime.SnapshotBlocks;
 import io.ashlar.runtime.SnapshotBlocks.Range;
 import io.ashlar.store.ReplicaStore;
+import io.ashlar.store.internal.IoOwner;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -155,7 +156,7 @@ final class ReplicaSnapshot implements SnapshotSource {
     }
   }
 
-  /** The next few extents that were ever written. */
+  /** The next few extents that may hold data. */
   ReadImageReply readImage(long fromBlock) {
     List<Range> ranges = query(Optional.empty(), (store, done) -> extents(store, fromBlock, done));
     ByteBuffer pack = ByteBuffer.allocate(Pack.bytesFor(ranges.size() * EXTENT_BLOCKS));
@@ -174,19 +175,23 @@ final class ReplicaSnapshot implements SnapshotSource {
       done.accept(Optional.of(List.of()));
       return;
     }
-    store.extentsAbove(
+    store.changes(
         Version.NONE,
         Blocks.extentOf(fromBlock),
-        IMAGE_EXTENTS,
-        (result, found) ->
-            done.accept(
-                result != ReplicaStore.Result.OK
-                    ? Optional.empty()
-                    : Optional.of(ranges(found.extents(), end))));
+        (result, page) -> {
+          if (result != ReplicaStore.Result.OK) {
+            done.accept(Optional.empty());
+          } else if (page.extentsWithData().findAny().isEmpty()) {
+            extents(store, page.end() * EXTENT_BLOCKS, done);
+          } else {
+            done.accept(Optional.of(ranges(page, end)));
+          }
+        });
   }
 
-  private static List<Range> ranges(long[] extents, long endBlock) {
-    return Arrays.stream(extents)
+  private static List<Range> ranges(ChangedExtents page, long endBlock) {
+    return page.extentsWithData()
+        .limit(IMAGE_EXTENTS)
         .map(extent -> extent * EXTENT_BLOCKS)
         .filter(first -> first < endBlock)
         .mapToObj(first -> new Range(first, Math.min(EXTENT_BLOCKS, endBlock - first)))
@@ -243,6 +248,7 @@ final class ReplicaSnapshot implements SnapshotSource {
                         store.read(
                             Address.of(snapshot.number(), range.first()),
                             (int) range.count(),
+                            IoOwner.COPY,
                             done),
                     () -> read.completeExceptionally(unavailable())));
     return read;

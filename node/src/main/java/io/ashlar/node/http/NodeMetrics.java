@@ -7,6 +7,7 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.DiskClass;
+import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.protocol.ResyncBudget;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.store.ReplicaStore;
@@ -29,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +66,8 @@ public final class NodeMetrics {
     private final AtomicLong inSync = new AtomicLong();
     private final AtomicLong resyncDone = new AtomicLong();
     private final AtomicLong resyncLeft = new AtomicLong();
+    private final AtomicLong resyncRate = new AtomicLong();
+    private final AtomicLong resyncSeconds = new AtomicLong();
     private final AtomicLong fences = new AtomicLong();
     private final AtomicLong removals = new AtomicLong();
     private final List<Meter> meters = new ArrayList<>();
@@ -106,6 +110,18 @@ public final class NodeMetrics {
               "Bytes that the current resync has left to copy.",
               tags,
               resyncLeft::get));
+      meters.add(
+          gauge(
+              "ashlar_volume_resync_bytes_per_second",
+              "Recent rate of the current resync.",
+              tags,
+              resyncRate::get));
+      meters.add(
+          gauge(
+              "ashlar_volume_resync_left_seconds",
+              "Expected time until the current resync ends; 0 if unknown.",
+              tags,
+              resyncSeconds::get));
       meters.add(
           gauge("ashlar_volume_fences", "Times a coordinator here was fenced.", tags, fences::get));
       meters.add(
@@ -211,18 +227,11 @@ public final class NodeMetrics {
             .map(it -> it.inSyncNodes())
             .orElse(0));
     meters.removals.set(coordinator.machine().counters().removals);
-    meters.resyncDone.set(
-        coordinator
-            .machine()
-            .progress()
-            .map(it -> it.extentsDone() * Blocks.EXTENT_BYTES)
-            .orElse(0L));
-    meters.resyncLeft.set(
-        coordinator
-            .machine()
-            .progress()
-            .map(it -> it.extentsLeft() * Blocks.EXTENT_BYTES)
-            .orElse(0L));
+    Optional<CoordinatorMachine.Progress> resync = coordinator.machine().progress();
+    meters.resyncDone.set(resync.map(it -> it.doneBytes()).orElse(0L));
+    meters.resyncLeft.set(resync.map(it -> it.leftBytes()).orElse(0L));
+    meters.resyncRate.set(resync.map(it -> it.bytesPerSecond()).orElse(0L));
+    meters.resyncSeconds.set(resync.map(it -> it.secondsLeft()).orElse(0L));
   }
 
   /**

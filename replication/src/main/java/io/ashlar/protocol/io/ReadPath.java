@@ -15,7 +15,9 @@ import io.ashlar.wire.Message.Outcome;
 import io.ashlar.wire.Message.Read;
 import io.ashlar.wire.Message.Write;
 import io.ashlar.wire.Message.WriteMode;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 
 /**
@@ -87,6 +89,9 @@ public final class ReadPath {
   /** Reads that have their data and wait for a lease renewal. */
   private final List<Fetched> withoutLease = new ArrayList<>();
 
+  /** Reads that wait for a link's window, in order of arrival. */
+  private final Deque<Task> throttled = new ArrayDeque<>();
+
   private boolean failed;
   private long overlapping;
   private long repaired;
@@ -109,7 +114,19 @@ public final class ReadPath {
   }
 
   public void read(long firstBlock, int count, Callback callback) {
-    dispatch(new Task(firstBlock, count, callback));
+    throttled.add(new Task(firstBlock, count, callback));
+    admitThrottled();
+  }
+
+  /** Retries bypass the window, since they replace a read that has left it. */
+  private void admitThrottled() {
+    while (!throttled.isEmpty()) {
+      MemberLink member = choose(context.sets().readableMask());
+      if (!failed && (member == null || !member.acceptsReads())) {
+        return;
+      }
+      dispatch(throttled.poll());
+    }
   }
 
   /** Retries the waiting reads. */
@@ -119,6 +136,7 @@ public final class ReadPath {
       waiting.clear();
       tasks.forEach(this::dispatch);
     }
+    admitThrottled();
     if (!withoutLease.isEmpty() && context.policy().mayServeReads()) {
       List<Fetched> fetched = List.copyOf(withoutLease);
       withoutLease.clear();
@@ -417,6 +435,8 @@ public final class ReadPath {
       tasks.add(read.task);
     }
     withoutLease.clear();
+    tasks.addAll(throttled);
+    throttled.clear();
     tasks.forEach(task -> task.callback.done(Status.SHUT_DOWN, null));
   }
 }

@@ -17,7 +17,8 @@ import java.util.List;
 /**
  * Synchronous replication of writes: locks the blocks, assigns versions in order, and sends to all
  * members in parallel. {@link #acknowledgeIfDone} acknowledges a write once all required members
- * have applied it (I3). Space credits and the bounded tail provide backpressure. Loop thread only.
+ * have applied it (I3). Space credits, the links' windows and the bounded tail provide
+ * backpressure. Loop thread only.
  *
  * <pre>
  * queued -> locked -> ready -> issued -> acknowledged -> below the watermark
@@ -184,7 +185,7 @@ public final class WritePipeline {
   /** Issues ready writes in order, until backpressure stops it. */
   public void pump() {
     retransmit();
-    while (!ready.isEmpty() && context.policy().mayIssue()) {
+    while (!ready.isEmpty() && context.policy().mayIssue() && windowsAreOpen()) {
       WriteOp op = ready.peek();
       if (inFlightVersions + op.versions() > TAIL_VERSIONS_MAX && inFlightVersions > 0) {
         return;
@@ -203,6 +204,16 @@ public final class WritePipeline {
         }
       }
     }
+  }
+
+  /** A resync target counts too, or its backlog would grow without bound. */
+  private boolean windowsAreOpen() {
+    for (MemberLink member : context.members().all()) {
+      if (!member.acceptsWrites() && isStreaming(member)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private enum Space {
@@ -318,6 +329,7 @@ public final class WritePipeline {
   private void onWriteResponse(WriteOp op, MemberLink member, Message response, long now) {
     if (!(response instanceof Done done)) {
       streamConnection[member.slot()] = -1;
+      context.sets().targetFailed(member, "a live write was fenced");
       context.members().handleRefusal(member, response, now);
       return;
     }

@@ -1,5 +1,6 @@
 package io.ashlar.protocol.peer;
 
+import io.ashlar.store.internal.AdaptiveWindow;
 import io.ashlar.wire.Message;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -7,26 +8,56 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Matches responses to the requests in flight on one connection. Each handler is called at most
- * once. Loop thread only.
+ * Matches responses to the requests in flight on one connection, and sizes its read and write
+ * windows by their latency. Each handler is called at most once. Loop thread only.
  */
 final class InflightRequests {
-  private record Entry(long sentAt, boolean timed, ResponseHandler handler) {}
+  /** Heartbeats share the connection, so its queue must stay well below the member timeout. */
+  private static final long TARGET_NANOS = 250_000_000;
 
+  /**
+   * @param window null for a request without blocks
+   */
+  private record Entry(
+      long sentAt, boolean timed, ResponseHandler handler, AdaptiveWindow window, int blocks) {}
+
+  /** In blocks: at least one part of a request. */
+  final AdaptiveWindow reads = new AdaptiveWindow(TARGET_NANOS, 128, 256, 16_384);
+
+  final AdaptiveWindow writes = new AdaptiveWindow(TARGET_NANOS, 128, 1_024, 16_384);
   private final Map<Long, Entry> byId = new LinkedHashMap<>();
 
-  void add(long id, boolean timed, ResponseHandler handler, long now) {
-    byId.put(id, new Entry(now, timed, handler));
+  /** When the request that was then the oldest got its response. */
+  private long advancedAt = Long.MIN_VALUE;
+
+  void add(Message request, boolean timed, ResponseHandler handler, long now) {
+    Entry entry =
+        switch (request) {
+          case Message.Read read -> new Entry(now, timed, handler, reads, read.count());
+          case Message.Write write -> new Entry(now, timed, handler, writes, write.run().count());
+          default -> new Entry(now, timed, handler, null, 0);
+        };
+    byId.put(request.request(), entry);
+    if (entry.window != null) {
+      entry.window.started(entry.blocks);
+    }
   }
 
   /** Drops a response that matches no request. */
   void complete(Message response, long now) {
+    Entry oldest = oldest();
     Entry entry = byId.remove(response.request());
     if (entry == null) {
       response.discard();
-    } else {
-      entry.handler.onResponse(response, now);
+      return;
     }
+    if (entry == oldest) {
+      advancedAt = now;
+    }
+    if (entry.window != null) {
+      entry.window.completed(entry.blocks, now - entry.sentAt);
+    }
+    entry.handler.onResponse(response, now);
   }
 
   int size() {
@@ -36,18 +67,27 @@ final class InflightRequests {
   void failAll() {
     List<Entry> failed = new ArrayList<>(byId.values());
     byId.clear();
+    failed.stream()
+        .filter(entry -> entry.window != null)
+        .forEach(entry -> entry.window.abandoned(entry.blocks));
     failed.forEach(entry -> entry.handler.onDisconnect());
   }
 
   /**
-   * When the oldest request that is subject to the timeout was sent; {@code now} if there is none.
+   * Since when the oldest request that is subject to the timeout has been first in line; {@code
+   * now} if there is none.
    */
-  long oldestSentAt(long now) {
+  long blockedSince(long now) {
+    Entry oldest = oldest();
+    return oldest == null ? now : Math.max(oldest.sentAt, advancedAt);
+  }
+
+  private Entry oldest() {
     for (Entry entry : byId.values()) {
       if (entry.timed) {
-        return entry.sentAt;
+        return entry;
       }
     }
-    return now;
+    return null;
   }
 }

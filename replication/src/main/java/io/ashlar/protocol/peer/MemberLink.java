@@ -3,14 +3,17 @@ package io.ashlar.protocol.peer;
 import io.ashlar.env.Link;
 import io.ashlar.model.Member;
 import io.ashlar.protocol.Timing;
+import io.ashlar.protocol.internal.DiskProgress;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Refused;
 import io.ashlar.wire.Message.Sealed;
 import io.ashlar.wire.Message.Welcome;
+import io.ashlar.wire.internal.Probe;
+import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
 /**
- * A coordinator's connection to one member, with timeout-based failure detection. Requests in
+ * A coordinator's connection to one member, which times out when it makes no progress. Requests in
  * flight and space credit end with a connection; the lease and the member's health outlive it. Loop
  * thread only.
  */
@@ -21,6 +24,7 @@ public final class MemberLink {
   private final InflightRequests inflight = new InflightRequests();
   private final MemberHealth health = new MemberHealth();
   private final Lease lease = new Lease();
+  private final DiskProgress disks = new DiskProgress();
   private final SpaceCredit credit = new SpaceCredit(lease);
   private final SlowReplicaDetector latency = new SlowReplicaDetector();
   private Member member;
@@ -134,7 +138,7 @@ public final class MemberLink {
 
   void disconnected(long now, long retryNanos) {
     if (welcomed) {
-      unreachableSince = inflight.oldestSentAt(now);
+      unreachableSince = stalledSince(now);
     }
     link = null;
     welcomed = false;
@@ -172,14 +176,24 @@ public final class MemberLink {
         && !(health.lostWrites() && member.inSync());
   }
 
+  /** Whether the link's read window has space. */
+  public boolean acceptsReads() {
+    return inflight.reads.isOpen();
+  }
+
+  /** Whether the link's write window has space. */
+  public boolean acceptsWrites() {
+    return inflight.writes.isOpen();
+  }
+
   public void send(Message request, ResponseHandler handler, long now) {
-    inflight.add(request.request(), true, handler, now);
+    inflight.add(request, true, handler, now);
     link.send(request);
   }
 
   /** For long-running requests. Heartbeats still detect a dead member. */
   public void sendUntimed(Message request, ResponseHandler handler, long now) {
-    inflight.add(request.request(), false, handler, now);
+    inflight.add(request, false, handler, now);
     link.send(request);
   }
 
@@ -233,8 +247,30 @@ public final class MemberLink {
     if (!welcomed) {
       return timedOut(unreachableSince, now, timing) ? unreachableSince : -1;
     }
-    long sentAt = inflight.oldestSentAt(now);
-    return timedOut(sentAt, now, timing) ? sentAt : -1;
+    long since = stalledSince(now);
+    return timedOut(since, now, timing) ? since : -1;
+  }
+
+  private long stalledSince(long now) {
+    return disks.stalledSince(inflight.blockedSince(now));
+  }
+
+  /** Asks for the disks' progress while a request is slow. */
+  void probeIfDue(LongSupplier requestIds, long now, Timing timing) {
+    if (welcomed && disks.startProbe(inflight.blockedSince(now), now, timing.memberTimeout())) {
+      sendUntimed(
+          new Probe(requestIds.getAsLong()),
+          new ResponseHandler() {
+            @Override
+            public void onResponse(Message response, long at) {
+              disks.reported(response, at);
+            }
+
+            @Override
+            public void onDisconnect() {}
+          },
+          now);
+    }
   }
 
   private boolean timedOut(long since, long now, Timing timing) {
@@ -266,6 +302,7 @@ public final class MemberLink {
       return waited(openedAt, now);
     }
     long since = unresponsiveSince(now, timing);
-    return since >= 0 && !health.failed() ? waited(since, now) : 0;
+    boolean diskAtFault = health.failed() || disks.isHung(now, timing.memberTimeout());
+    return since >= 0 && !diskAtFault ? waited(since, now) : 0;
   }
 }

@@ -17,10 +17,12 @@ import io.ashlar.wire.Message.Hello;
 import io.ashlar.wire.Message.Refused;
 import io.ashlar.wire.Message.Renew;
 import io.ashlar.wire.Message.Welcome;
+import io.ashlar.wire.internal.Probe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 
 /**
  * A coordinator's links to all members: connects, reconnects and sends heartbeats. Each link has a
@@ -63,6 +65,7 @@ public final class Members {
   private MemberLink[] all = {};
 
   private final MemberLink[] bySlot = new MemberLink[SLOTS];
+  private final LongSupplier requestIds = this::nextRequest;
   private long requests;
 
   public Members(
@@ -114,6 +117,11 @@ public final class Members {
       }
     }
     return slot;
+  }
+
+  /** Whether every node understands the messages of this feature level. */
+  public boolean allSupport(int featureLevel) {
+    return effects.featureLevel() >= featureLevel;
   }
 
   public long nextRequest() {
@@ -171,11 +179,16 @@ public final class Members {
     check(false, "more than %s members", SLOTS);
   }
 
-  /** Opens missing connections and replaces stalled ones, which may be half-open. */
+  /**
+   * Opens missing connections, probes slow ones and replaces stalled ones, which may be half-open.
+   */
   public void connect(long now) {
     for (MemberLink member : all()) {
       if (member.stalledFor(now, timing) >= 2 * timing.memberTimeout()) {
         disconnect(member, now);
+      }
+      if (allSupport(Probe.LEVEL)) {
+        member.probeIfDue(requestIds, now, timing);
       }
       boolean useful = member.member().state() != ReplicaState.FAILED;
       if (useful && member.wantsConnection(now)) {

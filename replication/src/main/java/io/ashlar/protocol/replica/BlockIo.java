@@ -69,6 +69,11 @@ public final class BlockIo {
     return watermark;
   }
 
+  /** The highest version that this process has received. A connection delivers them in order. */
+  long highestReceived() {
+    return highestReceived;
+  }
+
   public long durableVersion() {
     return durableVersion;
   }
@@ -258,9 +263,12 @@ public final class BlockIo {
     store.read(
         read.firstBlock(),
         read.count(),
+        session.owner(),
         (result, run) -> {
           if (result == Result.OK) {
             session.send(new Data(read.request(), run));
+          } else if (session.from() == null || !hasSnapshot(read.firstBlock())) {
+            session.done(read.request(), Outcome.REFUSED, 0); // nothing else would end the wait
           } else {
             respond(session, read.request(), result);
           }

@@ -64,7 +64,11 @@ public final class EpochGuard {
 
   /** Responds with FENCED if the request is not admitted. */
   public boolean admit(ReplicaSession session, Ordered request) {
-    if (request.epoch() == status.promise() && pendingEpoch == 0) {
+    return admit(session, request, request.epoch());
+  }
+
+  public boolean admit(ReplicaSession session, Message request, int epoch) {
+    if (epoch == status.promise() && pendingEpoch == 0) {
       return true;
     }
     session.send(new Fenced(request.request(), Math.max(status.promise(), pendingEpoch)));

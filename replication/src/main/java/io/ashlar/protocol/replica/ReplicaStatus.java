@@ -2,6 +2,7 @@ package io.ashlar.protocol.replica;
 
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.store.ReplicaStore;
+import io.ashlar.store.internal.MonitoredDisk;
 
 /**
  * A replica's identity and integrity, as it reports them to its peers. It is trusted only if it is
@@ -68,6 +69,11 @@ public final class ReplicaStatus {
 
   public boolean complete() {
     return meta().incomplete().isEmpty() && store.isComplete();
+  }
+
+  /** The response to a probe. Requests for a lost shard wait for no disk. */
+  public long stalledNanos() {
+    return store.isComplete() ? store.stalledNanos() : MonitoredDisk.IDLE;
   }
 
   public boolean isTrusted() {

@@ -7,6 +7,7 @@ import io.ashlar.block.BlockRun;
 import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.ReplicaMeta;
+import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.protocol.ReplicaSession;
 import io.ashlar.protocol.ResyncBudget;
@@ -19,6 +20,7 @@ import io.ashlar.wire.Message.Extents;
 import io.ashlar.wire.Message.ListExtents;
 import io.ashlar.wire.Message.Outcome;
 import io.ashlar.wire.Message.PullExtent;
+import io.ashlar.wire.internal.Sweep;
 
 /**
  * The read-only requests of a resync: lists changed extents (I14), computes digests and serves
@@ -55,6 +57,60 @@ public final class ResyncSource {
             session.done(list.request(), Outcome.FAILED, 0);
           }
         });
+  }
+
+  public void listChanges(ReplicaSession session, Sweep.ListChanges list) {
+    long above = list.aboveVersion();
+    store.changes(
+        above,
+        list.fromExtent(),
+        (result, page) -> {
+          if (result != Result.OK || !store.isComplete()) {
+            session.done(list.request(), Outcome.FAILED, 0);
+            return;
+          }
+          long beyond = store.blocksNearChanges(above, page.end());
+          long mapped = store.mappedBlocks();
+          Sweep.Sizes sizes =
+              new Sweep.Sizes(
+                  mapped + store.snapshotBlocks(),
+                  mapped == 0
+                      ? Blocks.BLOCK_BYTES
+                      : Math.min(Blocks.BLOCK_BYTES, store.storedBytes() / mapped),
+                  store.blocksNearChanges(above, list.fromExtent()) - beyond,
+                  beyond);
+          session.send(new Sweep.Changes(list.request(), store.highestVersion(), page, sizes));
+        });
+  }
+
+  /** Describes an extent once all earlier requests are applied. */
+  public void describe(ReplicaSession session, Sweep.Describe describe) {
+    int settled = settledSnapshot(describe.appliedBelow());
+    blockIo.afterEarlier(
+        () ->
+            store.layers(
+                describe.extent(),
+                describe.sinceVersion(),
+                (result, layers) -> {
+                  if (result != Result.OK || layers.hasLostBlocks()) {
+                    session.done(describe.request(), Outcome.FAILED, 0);
+                  } else {
+                    session.send(
+                        new Sweep.Described(
+                            describe.request(), store.highestVersion(), settled, layers));
+                  }
+                }));
+  }
+
+  /** After a reconnect, a snapshot is announced before the writes that it contains are resent. */
+  private int settledSnapshot(long appliedBelow) {
+    long received =
+        Math.max(appliedBelow - 1, Math.max(blockIo.watermark(), blockIo.highestReceived()));
+    return store.snapshots().reversed().stream()
+        .filter(it -> it.version() <= received)
+        .findFirst()
+        .map(Snapshot::number)
+        .orElse(0);
   }
 
   /** Computes digests once all earlier requests are applied. */
@@ -117,6 +173,7 @@ public final class ResyncSource {
     store.read(
         first,
         count,
+        session.owner(),
         (result, run) -> {
           if (result == Result.OK) {
             sendExtent(session, pull, run);

@@ -11,6 +11,7 @@ import io.ashlar.protocol.ResyncBudget;
 import io.ashlar.protocol.ResyncHint;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
+import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.BeginAttempt;
 import io.ashlar.wire.Message.Begun;
 import io.ashlar.wire.Message.FinishJoin;
@@ -18,9 +19,11 @@ import io.ashlar.wire.Message.Outcome;
 import io.ashlar.wire.Message.PrepareJoin;
 import io.ashlar.wire.Message.Pull;
 import io.ashlar.wire.Message.RaiseExtents;
+import io.ashlar.wire.internal.Sweep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
 /**
@@ -38,6 +41,9 @@ public final class ResyncTarget {
   private final ResyncBudget.Ticket ticket;
 
   private Optional<ExtentPuller> running = Optional.empty();
+
+  /** Null unless the attempt is a sweep, as it is from feature level 4. */
+  private SweepTarget sweep;
 
   public ResyncTarget(
       ReplicaStatus status,
@@ -57,23 +63,82 @@ public final class ResyncTarget {
   /** Stops pulling. The {@code incomplete} marker stays. */
   public void abort(String reason) {
     ticket.release();
+    if (sweep != null) {
+      sweep.close();
+      sweep = null;
+    }
     running.ifPresent(pull -> pull.abort(reason));
     running = Optional.empty();
   }
 
+  public void tick() {
+    if (sweep != null) {
+      sweep.tick();
+    }
+  }
+
+  /** A request of the live stream has arrived. */
+  public void streamAdvanced() {
+    if (sweep != null) {
+      sweep.streamAdvanced();
+    }
+  }
+
+  public void begin(ReplicaSession session, Sweep.Begin begin) {
+    // A duplicate would drop the snapshots that were taken since.
+    if (!attemptIs(begin.attempt()) && (sweep == null || sweep.attempt() != begin.attempt())) {
+      open(session, begin, begin.attempt(), begin.lastInSync())
+          .ifPresent(
+              base -> {
+                sweep =
+                    new SweepTarget(
+                        new SweepContext(
+                            status, store, blockIo, effects, ticket.clock(), begin.attempt()),
+                        metaWriter,
+                        ticket,
+                        session);
+                sweep.begin(begin, base, this::freshExtents);
+              });
+    }
+  }
+
   public void begin(ReplicaSession session, BeginAttempt begin) {
+    open(session, begin, begin.attempt(), begin.empty() ? Version.NONE : begin.lastInSync())
+        .ifPresent(
+            base ->
+                blockIo.afterApplied(() -> store(begin, base, () -> begun(session, begin, base))));
+  }
+
+  /** Ends the previous attempt and returns the new one's base version; empty if it is refused. */
+  private OptionalLong open(ReplicaSession session, Message begin, long attempt, long lastInSync) {
     Optional<Incomplete> before = metaWriter.latest().incomplete();
-    if (before.isPresent() && before.get().attempt() > begin.attempt()) {
+    if (before.isPresent() && before.get().attempt() > attempt) {
       session.done(begin.request(), Outcome.REFUSED, 0);
-      return;
+      return OptionalLong.empty();
     }
     ticket.attemptBegins();
-    abort("attempt " + begin.attempt() + " begins");
+    abort("attempt " + attempt + " begins");
     // An unfinished clone is rebuilt from its peers, which may have released the source.
-    boolean rebuild = begin.empty() || metaWriter.latest().source().isPresent();
-    long fresh = rebuild ? Version.NONE : Math.min(begin.lastInSync(), blockIo.durableVersion());
+    boolean rebuild = metaWriter.latest().source().isPresent();
+    long fresh = rebuild ? Version.NONE : Math.min(lastInSync, blockIo.durableVersion());
     long base = before.map(old -> Math.min(old.base(), fresh)).orElse(fresh);
-    blockIo.afterApplied(() -> store(begin, base, () -> begun(session, begin, base)));
+    return OptionalLong.of(base);
+  }
+
+  public void advance(ReplicaSession session, Sweep.Advance advance) {
+    SweepTarget current = sweep;
+    if (current == null || !current.accepts(advance)) {
+      session.done(advance.request(), Outcome.REFUSED, 0);
+    } else {
+      ticket.request(
+          demandOf(advance, advance.extents()),
+          new WaitingPart(
+              session,
+              advance.request(),
+              advance.epoch(),
+              advance.attempt(),
+              () -> current.startPart(advance)));
+    }
   }
 
   private void store(BeginAttempt begin, long base, Runnable then) {
@@ -132,15 +197,22 @@ public final class ResyncTarget {
     if (pull.extents().length == 0) {
       transfer(session, pull); // it only cancels the previous part
     } else {
-      ticket.request(demandOf(pull), new WaitingPart(session, pull));
+      ticket.request(
+          demandOf(pull, pull.extents().length),
+          new WaitingPart(
+              session,
+              pull.request(),
+              pull.epoch(),
+              pull.attempt(),
+              () -> transfer(session, pull)));
     }
   }
 
-  private ResyncBudget.Demand demandOf(Pull pull) {
-    Optional<ResyncHint> hint = ResyncHint.ofRequestId(pull.request());
+  private ResyncBudget.Demand demandOf(Message part, int extents) {
+    Optional<ResyncHint> hint = ResyncHint.ofRequestId(part.request());
     int inSync = metaWriter.latest().promise().view().inSync().size();
     return new ResyncBudget.Demand(
-        hint.orElseGet(this::estimatedHint), inSync, pull.extents().length, hint.isPresent());
+        hint.orElseGet(this::estimatedHint), inSync, extents, hint.isPresent());
   }
 
   /** Without the coordinator's hint, a replica that keeps its data counts as a catch-up. */
@@ -154,28 +226,34 @@ public final class ResyncTarget {
 
   private final class WaitingPart implements ResyncBudget.Part {
     private final ReplicaSession session;
-    private final Pull pull;
+    private final long request;
+    private final int epoch;
+    private final long attempt;
+    private final Runnable start;
 
-    WaitingPart(ReplicaSession session, Pull pull) {
+    WaitingPart(ReplicaSession session, long request, int epoch, long attempt, Runnable start) {
       this.session = session;
-      this.pull = pull;
+      this.request = request;
+      this.epoch = epoch;
+      this.attempt = attempt;
+      this.start = start;
     }
 
     /** Under a new epoch both its sources and its rank may be out of date. */
     @Override
     public boolean isStale() {
-      return session.ended() || pull.epoch() != status.promise() || !attemptIs(pull.attempt());
+      return session.ended() || epoch != status.promise() || !attemptIs(attempt);
     }
 
     @Override
     public void start() {
-      transfer(session, pull);
+      start.run();
     }
 
     /** Every release retries a part whose refusal names a replica. */
     @Override
     public void defer() {
-      session.done(pull.request(), Outcome.REFUSED, status.meta().replica());
+      session.done(request, Outcome.REFUSED, status.meta().replica());
     }
   }
 

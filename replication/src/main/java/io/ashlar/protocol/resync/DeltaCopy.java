@@ -26,9 +26,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Delta resync of the volume or of one snapshot: lists the extents that may differ (I14), has the
- * target pull them, and compares digests. Each phase is a non-blocking method that returns true
- * once the phase is finished. Loop thread only.
+ * Below feature level 4, the delta resync of the volume or of one snapshot: lists the extents that
+ * may differ (I14), has the target pull them, and compares digests. Each phase is a non-blocking
+ * method that returns true once the phase is finished. Loop thread only.
  */
 final class DeltaCopy {
   private static final int PULL_RETRIES_MAX = 20;
@@ -159,7 +159,7 @@ final class DeltaCopy {
     if (extentsMax == 0) {
       return false;
     }
-    List<Source> sources = sources();
+    List<Source> sources = sources(context, target, excludedSource);
     if (sources.isEmpty()) {
       excludedSource = 0;
       return false;
@@ -186,7 +186,7 @@ final class DeltaCopy {
     return addresses;
   }
 
-  private List<Source> sources() {
+  static List<Source> sources(CoordinatorContext context, MemberLink target, long excludedSource) {
     List<Source> sources = new ArrayList<>();
     for (MemberLink member : context.members().all()) {
       boolean eligible =
@@ -210,6 +210,7 @@ final class DeltaCopy {
   private void pulled(Message response) {
     throttle.partEnds(context.now());
     delta.pulled();
+    pullRetries = 0;
     excludedSource = 0;
     requests.settled();
   }

@@ -1,5 +1,6 @@
 package io.ashlar.protocol.resync;
 
+import io.ashlar.model.Member;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Version;
 import io.ashlar.protocol.CoordinatorCounters;
@@ -135,6 +136,7 @@ public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
           && wanted
           && isRecorded(member)
           && member.isWelcomed()
+          && member.unresponsiveSince(context.now(), timing) < 0
           && !member.health().failed()) {
         attempts++;
         long attempt = Version.of(context.epoch(), attempts);
@@ -148,16 +150,16 @@ public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
 
   private void markSyncing(ResyncSession current) {
     long replica = current.target().member().replica();
-    ReplicaState recorded = current.target().member().state();
-    if (recorded == ReplicaState.SYNCING) {
+    Member member = current.target().member();
+    ReplicaState recorded = member.state();
+    if (current.asSyncing(member).equals(member)) {
       current.marked();
       status.requestPass();
     } else if (recorded == ReplicaState.IN_SYNC || recorded == ReplicaState.FAILED) {
       current.abort("target is recorded as " + recorded);
     } else if (!record.busy() && !record.uncertain()) {
       record.compareAndSet(
-          record.membership().withMember(replica, member -> member.withState(ReplicaState.SYNCING)),
-          context.now());
+          record.membership().withMember(replica, current::asSyncing), context.now());
     }
   }
 

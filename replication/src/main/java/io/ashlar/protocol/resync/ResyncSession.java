@@ -1,10 +1,12 @@
 package io.ashlar.protocol.resync;
 
-import static io.ashlar.model.Blocks.BLOCK_BYTES;
-import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 import static io.ashlar.model.Invariants.check;
 
+import io.ashlar.model.Blocks;
+import io.ashlar.model.Member;
+import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.internal.ResumeToken;
 import io.ashlar.protocol.io.WritePipeline;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.SealRound;
@@ -12,10 +14,12 @@ import io.ashlar.protocol.resync.DeltaCopy.StaleRange;
 import io.ashlar.protocol.snapshot.SnapshotPath;
 import io.ashlar.protocol.state.CoordinatorContext;
 import io.ashlar.protocol.state.CoordinatorStatus;
+import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.BeginAttempt;
 import io.ashlar.wire.Message.Begun;
 import io.ashlar.wire.Message.PrepareJoin;
 import io.ashlar.wire.Message.Pull;
+import io.ashlar.wire.internal.Sweep;
 import java.util.Arrays;
 import java.util.List;
 
@@ -23,12 +27,13 @@ import java.util.List;
  * One resync attempt, on the coordinator's side; {@link ResyncState} lists the steps. The target
  * joins the in-sync set only when complete, verified and synced (I6).
  *
- * <p>The target first receives its missing snapshots, oldest first. Then the order matters: it
- * enters the live stream at {@code liveFrom}; all older writes reach every in-sync member; only
- * then is the delta listed. So every write is in the stream, in the delta, or in both.
+ * <p>The order matters: the target enters the live stream at {@code liveFrom}; all older writes
+ * reach every in-sync member; only then is the delta listed. So every write is in the stream, in
+ * the delta, or in both.
  *
- * <p>A new snapshot takes the target out of the stream again. Extents that it already has compare
- * equal and are not pulled twice. Loop thread only.
+ * <p>From feature level 4 the target then sweeps the volume and its snapshots together. Below that,
+ * it first copies its missing snapshots, oldest first, and a new one takes it out of the stream
+ * again. Loop thread only.
  */
 public final class ResyncSession {
   private static final int COMPARE_ROUNDS_MAX = 3;
@@ -48,6 +53,8 @@ public final class ResyncSession {
   private final long attempt;
   private final long connection;
   private final StepRequests requests;
+  private final boolean sweeps;
+  private final RecentRate rate;
 
   private ResyncState state = ResyncState.MARKING;
   private long liveFrom = Long.MAX_VALUE;
@@ -60,6 +67,7 @@ public final class ResyncSession {
 
   private SnapshotCopy snapshotCopy;
   private DeltaCopy copy;
+  private SweepDriver sweep;
   private long drained;
   private int checkedExtents;
   private int stalledChecks;
@@ -89,6 +97,8 @@ public final class ResyncSession {
     this.connection = target.connection();
     this.requests = new StepRequests(context, this::abort);
     this.startedAt = context.now();
+    this.sweeps = context.members().allSupport(Sweep.LEVEL);
+    this.rate = new RecentRate(startedAt);
   }
 
   public MemberLink target() {
@@ -110,7 +120,16 @@ public final class ResyncSession {
   /** Whether the target receives live writes. */
   boolean inStream() {
     return switch (state) {
-      case SETTLING, LISTING, PULLING, CHECKING, DRAINING, COMPARING, PREPARING, SWAPPING -> true;
+      case SETTLING,
+          SWEEPING,
+          LISTING,
+          PULLING,
+          CHECKING,
+          DRAINING,
+          COMPARING,
+          PREPARING,
+          SWAPPING ->
+          true;
       case MARKING, SEALING, BEGINNING, SNAPSHOTS, DONE, ABORTED -> false;
     };
   }
@@ -161,6 +180,13 @@ public final class ResyncSession {
         "event=%s replica=%x attempt=%x", name, target.member().replica(), attempt);
   }
 
+  /** The target as the record must show it before the attempt begins. */
+  Member asSyncing(Member recorded) {
+    return sweeps && !ResumeToken.isHeldBy(recorded)
+        ? ResumeToken.granted(recorded, context.epoch())
+        : recorded.withState(ReplicaState.SYNCING);
+  }
+
   /** The record now shows the target as SYNCING. */
   void marked() {
     transitionTo(ResyncState.SEALING);
@@ -172,12 +198,13 @@ public final class ResyncSession {
     status.log(
         event("resync_done")
             + " bytes="
-            + extentsDone() * EXTENT_BLOCKS * BLOCK_BYTES
+            + transferredBytes()
             + " millis="
             + (context.now() - startedAt) / 1_000_000);
   }
 
   public void pump(SealRound targetSeal) {
+    rate.sample(transferredBytes(), context.now());
     switch (state) {
       case SEALING -> {
         targetSeal.send(target.bit(), context.now());
@@ -189,6 +216,7 @@ public final class ResyncSession {
       case BEGINNING -> begin();
       case SNAPSHOTS -> copySnapshots();
       case SETTLING -> settle();
+      case SWEEPING -> sweep();
       case LISTING -> list();
       case PULLING -> pull();
       case CHECKING -> compareAhead();
@@ -203,16 +231,12 @@ public final class ResyncSession {
     if (requests.isPending() || !target.usable(context.epoch())) {
       return;
     }
-    boolean empty = target.member().lastInSync() == 0 && target.member().joinAttempt() == 0;
+    if (sweeps && snapshots.isAnnouncing()) {
+      return; // the target may have that snapshot from an earlier attempt, and must keep it
+    }
     requests.send(
         target,
-        new BeginAttempt(
-            requests.nextId(),
-            context.epoch(),
-            attempt,
-            target.member().lastInSync(),
-            empty,
-            snapshots.replicated()),
+        beginRequest(target.member()),
         response -> {
           Begun begun = (Begun) response;
           stale = new StaleRange(begun.base(), begun.fresh());
@@ -221,9 +245,31 @@ public final class ResyncSession {
         });
   }
 
+  private Message beginRequest(Member member) {
+    long request = requests.nextId();
+    List<Snapshot> all = snapshots.replicated().stream().distinct().toList();
+    if (sweeps) {
+      return new Sweep.Begin(
+          request,
+          context.epoch(),
+          attempt,
+          member.lastInSync(),
+          member.joinAttempt(),
+          context.sizeBytes(),
+          all);
+    }
+    boolean empty = member.lastInSync() == 0 && member.joinAttempt() == 0;
+    return new BeginAttempt(request, context.epoch(), attempt, member.lastInSync(), empty, all);
+  }
+
   // ---- snapshots
 
   private void copySnapshots() {
+    if (sweeps) {
+      enterStream();
+      writes.setIssueListener((_, _) -> requireStream());
+      return;
+    }
     if (obsoletePull) {
       cancelPull();
       return;
@@ -282,7 +328,7 @@ public final class ResyncSession {
 
   /** Takes the target out of the live stream, so that it can copy a new snapshot first. */
   void leaveStream() {
-    if (inStream()) {
+    if (inStream() && !sweeps) {
       obsoletePull |= state == ResyncState.PULLING;
       writes.stopStream(target);
       writes.clearIssueListener();
@@ -306,13 +352,36 @@ public final class ResyncSession {
                 stale.base(), liveFrom, Arrays.toString(stale.fresh())));
   }
 
+  /** A sweep verifies each extent once, so the target must not miss a later write. */
+  private void requireStream() {
+    if (!writes.isStreaming(target)) {
+      abort("the live stream was interrupted");
+    }
+  }
+
   private void settle() {
     if (writes.appliedBy(context.sets().requiredMask(), liveFrom)) {
-      copy =
-          new DeltaCopy(
-              context, throttle, requests, this::abort, target, attempt, 0, stale, liveFrom);
-      transitionTo(ResyncState.LISTING);
-      list();
+      if (sweeps) {
+        sweep =
+            new SweepDriver(
+                context, writes, throttle, requests, this::abort, target, attempt, liveFrom);
+        transitionTo(ResyncState.SWEEPING);
+        sweep();
+      } else {
+        copy =
+            new DeltaCopy(
+                context, throttle, requests, this::abort, target, attempt, 0, stale, liveFrom);
+        transitionTo(ResyncState.LISTING);
+        list();
+      }
+    }
+  }
+
+  private void sweep() {
+    if (sweep.advance()) {
+      writes.joined(target, liveFrom);
+      transitionTo(ResyncState.DRAINING);
+      drain();
     }
   }
 
@@ -361,9 +430,14 @@ public final class ResyncSession {
   private void drain() {
     if (writes.appliedBy(context.sets().requiredMask(), Long.MAX_VALUE)) {
       drained = writes.lastVersion();
-      copy.startComparing();
-      transitionTo(ResyncState.COMPARING);
-      compare();
+      if (sweeps) {
+        transitionTo(ResyncState.PREPARING);
+        prepare();
+      } else {
+        copy.startComparing();
+        transitionTo(ResyncState.COMPARING);
+        compare();
+      }
     }
   }
 
@@ -402,11 +476,33 @@ public final class ResyncSession {
   // ---- progress
 
   public long extentsDone() {
-    return pulledBefore + (current() == null ? 0 : current().pulledExtents());
+    return Math.ceilDiv(transferredBytes(), Blocks.EXTENT_BYTES);
   }
 
   public long extentsLeft() {
-    return current() == null ? 0 : current().leftToPull();
+    return Math.ceilDiv(leftBytes(), Blocks.EXTENT_BYTES);
+  }
+
+  private long transferredBytes() {
+    return sweep != null
+        ? sweep.last().receivedBytes()
+        : (pulledBefore + (current() == null ? 0 : current().pulledExtents()))
+            * Blocks.EXTENT_BYTES;
+  }
+
+  /** Includes the earlier attempts of a rebuild. */
+  public long doneBytes() {
+    return sweep != null ? sweep.last().doneBytes() : transferredBytes();
+  }
+
+  public long leftBytes() {
+    return sweep != null
+        ? sweep.last().leftBytes()
+        : current() == null ? 0 : current().leftToPull() * Blocks.EXTENT_BYTES;
+  }
+
+  public long bytesPerSecond() {
+    return rate.perSecond(transferredBytes(), context.now());
   }
 
   private DeltaCopy current() {

@@ -33,8 +33,12 @@ public enum ResyncState {
   SWAPPING,
   /** Joined. */
   DONE,
-  /** Aborted; a later attempt starts over. */
-  ABORTED;
+  /** Aborted; a later attempt continues. */
+  ABORTED,
+  /**
+   * From feature level 4, the one step between SETTLING and DRAINING. It includes the snapshots.
+   */
+  SWEEPING;
 
   private static final Map<ResyncState, Set<ResyncState>> NEXT =
       new EnumMap<>(
@@ -43,11 +47,12 @@ public enum ResyncState {
               Map.entry(SEALING, EnumSet.of(BEGINNING, ABORTED)),
               Map.entry(BEGINNING, EnumSet.of(SNAPSHOTS, ABORTED)),
               Map.entry(SNAPSHOTS, EnumSet.of(SETTLING, ABORTED)),
-              Map.entry(SETTLING, EnumSet.of(SNAPSHOTS, LISTING, ABORTED)),
+              Map.entry(SETTLING, EnumSet.of(SNAPSHOTS, LISTING, SWEEPING, ABORTED)),
+              Map.entry(SWEEPING, EnumSet.of(DRAINING, ABORTED)),
               Map.entry(LISTING, EnumSet.of(SNAPSHOTS, PULLING, ABORTED)),
               Map.entry(PULLING, EnumSet.of(SNAPSHOTS, CHECKING, ABORTED)),
               Map.entry(CHECKING, EnumSet.of(SNAPSHOTS, DRAINING, ABORTED)),
-              Map.entry(DRAINING, EnumSet.of(COMPARING, ABORTED)),
+              Map.entry(DRAINING, EnumSet.of(COMPARING, PREPARING, ABORTED)),
               Map.entry(COMPARING, EnumSet.of(PULLING, PREPARING, ABORTED)),
               Map.entry(PREPARING, EnumSet.of(SWAPPING, ABORTED)),
               Map.entry(SWAPPING, EnumSet.of(DONE, ABORTED)),

@@ -1,5 +1,7 @@
 package io.ashlar.protocol.resync;
 
+import io.ashlar.model.Blocks;
+
 /**
  * Latency-driven throttle for a volume's resync. It compares client latency with a baseline
  * measured in the pauses between parts, and adapts the rate, never above the ceiling. With no
@@ -35,13 +37,13 @@ public final class ResyncThrottle {
   private final double ceiling;
   private double rate;
   private boolean moving;
-  private int partExtents;
+  private double partExtents;
   private int partExtentsMax = PART_EXTENTS_INITIAL;
   private long partBegun;
   private long pauseUntil;
 
   private long windowBegun;
-  private long windowExtents;
+  private double windowExtents;
   private long requestsMoving;
   private long nanosMoving;
   private long requestsPausing;
@@ -84,13 +86,19 @@ public final class ResyncThrottle {
     partBegun = now;
   }
 
+  /** Ends a part that counts with the bytes that it really transferred. */
+  void partEnds(long bytes, long now) {
+    partExtents = (double) bytes / Blocks.EXTENT_BYTES;
+    partEnds(now);
+  }
+
   void partEnds(long now) {
     moving = false;
     windowExtents += partExtents;
     boolean hasClients = requestsMoving + requestsPausing > 0;
     if (hasClients || now - partBegun > 2 * QUICK_PART_NANOS) {
       partExtentsMax = PART_EXTENTS_INITIAL;
-    } else if (partExtents == partExtentsMax && now - partBegun < QUICK_PART_NANOS) {
+    } else if (partExtents >= partExtentsMax && now - partBegun < QUICK_PART_NANOS) {
       partExtentsMax = Math.min(2 * partExtentsMax, PART_EXTENTS_MAX);
     }
     long due = partBegun + (long) (partExtents / rate * SECOND);

@@ -1,7 +1,6 @@
 package io.ashlar.protocol.snapshot;
 
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
-import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRequest;
@@ -10,18 +9,12 @@ import io.ashlar.block.BlockRequest.Status;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.Payload;
 import io.ashlar.model.Address;
-import io.ashlar.model.Blocks;
 import io.ashlar.model.Membership;
 import io.ashlar.model.Snapshot;
 import io.ashlar.protocol.io.ReadPath;
 import io.ashlar.protocol.io.RequestDispatcher;
-import io.ashlar.protocol.peer.MemberLink;
-import io.ashlar.protocol.peer.ResponseHandler;
 import io.ashlar.protocol.state.CoordinatorContext;
 import io.ashlar.protocol.state.RecordClient;
-import io.ashlar.wire.Message;
-import io.ashlar.wire.Message.Extents;
-import io.ashlar.wire.Message.ListExtents;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -38,7 +31,7 @@ public final class Rollback {
   private static final int EXTENTS_AT_ONCE = 8;
   private static final long RETRY_NANOS = 1_000_000_000L;
 
-  /** An extent, or a single block of an extent that contains a lost block. */
+  /** Adjacent blocks of one extent. */
   private record Piece(long firstBlock, int count) {}
 
   private final CoordinatorContext context;
@@ -47,9 +40,8 @@ public final class Rollback {
   private final Snapshot snapshot;
   private final long session;
   private final Deque<Piece> pieces = new ArrayDeque<>();
+  private final RollbackScan scan;
   private boolean dryRun;
-  private long nextToList;
-  private boolean listing;
   private int inFlight;
   private long retryAt;
   private boolean flushing;
@@ -65,6 +57,8 @@ public final class Rollback {
     this.requests = requests;
     this.snapshot = snapshot;
     this.session = requests.openSession();
+    this.scan =
+        new RollbackScan(context, snapshot, (first, count) -> pieces.add(new Piece(first, count)));
     this.dryRun = context.record().membership().canCancelRollback();
   }
 
@@ -79,7 +73,7 @@ public final class Rollback {
 
   /** Blocks compared so far, whether they differed or not. */
   public long blocksDone() {
-    return blocksDone;
+    return blocksDone + scan.equalBlocks();
   }
 
   /** What blocks the rollback, for operators; "" if nothing does. */
@@ -95,9 +89,9 @@ public final class Rollback {
       inFlight++;
       restore(pieces.poll());
     }
-    if (pieces.isEmpty() && nextToList >= 0 && !listing) {
-      list();
-    } else if (pieces.isEmpty() && nextToList < 0 && inFlight == 0 && !flushing) {
+    if (pieces.isEmpty() && !scan.isFinished()) {
+      scan.pump();
+    } else if (pieces.isEmpty() && inFlight == 0 && !flushing) {
       if (dryRun) {
         startWriting();
       } else {
@@ -118,8 +112,8 @@ public final class Rollback {
     } else if (membership.rollback() == snapshot.number()) {
       dryRun = false;
       waitsFor = "";
-      nextToList = 0;
-      list();
+      scan.restart();
+      scan.pump();
     }
   }
 
@@ -152,49 +146,6 @@ public final class Rollback {
   private void later(Status status) {
     if (status != Status.OK) {
       retryAt = context.now() + RETRY_NANOS;
-    }
-  }
-
-  /** Lists the extents changed since the snapshot; any in-sync member knows them. */
-  private void list() {
-    for (MemberLink member : context.members().all()) {
-      if ((context.sets().readableMask() & member.bit()) != 0 && !listing) {
-        listing = true;
-        member.send(
-            new ListExtents(
-                context.members().nextRequest(), context.epoch(), snapshot.version(), nextToList),
-            new Listed(member),
-            context.now());
-      }
-    }
-  }
-
-  private final class Listed implements ResponseHandler {
-    private final MemberLink member;
-
-    Listed(MemberLink member) {
-      this.member = member;
-    }
-
-    @Override
-    public void onResponse(Message response, long now) {
-      listing = false;
-      if (response instanceof Extents found) {
-        for (long extent : found.extents()) {
-          long first = extent * EXTENT_BLOCKS;
-          long left = Blocks.blocksIn(context.sizeBytes()) - first;
-          pieces.add(new Piece(first, (int) Math.min(EXTENT_BLOCKS, left)));
-        }
-        nextToList = found.nextExtent();
-      } else {
-        context.members().handleRefusal(member, response, now);
-        retryAt = now + RETRY_NANOS;
-      }
-    }
-
-    @Override
-    public void onDisconnect() {
-      listing = false;
     }
   }
 

@@ -8,6 +8,7 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.Spread;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.ResyncMarks;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -22,11 +23,10 @@ import java.util.Optional;
  *
  * <pre>
  * volume text | replica 8 | incarnation 8 | sizeBytes 8 | watermark 8 | durableVersion 8
- * | flags 1 (1 unclean, 2 closed, 4 cloned) | runningOn text
+ * | flags 1 (1 unclean, 2 closed, 4 cloned, 8 resync marks) | runningOn text
  * | promise: epoch 4 | view: epoch 4, lineage 8, generation 8, count 2, replica ids 8 each
  * | holder optional: node text, stateDirId 8, instance 8
- * | incomplete optional: attempt 8, base 8
- * | spread: sequence 8, shardShift 1, disks 1, disk ids 8 each, shards 2, each 1 (see Spread)
+ * | incomplete optional: attempt 8, base 8, and with marks: count 1, end 8 and version 8 each | spread: sequence 8, shardShift 1, disks 1, disk ids 8 each, shards 2, each 1 (see Spread)
  * | source, if cloned: volume text, snapshot's number 4, version 8
  * </pre>
  */
@@ -34,6 +34,7 @@ public final class MetaCodec {
   private static final int UNCLEAN = 1;
   private static final int CLOSED = 2;
   private static final int CLONED = 4;
+  private static final int MARKS = 8;
 
   private MetaCodec() {}
 
@@ -47,7 +48,7 @@ public final class MetaCodec {
     putText(out, meta.runningOn());
     putPromise(out, meta.promise());
     out.put((byte) (meta.incomplete().isPresent() ? 1 : 0));
-    meta.incomplete().ifPresent(part -> out.putLong(part.attempt()).putLong(part.base()));
+    meta.incomplete().ifPresent(part -> putIncomplete(out, part));
     putSpread(out, meta.spread());
     meta.source().ifPresent(source -> putSource(out, source));
     return out.flip();
@@ -57,7 +58,26 @@ public final class MetaCodec {
     int flags = meta.unclean() ? UNCLEAN : 0;
     flags |= meta.closed() ? CLOSED : 0;
     flags |= meta.source().isPresent() ? CLONED : 0;
+    flags |=
+        meta.incomplete().filter(it -> !it.progress().marks().isEmpty()).isPresent() ? MARKS : 0;
     return (byte) flags;
+  }
+
+  private static void putIncomplete(ByteBuffer out, ReplicaMeta.Incomplete incomplete) {
+    out.putLong(incomplete.attempt()).putLong(incomplete.base());
+    List<ResyncMarks.Mark> marks = incomplete.progress().marks();
+    if (!marks.isEmpty()) {
+      out.put((byte) marks.size());
+      marks.forEach(mark -> out.putLong(mark.end()).putLong(mark.version()));
+    }
+  }
+
+  private static ResyncMarks marks(ByteBuffer in, int flags) {
+    List<ResyncMarks.Mark> marks = new ArrayList<>();
+    for (int left = (flags & MARKS) == 0 ? 0 : in.get(); left > 0; left--) {
+      marks.add(new ResyncMarks.Mark(in.getLong(), in.getLong()));
+    }
+    return new ResyncMarks(marks);
   }
 
   /** Returns null if the bytes are malformed. */
@@ -82,7 +102,7 @@ public final class MetaCodec {
     Optional<ReplicaMeta.Incomplete> incomplete =
         in.get() == 0
             ? Optional.empty()
-            : Optional.of(new ReplicaMeta.Incomplete(in.getLong(), in.getLong()));
+            : Optional.of(new ReplicaMeta.Incomplete(in.getLong(), in.getLong(), marks(in, flags)));
     return new ReplicaMeta(
         volume,
         replica,

@@ -31,7 +31,7 @@ public final class DiskScheduler {
   private static final int UNIT_BYTES = 64 << 10;
 
   /** Bounds how many later requests can overtake one. */
-  private static final int SWEEP_MAX = 256;
+  private static final int SWEEP_MAX = 128;
 
   private final Disk disk;
   private final MonitoredDisk device;

@@ -115,6 +115,15 @@ public final class VolumeMap {
     return count;
   }
 
+  /** Whether the extent has data or lost blocks. A stored interior page must be cached. */
+  public boolean holdsData(long extent) {
+    Leaf leaf = leaf(extent);
+    long word = leafWord(extent);
+    return leaf != null
+        ? leaf.mappedBlocks() > 0
+        : word == NodeWord.LOST || NodeWord.mappedBlocks(word) > 0;
+  }
+
   /** Whether any block was ever compressed or encrypted. */
   boolean sealed() {
     return sealed;

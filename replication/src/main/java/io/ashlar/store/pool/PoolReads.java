@@ -3,6 +3,10 @@ package io.ashlar.store.pool;
 import io.ashlar.block.BlockRun;
 import io.ashlar.block.Runs;
 import io.ashlar.block.TailEntry;
+import io.ashlar.model.Blocks;
+import io.ashlar.model.Version;
+import io.ashlar.model.internal.ChangedExtents;
+import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.store.LogReplica;
 import io.ashlar.store.ReplicaStore.ExtentVersions;
 import io.ashlar.store.ReplicaStore.ExtentsCallback;
@@ -10,12 +14,15 @@ import io.ashlar.store.ReplicaStore.ReadCallback;
 import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.ReplicaStore.TailCallback;
 import io.ashlar.store.UnderWay;
+import io.ashlar.store.internal.Layers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /**
  * Scatter-gather reads and scans over a replica's disks. Tracks them, so that a shard move never
@@ -65,22 +72,62 @@ final class PoolReads {
   }
 
   private void readRange(DiskRange range, PartRead look, ReadCallback done) {
+    query(
+        range,
+        (part, then) -> look.at(part, range.first(), range.count(), then::accept),
+        () -> Runs.unmapped(range.first(), range.count()),
+        done::done);
+  }
+
+  /** A page ends where the next disk's shards begin. */
+  void changes(long version, long fromExtent, BiConsumer<Result, ChangedExtents> done) {
+    long firstBlock = Math.min(fromExtent, ChangedExtents.END - 1) << Blocks.EXTENT_SHIFT;
+    List<DiskRange> all = router.split(firstBlock, ChangedExtents.END << Blocks.EXTENT_SHIFT);
+    List<DiskRange> placed = all.stream().filter(DiskRange::placed).toList();
+    DiskRange range = (placed.isEmpty() ? all : placed).getFirst();
+    long end = Blocks.extentOf(range.end());
+    long next = placed.size() > 1 ? Blocks.extentOf(placed.get(1).first()) : ChangedExtents.END;
+    query(
+        range,
+        (part, then) -> part.changes(version, Blocks.extentOf(range.first()), end, then),
+        () -> new ChangedExtents(List.of(), end),
+        (result, page) ->
+            done.accept(
+                result,
+                result == Result.OK && page.end() == end
+                    ? new ChangedExtents(page.ranges(), next)
+                    : page));
+  }
+
+  void layers(long extent, long sinceVersion, BiConsumer<Result, ExtentLayers> done) {
+    long first = extent << Blocks.EXTENT_SHIFT;
+    query(
+        router.split(first, first + 1).getFirst(),
+        (part, then) -> part.layers(extent, sinceVersion, then),
+        () -> Layers.withoutSnapshots(Version.NONE, Runs.unmapped(first, 1)),
+        done);
+  }
+
+  /** Queries the part that owns a range. */
+  private <T> void query(
+      DiskRange range,
+      BiConsumer<LogReplica, BiConsumer<Result, T>> query,
+      Supplier<T> ifUnallocated,
+      BiConsumer<Result, T> done) {
     if (range.disk() != null && parts.has(range.disk())) {
       Runnable over = range.disk().track();
       Runnable read = underWay.begin();
-      look.at(
+      query.accept(
           parts.on(range.disk()),
-          range.first(),
-          range.count(),
-          (result, run) -> {
-            done.done(pool.observe(range.disk(), result), run);
+          (result, found) -> {
+            done.accept(pool.observe(range.disk(), result), found);
             read.run();
             over.run();
           });
     } else if (range.placed()) {
-      pool.later(() -> done.done(parts.missingDiskResult(), null));
+      pool.later(() -> done.accept(parts.missingDiskResult(), null));
     } else {
-      pool.later(() -> done.done(Result.OK, Runs.unmapped(range.first(), range.count())));
+      pool.later(() -> done.accept(Result.OK, ifUnallocated.get()));
     }
   }
 

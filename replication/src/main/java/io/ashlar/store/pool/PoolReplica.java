@@ -9,6 +9,8 @@ import io.ashlar.env.Roster;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Spread;
+import io.ashlar.model.internal.ChangedExtents;
+import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.store.LogReplica;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Callback;
@@ -33,6 +35,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -606,6 +609,23 @@ public final class PoolReplica implements ReplicaStore {
   @Override
   public void extentsAbove(long version, long fromExtent, int limit, ExtentsCallback done) {
     reads.extentsAbove(version, fromExtent, limit, done);
+  }
+
+  @Override
+  public void changes(long version, long fromExtent, BiConsumer<Result, ChangedExtents> done) {
+    reads.changes(version, fromExtent, done);
+  }
+
+  @Override
+  public long blocksNearChanges(long version, long fromExtent) {
+    return parts.all().stream()
+        .mapToLong(part -> part.blocksNearChanges(version, fromExtent))
+        .sum();
+  }
+
+  @Override
+  public void layers(long extent, long sinceVersion, BiConsumer<Result, ExtentLayers> done) {
+    reads.layers(extent, sinceVersion, done);
   }
 
   @Override

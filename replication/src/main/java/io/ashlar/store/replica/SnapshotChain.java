@@ -175,6 +175,20 @@ public final class SnapshotChain implements Keeper {
     return maps;
   }
 
+  /**
+   * The maps of the snapshots from this version on that have the extent's interior page, newest
+   * first.
+   */
+  public List<VolumeMap> mapsSince(long version, long extent) {
+    List<VolumeMap> maps = new ArrayList<>();
+    for (Layer layer : all.descendingMap().values()) {
+      if (layer.snapshot.version() >= version && layer.map.midVersion(extent) != Version.NONE) {
+        maps.add(layer.map);
+      }
+    }
+    return maps;
+  }
+
   /** The snapshot maps to search, in lookup order. */
   List<VolumeMap> from(int number) {
     List<VolumeMap> maps = new ArrayList<>();

@@ -67,7 +67,7 @@ public final class AgentService extends NodeAgentGrpc.NodeAgentImplBase {
       LongSupplier nanos) {
     this.inventory = new ReplicaInventory(pools, nanos);
     this.replicas = new ReplicaRequests(pools, inventory, loops, resized);
-    this.coordinators = new CoordinatorRequests(loops, nanos);
+    this.coordinators = new CoordinatorRequests(loops);
     this.blocks = new BlockRequests(pools);
   }
 

@@ -17,7 +17,6 @@ import io.ashlar.control.v1.TakeSnapshotReply;
 import io.ashlar.control.v1.TakeSnapshotRequest;
 import io.ashlar.control.v1.VolumeStatusReply;
 import io.ashlar.control.v1.VolumeStatusRequest;
-import io.ashlar.model.Blocks;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.Coordinators;
@@ -27,7 +26,6 @@ import io.ashlar.runtime.VolumeCoordinator;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /** Opens, closes and queries coordinators and takes snapshots, on each volume's loop. */
 final class CoordinatorRequests {
@@ -35,11 +33,9 @@ final class CoordinatorRequests {
   private static final int HOLD_MILLIS_MAX = 10_000;
 
   private final PerLoop<Coordinators> loops;
-  private final LongSupplier nanos;
 
-  CoordinatorRequests(PerLoop<Coordinators> loops, LongSupplier nanos) {
+  CoordinatorRequests(PerLoop<Coordinators> loops) {
     this.loops = loops;
-    this.nanos = nanos;
   }
 
   void openCoordinator(
@@ -171,24 +167,19 @@ final class CoordinatorRequests {
                   it -> {
                     reply.setCoordinatorHere(true).setState(it.state().name());
                     reply.setMessage(it.machine().waitingFor());
-                    it.machine()
-                        .progress()
-                        .ifPresent(at -> reply.addResyncs(progress(at, nanos.getAsLong())));
+                    it.machine().progress().ifPresent(at -> reply.addResyncs(progress(at)));
                   });
           respond(observer, reply.build());
         });
   }
 
-  static ResyncProgress progress(Progress at, long nowNanos) {
-    long seconds = Math.max(1, (nowNanos - at.startedAt()) / 1_000_000_000L);
-    long rate = at.extentsDone() * Blocks.EXTENT_BYTES / seconds;
-    long left = at.extentsLeft() * Blocks.EXTENT_BYTES;
+  static ResyncProgress progress(Progress at) {
     return ResyncProgress.newBuilder()
         .setReplica(at.replica())
-        .setDoneBytes(at.extentsDone() * Blocks.EXTENT_BYTES)
-        .setLeftBytes(left)
-        .setBytesPerSecond(rate)
-        .setSecondsLeft(rate == 0 ? 0 : left / rate)
+        .setDoneBytes(at.doneBytes())
+        .setLeftBytes(at.leftBytes())
+        .setBytesPerSecond(at.bytesPerSecond())
+        .setSecondsLeft(at.secondsLeft())
         .build();
   }
 }

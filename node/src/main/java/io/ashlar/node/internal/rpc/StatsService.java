@@ -97,9 +97,6 @@ public final class StatsService extends NodeStatsGrpc.NodeStatsImplBase {
     coordinator
         .machine()
         .progress()
-        .ifPresent(
-            at ->
-                reply.putResyncs(
-                    volume.value(), CoordinatorRequests.progress(at, nanos.getAsLong())));
+        .ifPresent(at -> reply.putResyncs(volume.value(), CoordinatorRequests.progress(at)));
   }
 }

@@ -33,10 +33,12 @@ public final class ResyncProgress {
         "%s %d of %d replicas in sync"
             .formatted(
                 ProgressLine.bar(done / replicas.desired()), replicas.inSync(), replicas.desired());
-    if (leftBytes == 0) {
-      return line;
-    }
-    line += ", " + Sizes.text(leftBytes) + " left";
+    return leftBytes == 0 ? line : line + remainder(leftBytes, rate, secondsLeft);
+  }
+
+  /** The bytes left and, once it is known, the time and the rate, each after a comma. */
+  static String remainder(long leftBytes, long rate, long secondsLeft) {
+    String line = ", " + Sizes.text(leftBytes) + " left";
     return rate == 0
         ? line
         : line + ", about %s at %s/s".formatted(ProgressLine.time(secondsLeft), Sizes.text(rate));

@@ -108,6 +108,11 @@ public final class VolumeView implements View<Volume> {
         + (ReplicaCounts.isReachable(replica) ? "" : ", unreachable")
         + replica.problem().map(problem -> ", " + problem).orElse("")
         + (replica.leaving().orElse(false) ? ", leaving" : "")
-        + replica.resync().map(it -> ", " + Sizes.text(it.leftBytes()) + " left").orElse("");
+        + replica
+            .resync()
+            .map(
+                it ->
+                    ResyncProgress.remainder(it.leftBytes(), it.bytesPerSecond(), it.secondsLeft()))
+            .orElse("");
   }
 }

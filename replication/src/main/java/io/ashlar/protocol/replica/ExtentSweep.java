@@ -1,0 +1,153 @@
+package io.ashlar.protocol.replica;
+
+import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
+
+import io.ashlar.model.Blocks;
+import io.ashlar.model.Version;
+import io.ashlar.model.internal.ChangedExtents;
+import io.ashlar.model.internal.ChangedExtents.Range;
+import io.ashlar.model.internal.ResyncMarks;
+import io.ashlar.store.ReplicaStore;
+import io.ashlar.wire.internal.Sweep;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * One pass over the volume in address order. It lists what changed on a source or on the target
+ * (I14), applies holes as ranges, and runs an {@link ExtentCopy} for each extent with data. Behind
+ * the cursor, the live stream keeps the volume and its snapshots current. Loop thread only.
+ */
+final class ExtentSweep {
+  private static final int COPIES_MAX = 64;
+
+  private final SweepContext context;
+  private final ReplicaStore store;
+  private final SweepTransfer transfer;
+  private final SweepBases bases;
+  private final SweepEstimate estimate = new SweepEstimate();
+  private final TreeSet<Long> copying = new TreeSet<>();
+
+  /** What is left of the last page, with its base and each extent's share of the estimate. */
+  private final Deque<Long> listed = new ArrayDeque<>();
+
+  private ResyncMarks.Mark base;
+  private double weight;
+  private long listedEnd;
+  private boolean listing;
+
+  ExtentSweep(SweepContext context, SweepTransfer transfer, SweepBases bases) {
+    this.context = context;
+    this.store = context.store();
+    this.transfer = transfer;
+    this.bases = bases;
+  }
+
+  /** Every extent below this is copied and verified. */
+  long cursor() {
+    return !copying.isEmpty() ? copying.first() : !listed.isEmpty() ? listed.peek() : listedEnd;
+  }
+
+  long doneBytes() {
+    return Math.max(transfer.receivedBytes(), isRebuild() ? estimate.bytesOf(ownBlocks()) : 0);
+  }
+
+  long leftBytes() {
+    return cursor() == ChangedExtents.END
+        ? 0
+        : estimate.leftBytes(ownBlocks(), transfer.receivedBytes(), isRebuild());
+  }
+
+  private boolean isRebuild() {
+    return bases.base() == Version.NONE;
+  }
+
+  private long ownBlocks() {
+    return store.mappedBlocks() + store.snapshotBlocks();
+  }
+
+  void pump() {
+    while (transfer.isGranted() && copying.size() < COPIES_MAX && !listed.isEmpty()) {
+      copy(listed.poll(), weight);
+    }
+    if (transfer.isGranted() && listed.isEmpty() && !listing && listedEnd < ChangedExtents.END) {
+      listing = true;
+      base = bases.at(listedEnd);
+      new SourceQuery<>(
+              transfer,
+              listedEnd,
+              Sweep.Changes.class,
+              id ->
+                  new Sweep.ListChanges(id, context.status().promise(), base.version(), listedEnd),
+              (_, changes) ->
+                  transfer.afterStream(
+                      changes.highest(), () -> listOwn(own -> applyHoles(changes, own))))
+          .send();
+    }
+  }
+
+  private void copy(long extent, double itsWeight) {
+    copying.add(extent);
+    new ExtentCopy(
+            context,
+            transfer,
+            extent,
+            base.version(),
+            () -> {
+              copying.remove(extent);
+              estimate.copied(itsWeight);
+              transfer.pump();
+            })
+        .start();
+  }
+
+  private void listOwn(Consumer<ChangedExtents> then) {
+    store.changes(base.version(), listedEnd, transfer.ifOk(then));
+  }
+
+  /** The tombstones also give the extents their versions, which a later resync relies on. */
+  private void applyHoles(Sweep.Changes changes, ChangedExtents own) {
+    ChangedExtents missing =
+        changes
+            .page()
+            .merge(new ChangedExtents(List.of(), base.end()), (theirs, _) -> theirs)
+            .merge(own, ExtentSweep::missingHole);
+    long endBlock = Blocks.blocksIn(store.meta().sizeBytes());
+    List<Consumer<ReplicaStore.Callback>> trims = new ArrayList<>();
+    for (Range hole : missing.ranges()) {
+      long first = hole.first() * EXTENT_BLOCKS;
+      long end = hole.end() * EXTENT_BLOCKS;
+      long blocks = (end - EXTENT_BLOCKS < endBlock ? Math.min(end, endBlock) : end) - first;
+      trims.add(done -> store.applyRangeIfNewer(first, blocks, hole.version(), done));
+    }
+    if (trims.isEmpty()) {
+      enqueue(changes, own, missing.end());
+      return;
+    }
+    // The trims have freed stale blocks or passed them to snapshots, so the target lists again.
+    Consumer<Void> listAgain = _ -> listOwn(after -> enqueue(changes, after, missing.end()));
+    transfer.apply(trims, result -> transfer.ifOk(listAgain).accept(result, null));
+  }
+
+  private static Range missingHole(Range theirs, Range own) {
+    boolean isHole = theirs != null && !theirs.hasData();
+    return isHole && (own == null || own.version() < theirs.version()) ? theirs : null;
+  }
+
+  private void enqueue(Sweep.Changes changes, ChangedExtents own, long end) {
+    listedEnd = Math.min(end, own.end());
+    changes
+        .page()
+        .merge(own, (theirs, mine) -> theirs != null && theirs.hasData() ? theirs : mine)
+        .below(listedEnd)
+        .extentsWithData()
+        .forEach(listed::add);
+    weight =
+        estimate.listed(changes.sizes(), changes.page().extentsWithData().count(), listed.size());
+    listing = false;
+    transfer.pump();
+  }
+}

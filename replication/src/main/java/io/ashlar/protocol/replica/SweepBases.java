@@ -1,0 +1,28 @@
+package io.ashlar.protocol.replica;
+
+import io.ashlar.model.Version;
+import io.ashlar.model.internal.ChangedExtents;
+import io.ashlar.model.internal.ResyncMarks;
+
+/**
+ * The version up to which each of a target's extents is known to be right.
+ *
+ * @param fresh first and last extent of each range whose shard was lost
+ */
+record SweepBases(long base, ResyncMarks marks, long[] fresh) {
+  /** The base of this extent, and where the next one begins. */
+  ResyncMarks.Mark at(long extent) {
+    return marks.covering(extent).orElseGet(() -> unmarked(extent));
+  }
+
+  private ResyncMarks.Mark unmarked(long extent) {
+    for (int i = 0; i < fresh.length; i += 2) {
+      if (extent < fresh[i]) {
+        return new ResyncMarks.Mark(fresh[i], base);
+      } else if (extent <= fresh[i + 1]) {
+        return new ResyncMarks.Mark(fresh[i + 1] + 1, Version.NONE);
+      }
+    }
+    return new ResyncMarks.Mark(ChangedExtents.END, base);
+  }
+}

@@ -1,0 +1,174 @@
+package io.ashlar.sim;
+
+import io.ashlar.env.Disk;
+import io.ashlar.env.Link;
+import io.ashlar.env.RecordStore;
+import io.ashlar.env.Roster;
+import io.ashlar.env.Timers;
+import io.ashlar.model.NodeId;
+import io.ashlar.runtime.NodePorts;
+import io.ashlar.runtime.ReplicaHost;
+import io.ashlar.store.DiskIdentity;
+import io.ashlar.store.LogStore;
+import io.ashlar.store.ScrubPlan;
+import io.ashlar.store.StoreFormat;
+import io.ashlar.store.StoreOptions;
+import io.ashlar.store.WriteBackDisk;
+import io.ashlar.store.pool.DiskPool;
+import io.ashlar.store.pool.PoolOptions;
+import io.ashlar.wire.Message;
+import io.ashlar.wire.internal.Sweep;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One node of a {@link LiveCluster}: the production store and replicas on one disk and one
+ * interface.
+ */
+final class LiveNode {
+  final NodeId id;
+  final long replica;
+  SimDisk disk;
+  ReplicaHost host;
+  private final LiveCluster cluster;
+  private final SimMedium medium = new SimMedium(256L << 20);
+  private final Roster roster = new SimRoster().copy();
+  private final ServiceQueue network = new ServiceQueue();
+  private final List<End> ends = new ArrayList<>();
+  private ByteBuffer memory = SimDisks.blankMemory();
+  private Timers timers;
+  private int boots;
+
+  LiveNode(LiveCluster cluster, int index) {
+    this.cluster = cluster;
+    this.id = new NodeId("n" + index);
+    this.replica = index + 1L;
+  }
+
+  void start() {
+    SimDisk process =
+        new SimDisk(medium, cluster.events, new SimRng(cluster.rng.nextLong()))
+            .profile(cluster.disk);
+    disk = process;
+    timers =
+        (delay, task) ->
+            cluster.events.after(
+                delay,
+                () -> {
+                  if (!process.isDead()) {
+                    task.run();
+                  }
+                });
+    try {
+      StoreFormat.formatIfBlank(
+          disk, cluster.pool, new DiskIdentity("sim", id, "default", replica), 4 << 20);
+      Disk cached = WriteBackDisk.open(disk, memory, cluster.pool, timers);
+      LogStore store =
+          LogStore.open(cached, cluster.pool, timers, new StoreOptions(8 << 20, ScrubPlan.NEVER));
+      DiskPool engine =
+          DiskPool.open(List.of(store), cluster.pool, timers, roster, PoolOptions.DEFAULT);
+      host = new ReplicaHost(ports(null), engine, () -> cluster.featureLevel);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    host.start();
+  }
+
+  NodePorts ports(RecordStore records) {
+    return new NodePorts(
+        SimCluster.CLUSTER_ID,
+        id,
+        "boot" + boots,
+        replica,
+        cluster.events::now,
+        timers,
+        cluster.events::beside,
+        cluster.rng,
+        this::connect,
+        records,
+        cluster.pool,
+        cluster.timing,
+        cluster::log);
+  }
+
+  /** The kernel resets the process's connections. */
+  void kill() {
+    disk.crash();
+    ends.forEach(End::close);
+    ends.clear();
+  }
+
+  /** The peers hear nothing. */
+  void losePower() {
+    disk.losePower();
+    memory = SimDisks.blankMemory();
+    ends.clear();
+    boots++;
+  }
+
+  private void connect(NodeId to, Link.Handler<Message> handler) {
+    LiveNode other = cluster.node(to);
+    timers.after(
+        2 * cluster.link.transmit(network, cluster.events.now(), 0),
+        () -> {
+          if (other.disk.isDead()) {
+            handler.closed(null, "unreachable");
+            return;
+          }
+          End near = new End(handler);
+          near.peer = other.new End(other.host.incoming());
+          near.peer.peer = near;
+          handler.opened(near);
+        });
+  }
+
+  private final class End implements Link<Message> {
+    private final Link.Handler<Message> handler;
+    private final Timers process = timers;
+    private End peer;
+    private boolean pulls;
+    private boolean closed;
+
+    End(Link.Handler<Message> handler) {
+      this.handler = handler;
+      ends.add(this);
+    }
+
+    @Override
+    public void send(Message message) {
+      SimHardware.requireKnown(message, cluster.featureLevel);
+      long bytes = SimMessages.frameBytes(message);
+      pulls |= message instanceof Message.PullHello;
+      cluster.resyncBytes += pulls || peer.pulls ? bytes : 0;
+      cluster.extentsDescribed += message instanceof Sweep.Describe ? 1 : 0;
+      Message decoded = SimMessages.overTheWire(message);
+      deliver(bytes, () -> peer.handler.received(peer, decoded));
+    }
+
+    @Override
+    public void close() {
+      deliver(
+          0,
+          () -> {
+            peer.closed = true;
+            peer.handler.closed(peer, "closed");
+          });
+      closed = true;
+    }
+
+    private void deliver(long bytes, Runnable arrival) {
+      if (!closed) {
+        peer.process.after(
+            cluster.link.transmit(network, cluster.events.now(), bytes),
+            () -> {
+              if (!peer.closed) {
+                arrival.run();
+              }
+            });
+      }
+    }
+  }
+}

@@ -1,0 +1,303 @@
+package io.ashlar.sim;
+
+import static io.ashlar.model.Blocks.BLOCK_BYTES;
+
+import io.ashlar.block.BlockKind;
+import io.ashlar.block.BlockRequest;
+import io.ashlar.block.Payload;
+import io.ashlar.env.RecordStore;
+import io.ashlar.env.Timers;
+import io.ashlar.model.Address;
+import io.ashlar.model.Attachment;
+import io.ashlar.model.Blocks;
+import io.ashlar.model.CloneSource;
+import io.ashlar.model.Compression;
+import io.ashlar.model.CoordinatorRef;
+import io.ashlar.model.FailureMode;
+import io.ashlar.model.Member;
+import io.ashlar.model.Membership;
+import io.ashlar.model.MembershipRules;
+import io.ashlar.model.ReplicaMeta;
+import io.ashlar.model.ReplicaState;
+import io.ashlar.model.Snapshot;
+import io.ashlar.model.VolumeId;
+import io.ashlar.model.VolumeView;
+import io.ashlar.protocol.CoordinatorMachine;
+import io.ashlar.runtime.NodePorts;
+import io.ashlar.runtime.VolumeCoordinator;
+import io.ashlar.store.ReplicaStore;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * A volume of a {@link LiveCluster}: its record, its client, and a model of it and its snapshots.
+ */
+final class LiveVolume implements RecordStore {
+  static final long BLOCKS = 1L << 28;
+
+  private final LiveCluster cluster;
+  private final VolumeId id;
+
+  /** The stamp of every block that was ever written; 0 after a trim. */
+  private final TreeMap<Long, Long> content = new TreeMap<>();
+
+  private final Map<Integer, Map<Long, Long>> snapshots = new HashMap<>();
+  private Membership membership;
+  private long revision;
+  private VolumeCoordinator coordinator;
+  private Timers loop;
+  private long session;
+  private boolean serving;
+  private long stamps;
+  private int outstanding;
+  long writtenBytes;
+
+  LiveVolume(LiveCluster cluster, VolumeId id, List<LiveNode> on) {
+    this.cluster = cluster;
+    this.id = id;
+    this.membership =
+        MembershipRules.created(
+            MembershipRules.born(77, on.stream().map(LiveVolume::member).toList()));
+    on.forEach(this::createReplica);
+  }
+
+  private static Member member(LiveNode node) {
+    return new Member(node.replica, node.id, "default", 1, ReplicaState.EMPTY, 0, 0);
+  }
+
+  private ReplicaMeta blank(VolumeId volume, LiveNode node) {
+    return ReplicaMeta.created(
+        volume,
+        node.replica,
+        1,
+        BLOCKS * BLOCK_BYTES,
+        MembershipRules.view(membership.withEpoch(1)));
+  }
+
+  private void createReplica(LiveNode node) {
+    node.host.create(
+        blank(id, node), problem -> cluster.expect(problem.isEmpty(), problem.toString()));
+    cluster.await("creation", 10, () -> node.host.store(id).isPresent());
+  }
+
+  ReplicaStore store(LiveNode node) {
+    return node.host.store(id).orElseThrow();
+  }
+
+  // ---- the controller
+
+  @Override
+  public void read(VolumeId volume, RecordStore.Callback done) {
+    VolumeView view = view();
+    loop.after(0, () -> done.done(view));
+  }
+
+  @Override
+  public void compareAndSet(
+      VolumeId volume,
+      CoordinatorRef caller,
+      long expected,
+      Membership next,
+      RecordStore.Callback done) {
+    if (expected == revision && MembershipRules.refusal(caller, membership, next).isEmpty()) {
+      membership = next;
+      revision++;
+      read(volume, done);
+    } else {
+      loop.after(0, () -> done.refused(view()));
+    }
+  }
+
+  private VolumeView view() {
+    return new VolumeView(
+        id,
+        revision,
+        BLOCKS * BLOCK_BYTES,
+        membership.members().size() - 1,
+        FailureMode.ALWAYSON,
+        Compression.NONE,
+        membership);
+  }
+
+  void change(UnaryOperator<Membership> step) {
+    membership = step.apply(membership);
+    revision++;
+    if (serving) {
+      loop.after(1, coordinator::recordMayHaveChanged);
+    }
+  }
+
+  void addReplica(LiveNode node) {
+    createReplica(node);
+    change(old -> MembershipRules.withAdded(old, member(node)));
+  }
+
+  boolean isInSync(LiveNode node) {
+    return membership.inSync().contains(node.replica);
+  }
+
+  Optional<CoordinatorMachine.Progress> progress() {
+    return coordinator.machine().progress();
+  }
+
+  void attach(LiveNode node) {
+    serving = false;
+    change(old -> MembershipRules.attached(old, new Attachment(node.id, "boot")));
+    NodePorts ports = node.ports(this);
+    loop = ports.timers();
+    coordinator =
+        new VolumeCoordinator(
+            ports,
+            node.host,
+            id,
+            OptionalLong.of(membership.generation()),
+            Optional.empty(),
+            false,
+            new VolumeCoordinator.Listener() {
+              @Override
+              public void serving(VolumeView view) {
+                serving = true;
+              }
+
+              @Override
+              public void closed(String reason) {
+                serving = false;
+              }
+            });
+    session = coordinator.openSession();
+    coordinator.open();
+    cluster.await("attaching", 30, () -> serving);
+  }
+
+  boolean isAttachedTo(LiveNode node) {
+    return coordinator.self().node().equals(node.id);
+  }
+
+  void detach() {
+    coordinator.close();
+    cluster.await("detaching", 30, () -> !serving);
+    change(MembershipRules::detached);
+  }
+
+  /** Takes a snapshot, and deletes the oldest beyond this many. */
+  Snapshot snapshot(int keep) {
+    int number = snapshots.size() + 1;
+    snapshots.put(number, new HashMap<>(content));
+    coordinator.takeSnapshot(number, _ -> {});
+    cluster.await("a snapshot", 10, () -> membership.snapshot(number).isPresent());
+    if (membership.snapshots().size() > keep) {
+      change(old -> MembershipRules.withoutSnapshot(old, old.snapshots().getFirst().number()));
+    }
+    return membership.snapshot(number).orElseThrow();
+  }
+
+  /** The model goes back to a snapshot, as the volume does by a rollback or a promotion. */
+  void expectContentOf(Snapshot snapshot) {
+    content.replaceAll((block, _) -> snapshots.get(snapshot.number()).getOrDefault(block, 0L));
+  }
+
+  void cloneOn(LiveNode node, Snapshot snapshot) {
+    node.host.create(
+        blank(new VolumeId("clone"), node).clonedFrom(new CloneSource(id, snapshot)), _ -> {});
+  }
+
+  // ---- the client
+
+  void write(long first, int blocks) {
+    long stamp = ++stamps;
+    Payload payload = cluster.pool.lease(blocks * BLOCK_BYTES);
+    for (int i = 0; i < blocks; i++) {
+      content.put(first + i, stamp);
+      payload.view().putLong(i * BLOCK_BYTES, stamp);
+    }
+    writtenBytes += payload.lengthBytes();
+    submit(BlockRequest.Kind.WRITE, first, blocks, payload);
+  }
+
+  void trim(long first, long blocks) {
+    content.subMap(first, first + blocks).replaceAll((_, _) -> 0L);
+    submit(BlockRequest.Kind.TRIM, first, blocks, null);
+  }
+
+  void readAndVerify(long first, int blocks) {
+    submit(BlockRequest.Kind.READ, first, blocks, null);
+  }
+
+  private void submit(BlockRequest.Kind kind, long first, long blocks, Payload payload) {
+    outstanding++;
+    coordinator.submit(
+        session,
+        new BlockRequest(
+            kind,
+            first * BLOCK_BYTES,
+            blocks * BLOCK_BYTES,
+            false,
+            payload,
+            (status, data) -> {
+              cluster.expect(status == BlockRequest.Status.OK, "a request failed");
+              outstanding--;
+              if (data != null) {
+                for (int i = 0; i < blocks; i++) {
+                  expectStamp(content, first + i, data.view().getLong(i * BLOCK_BYTES));
+                }
+                data.release();
+              }
+            }));
+  }
+
+  void awaitRequests(int seconds) {
+    cluster.await("I21: a request", seconds, () -> outstanding == 0);
+  }
+
+  /** Every in-sync replica equals the model, in the volume and in each snapshot. */
+  void verify() {
+    for (LiveNode node : cluster.nodes.stream().filter(this::isInSync).toList()) {
+      node.disk.profile(null);
+      verify(store(node), 0, content);
+      membership
+          .snapshots()
+          .forEach(it -> verify(store(node), it.number(), snapshots.get(it.number())));
+      node.disk.profile(cluster.disk);
+    }
+  }
+
+  private void verify(ReplicaStore store, int snapshot, Map<Long, Long> expected) {
+    for (long extent : content.keySet().stream().mapToLong(Blocks::extentOf).distinct().toArray()) {
+      long first = extent * Blocks.EXTENT_BLOCKS;
+      outstanding++;
+      store.read(
+          Address.of(snapshot, first),
+          Blocks.EXTENT_BLOCKS,
+          (result, run) -> {
+            cluster.expect(
+                result == ReplicaStore.Result.OK && !run.has(BlockKind.CORRUPT),
+                "a replica is unreadable");
+            for (int i = 0; i < run.count(); i++) {
+              boolean data = run.kinds()[i] == BlockKind.DATA;
+              expectStamp(
+                  expected,
+                  Address.of(snapshot, first + i),
+                  data ? run.payload().view().getLong(run.payloadOffset(i)) : 0);
+            }
+            run.release();
+            outstanding--;
+          });
+    }
+    awaitRequests(60);
+  }
+
+  private void expectStamp(Map<Long, Long> model, long address, long found) {
+    long expected = model.getOrDefault(Address.block(address), 0L);
+    if (found != expected) {
+      cluster.expect(
+          false,
+          "block %s of snapshot %s holds %s, not %s"
+              .formatted(Address.block(address), Address.snapshot(address), found, expected));
+    }
+  }
+}
