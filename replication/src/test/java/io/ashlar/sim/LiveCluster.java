@@ -28,6 +28,10 @@ final class LiveCluster {
   long resyncBytes;
 
   long extentsDescribed;
+
+  /** Each direction of a new connection is slower by up to this, so that others overtake it. */
+  long skewNanosMax;
+
   private int volumes;
 
   /**

@@ -128,6 +128,7 @@ final class LiveNode {
   private final class End implements Link<Message> {
     private final Link.Handler<Message> handler;
     private final Timers process = timers;
+    private final long skew = cluster.rng.between(0, cluster.skewNanosMax);
     private End peer;
     private boolean pulls;
     private boolean closed;
@@ -162,7 +163,7 @@ final class LiveNode {
     private void deliver(long bytes, Runnable arrival) {
       if (!closed) {
         peer.process.after(
-            cluster.link.transmit(network, cluster.events.now(), bytes),
+            skew + cluster.link.transmit(network, cluster.events.now(), bytes),
             () -> {
               if (!peer.closed) {
                 arrival.run();

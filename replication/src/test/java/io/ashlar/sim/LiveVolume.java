@@ -196,6 +196,14 @@ final class LiveVolume implements RecordStore {
     return membership.snapshot(number).orElseThrow();
   }
 
+  /** Deletes snapshots at random until this many are left. */
+  void thinSnapshots(int keep) {
+    while (membership.snapshots().size() > keep) {
+      int victim = cluster.rng.nextInt(membership.snapshots().size());
+      change(old -> MembershipRules.withoutSnapshot(old, old.snapshots().get(victim).number()));
+    }
+  }
+
   /** The model goes back to a snapshot, as the volume does by a rollback or a promotion. */
   void expectContentOf(Snapshot snapshot) {
     content.replaceAll((block, _) -> snapshots.get(snapshot.number()).getOrDefault(block, 0L));

@@ -11,6 +11,7 @@ import io.ashlar.runtime.SnapshotBlocks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -55,6 +56,17 @@ final class LivenessTest {
   void aRebuildFinishesBesideASchedule() {
     assertThatCode(() -> farApart.rebuild(Liveness.Interruption.NOTHING, 1, true))
         .doesNotThrowAnyException();
+  }
+
+  @Test
+  void aSweepToleratesWritesAndSnapshotsOnTheExtentsThatItCopies() {
+    assertThat(LongStream.range(0, 4))
+        .allSatisfy(
+            seed ->
+                new SweepChurn(
+                        new LiveCluster(
+                            new SimRng(seed), DiskProfile.HDD, LinkProfile.GIGABIT, LEVEL, 0))
+                    .run());
   }
 
   @Test
@@ -171,6 +183,6 @@ final class LivenessTest {
     cluster.await("the rebuild", 60, () -> volume.isInSync(target));
 
     volume.expectContentOf(common);
-    volume.verify();
+    assertThatCode(volume::verify).doesNotThrowAnyException();
   }
 }

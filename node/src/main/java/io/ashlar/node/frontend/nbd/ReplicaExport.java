@@ -13,6 +13,7 @@ import io.ashlar.block.MappedRuns;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Timers;
+import io.ashlar.model.Blocks;
 import io.ashlar.model.Version;
 import io.ashlar.seal.Opener;
 import io.ashlar.store.ReplicaStore;
@@ -160,6 +161,25 @@ public final class ReplicaExport implements BlockDevice {
       timers.after(0, () -> done.done(Status.INVALID, List.of()));
       return;
     }
+    store.changes(
+        Version.NONE,
+        offsetBytes / Blocks.EXTENT_BYTES,
+        (result, page) -> {
+          long dataAt =
+              result == Result.OK
+                  ? page.extentsWithData().findFirst().orElse(page.end()) * Blocks.EXTENT_BYTES
+                  : 0;
+          if (dataAt - offsetBytes > (long) MAPPED_BLOCKS * BLOCK_BYTES) {
+            done.done(
+                Status.OK,
+                List.of(new BlockDevice.Run(Math.min(lengthBytes, dataAt - offsetBytes), false)));
+          } else {
+            mappedBlocks(offsetBytes, lengthBytes, done);
+          }
+        });
+  }
+
+  private void mappedBlocks(long offsetBytes, long lengthBytes, MappedCallback done) {
     long first = offsetBytes / BLOCK_BYTES;
     long end = Math.min(endBlock(offsetBytes + lengthBytes), first + MAPPED_BLOCKS);
     store.peek(

@@ -1,0 +1,258 @@
+package io.ashlar.sanity.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.sanity.cluster.Beside;
+import io.ashlar.sanity.cluster.Commands;
+import io.ashlar.sanity.cluster.Copies;
+import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.cluster.DevCluster;
+import io.ashlar.sanity.cluster.Load;
+import io.ashlar.sanity.cluster.Report;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Replication on emulated slow disks. {@code -Dashlar.profiles=hdd,cloud} and {@code
+ * -Dashlar.mebibytes=N} choose the disks and the amount of files for the rebuild.
+ */
+@Tag("server")
+final class SlowDiskTest {
+  private static final long MIB = 1 << 20;
+  private static final long PATIENCE_SECONDS = 1_800;
+  private static final long FILE_MIB = Long.getLong("ashlar.mebibytes", 128);
+
+  @TempDir Path folder;
+  private Path top;
+  private DevCluster cluster;
+
+  private void start(String profile, String... options) throws Exception {
+    top = Path.of(System.getProperty("ashlar.top", "..")).toRealPath();
+    List<String> all = new ArrayList<>(List.of("--disk-profile", profile, "--disk-size", "12G"));
+    all.addAll(List.of(options));
+    cluster = DevCluster.up(top, folder.resolve("c"), 2, all.toArray(String[]::new));
+    await(
+        "the nodes use the current protocol",
+        () ->
+            logged("node1", "feature_level_raised") > 0
+                && logged("node2", "feature_level_raised") > 0);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    if (cluster != null) {
+      try (DevCluster ending = cluster) {
+        ending.keepLogs(top.resolve("target/slow-disk-logs"));
+      }
+    }
+  }
+
+  @Test
+  void largeReadsOfScatteredDataFinishOnAHardDisk() throws Exception {
+    start("hdd");
+    Path device = mounted("scattered", 64 * MIB, CsiVolume.BLOCK).target("node1");
+    shell(
+        "node1",
+        "fio --name=fill --filename=%s --size=16M --bs=4k --rw=randwrite --direct=1 --end_fsync=1",
+        device);
+
+    long began = System.nanoTime();
+    shell("node1", "dd if=%s of=/dev/null bs=4M count=4 iflag=direct", device);
+
+    Report.say("read 4,096 scattered blocks" + Report.after(began));
+    assertThat(logged("node1", "member_removed")).isZero();
+  }
+
+  @Test
+  void sixBulkWritersKeepTheirReplicas() throws Exception {
+    start("consumer-ssd");
+    List<String> files = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      files.add(mounted("bulk" + i, 1_024 * MIB, CsiVolume.EXT4).target("node1") + "/file");
+    }
+
+    long began = System.nanoTime();
+    shell(
+        "node1",
+        "printf '%%s\\n' %s | xargs -P6 -I@ dd if=/dev/zero of=@ bs=1M count=256 conv=fsync",
+        String.join(" ", files));
+
+    Report.say("wrote 6 times 256 MiB" + Report.after(began));
+    assertThat(logged("node1", "member_removed")).isZero();
+  }
+
+  static String[] profiles() {
+    return System.getProperty("ashlar.profiles", "hdd").split(",");
+  }
+
+  @ParameterizedTest
+  @MethodSource("profiles")
+  void aTrimmedTerabyteIsRebuiltThroughRestartsAndAMove(String profile) throws Exception {
+    // The limit leaves time for the interruptions.
+    start(profile, "--node-flag", "--resync-rate=" + Math.max(1, FILE_MIB / 50) + "M");
+    cluster.upgrade("controller", top, "--over-provisioning=1000", "--replace-grace=20s");
+    CsiVolume volume = mounted("large", 1L << 40, CsiVolume.EXT4);
+    shell(
+        "node1",
+        "cd %s && head -c %sM /dev/urandom | split -b 16M && md5sum x* >sums && sync -f . && fstrim"
+            + " .",
+        volume.target("node1"),
+        FILE_MIB);
+    List<String> snapshots = new ArrayList<>(List.of(volume.takeSnapshot("before")));
+    shell(
+        "node1",
+        "cd %s && rm xaa && sed -i /xaa/d sums && sync -f . && fstrim .",
+        volume.target("node1"));
+    cli("schedule", "set", "often", "--cron", "@every 10s", "--keep", "2", "--volume", volume.id());
+    cluster.addNode();
+
+    long began = System.nanoTime();
+    long last =
+        writing(
+            volume,
+            "node1",
+            0,
+            () -> {
+              cluster.act("poweroff", "node2");
+              interruptAt(volume, 0.2, () -> cluster.act("kill", "node3"));
+              snapshots.add(volume.takeSnapshot("during"));
+              interruptAt(volume, 0.4, () -> cluster.act("kill", "node1"));
+              interruptAt(volume, 0.6, () -> {});
+            });
+    release(volume, "node1");
+    use(volume, "node3");
+    last =
+        writing(
+            volume,
+            "node3",
+            last + 1,
+            () ->
+                await("the rebuild", () -> new Copies(cluster, volume.id()).inSync("node3") == 2));
+    Report.say("rebuilt " + FILE_MIB + " MiB on " + profile + Report.after(began));
+    assertThat(logged("node3", "resync_done")).as("the rebuild ended after the move").isPositive();
+    assertThat(Load.check(cluster, "node3", volume.target("node3").resolve("load")))
+        .isGreaterThanOrEqualTo(last);
+    shell("node3", "cd %s && md5sum -c sums", volume.target("node3"));
+    release(volume, "node3");
+
+    requireIdentical(
+        cluster.nbd("node1", "replica/" + volume.id()),
+        cluster.nbd("node3", "replica/" + volume.id()));
+    exportWithout("node3", volume, snapshots);
+    cluster.act("start", "node3");
+    exportWithout("node1", volume, snapshots);
+    for (int i = 0; i < snapshots.size(); i++) {
+      requireIdentical(image("node1", i), image("node3", i));
+    }
+  }
+
+  /** Runs the action beside a verified writer, and returns its last acknowledged record. */
+  private long writing(CsiVolume volume, String node, long first, Beside.Work action)
+      throws Exception {
+    try (Load load = Load.start(cluster, node, volume.target(node).resolve("load"), first)) {
+      load.await(5, PATIENCE_SECONDS);
+      action.run();
+      load.await(5, PATIENCE_SECONDS);
+      load.stop();
+      assertThat(load.errors()).as(load.lastError()).isZero();
+      return load.last();
+    }
+  }
+
+  private void interruptAt(CsiVolume volume, double share, Beside.Work interruption)
+      throws Exception {
+    await(
+        "the rebuild advances",
+        () ->
+            cluster.metric("node1", "ashlar_volume_resync_done_bytes", volume.id()).orElse(0)
+                > share * FILE_MIB * MIB);
+    double left =
+        cluster.metric("node1", "ashlar_volume_resync_left_bytes", volume.id()).orElseThrow();
+    Report.say(Report.line("%.0f MiB left", left / MIB));
+    assertThat(left).as("trimmed space is not data").isLessThan((FILE_MIB + 1_024.0) * MIB);
+    interruption.run();
+  }
+
+  /** With one node off, the other's replica serves the export. */
+  private void exportWithout(String node, CsiVolume volume, List<String> snapshots)
+      throws Exception {
+    new ClusterView(cluster).awaitReplicas(volume.id(), "node1", "node3");
+    cluster.act("shutdown", node);
+    for (int i = 0; i < snapshots.size(); i++) {
+      cli("volume", "export", volume.id(), image(node, i), "--snapshot", snapshots.get(i));
+    }
+  }
+
+  private String image(String without, int index) {
+    return folder.resolve("without-" + without + "-" + index + ".raw").toString();
+  }
+
+  private static void requireIdentical(String one, String other) throws Exception {
+    assertThat(
+            Commands.run(
+                PATIENCE_SECONDS,
+                List.of("qemu-img", "compare", "-f", "raw", "-F", "raw", one, other)))
+        .contains("identical");
+  }
+
+  private CsiVolume mounted(String name, long sizeBytes, String use) throws Exception {
+    CsiVolume volume =
+        CsiVolume.create(cluster, name, sizeBytes, 1, use, Map.of("ashlar.io/compression", "none"));
+    use(volume, "node1");
+    return volume;
+  }
+
+  private static void use(CsiVolume volume, String node) throws Exception {
+    volume.attach(node);
+    volume.mount(node);
+  }
+
+  private static void release(CsiVolume volume, String node) throws Exception {
+    volume.unmount(node);
+    volume.detach(node);
+  }
+
+  private void cli(String... arguments) throws Exception {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "env",
+                "ASHLAR_API=unix://" + cluster.apiSocket(),
+                top.resolve("deploy/launch").toString()));
+    command.addAll(List.of(arguments));
+    var _ = Commands.run(PATIENCE_SECONDS, command);
+  }
+
+  private void shell(String node, String script, Object... arguments) throws Exception {
+    var _ =
+        Commands.run(
+            PATIENCE_SECONDS,
+            cluster.execCommand(node, List.of("sh", "-c", script.formatted(arguments))));
+  }
+
+  private long logged(String node, String event) throws IOException {
+    return Files.readAllLines(cluster.folder(node).resolve("log")).stream()
+        .filter(line -> line.contains("event=" + event))
+        .count();
+  }
+
+  private static void await(String what, Callable<Boolean> condition) throws Exception {
+    long end = System.nanoTime() + Duration.ofSeconds(PATIENCE_SECONDS).toNanos();
+    while (!condition.call()) {
+      assertThat(System.nanoTime()).as(what).isLessThan(end);
+      Thread.sleep(1_000);
+    }
+  }
+}
