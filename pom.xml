@@ -41,6 +41,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <!-- What grpc-netty 1.85.1 is built on. -->
     <netty.version>4.2.17.Final</netty.version>
+    <guava.version>33.6.0-jre</guava.version>
     <jna.version>5.19.1</jna.version>
     <micrometer.version>1.17.2</micrometer.version>
     <lz4.version>1.13.0</lz4.version>
@@ -88,11 +89,17 @@
     <deploy-plugin.version>3.1.4</deploy-plugin.version>
     <site-plugin.version>3.21.0</site-plugin.version>
     <install-plugin.version>3.1.4</install-plugin.version>
+    <jacoco-plugin.version>0.8.16</jacoco-plugin.version>
+    <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
 
+    <java.executable>${java.home}/bin/java</java.executable>
     <format.mode>check</format.mode>
     <checks.skip>false</checks.skip>
-    <surefire.jvm>-Xmx1g -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading -Xshare:auto --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</surefire.jvm>
-    <test.groups.excluded>kernel,server</test.groups.excluded>
+    <!-- The optimizing JIT compiler (4) pays off only for the tests that are tagged "slow". -->
+    <surefire.tier>1</surefire.tier>
+    <surefire.agent/>
+    <surefire.jvm>-Xmx1g -Xms512m -XX:TieredStopAtLevel=${surefire.tier} -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading -Xshare:auto --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</surefire.jvm>
+    <test.groups.excluded>kernel,server,slow</test.groups.excluded>
   </properties>
 
   <dependencyManagement>
@@ -169,6 +176,11 @@
         <version>${junit.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>${guava.version}</version>
       </dependency>
       <dependency>
         <groupId>net.java.dev.jna</groupId>
@@ -342,6 +354,11 @@
           <version>${protobuf-maven-plugin.version}</version>
         </plugin>
         <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>${cyclonedx-plugin.version}</version>
+        </plugin>
+        <plugin>
           <artifactId>maven-clean-plugin</artifactId>
           <version>${clean-plugin.version}</version>
         </plugin>
@@ -412,22 +429,6 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>${toolchains-plugin.version}</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,)</version>
-              <!-- Select a toolchain even if Maven runs on JDK 25: the formatter would take "java" from the PATH. -->
-              <useJdk>Never</useJdk>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
@@ -464,7 +465,7 @@
             </goals>
             <configuration>
               <skip>${checks.skip}</skip>
-              <executable>java</executable>
+              <executable>${java.executable}</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-XX:+UseSerialGC</argument>
@@ -489,45 +490,19 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>${compiler-plugin.version}</version>
         <configuration>
-          <fork>true</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Werror</arg>
             <arg>-Xlint:all,-processing,-serial,-requires-automatic,-requires-transitive-automatic</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepDisableWarningsInGeneratedCode -Xep:FutureReturnValueIgnored:ERROR -Xep:MustBeClosedChecker:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:IntLongMath:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:GuardedBy:ERROR -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:EffectivelyPrivate:OFF -Xep:AssignmentExpression:OFF -Xep:PatternMatchingInstanceof:OFF -Xep:InvalidBlockTag:OFF -Xep:EscapedEntity:OFF -Xep:InlineMeSuggester:OFF -Xep:StringConcatToTextBlock:OFF -Xep:AddressSelection:OFF -Xep:UnnecessaryLambda:OFF -Xep:AnnotateFormatMethod:OFF -Xep:ArrayRecordComponent:OFF -Xep:JavaTimeDefaultTimeZone:OFF -Xep:Finally:OFF -Xep:ReferenceEquality:OFF -Xep:BadImport:OFF -Xep:NonAtomicVolatileUpdate:OFF -Xep:ReachabilityFenceUsage:OFF</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-            <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-            <!-- It is over before the second compiler has paid off: half the CPU time. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${error-prone.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire-plugin.version}</version>
         <configuration>
-          <argLine>${surefire.jvm}</argLine>
+          <argLine>@{surefire.agent} ${surefire.jvm}</argLine>
           <excludedGroups>${test.groups.excluded}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>false</redirectTestOutputToFile>
@@ -538,6 +513,135 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- On JDK 25 Maven compiles in its own, warm JVM, which .mvn/jvm.config opens to Error Prone. An older one forks JDK 25. -->
+      <id>toolchain</id>
+      <activation>
+        <jdk>(,25)</jdk>
+      </activation>
+      <properties>
+        <java.executable>java</java.executable>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>${toolchains-plugin.version}</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>select-jdk-toolchain</goal>
+                </goals>
+                <configuration>
+                  <version>[25,)</version>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
+                <!-- It is over before the second compiler has paid off: half the CPU time. -->
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
+              </compilerArgs>
+              <fork>true</fork>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>error-prone</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepDisableWarningsInGeneratedCode -Xep:FutureReturnValueIgnored:ERROR -Xep:MustBeClosedChecker:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:IntLongMath:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:GuardedBy:ERROR -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:EffectivelyPrivate:OFF -Xep:AssignmentExpression:OFF -Xep:PatternMatchingInstanceof:OFF -Xep:InvalidBlockTag:OFF -Xep:EscapedEntity:OFF -Xep:InlineMeSuggester:OFF -Xep:StringConcatToTextBlock:OFF -Xep:AddressSelection:OFF -Xep:UnnecessaryLambda:OFF -Xep:AnnotateFormatMethod:OFF -Xep:ArrayRecordComponent:OFF -Xep:JavaTimeDefaultTimeZone:OFF -Xep:Finally:OFF -Xep:ReferenceEquality:OFF -Xep:BadImport:OFF -Xep:NonAtomicVolatileUpdate:OFF -Xep:ReachabilityFenceUsage:OFF</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Tests or packages the classes of deploy/dev/build. Maven would generate the sources again, and then recompile. -->
+      <id>built</id>
+      <properties>
+        <maven.main.skip>true</maven.main.skip>
+        <protobuf.skip>true</protobuf.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- For deploy/dev/coverage. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco-plugin.version}</version>
+            <configuration>
+              <propertyName>surefire.agent</propertyName>
+              <includes>
+                <include>io/ashlar/**</include>
+              </includes>
+              <!-- Generated by protoc. -->
+              <excludes>
+                <exclude>**/v1/**</exclude>
+              </excludes>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- -Dquick: compile and test without the static checks. -->
       <id>quick</id>

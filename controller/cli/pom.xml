@@ -50,7 +50,8 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>java</executable>
+              <skip>${maven.main.skip}</skip>
+              <executable>${java.executable}</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-XX:+UseSerialGC</argument>
