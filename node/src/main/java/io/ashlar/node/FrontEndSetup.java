@@ -10,6 +10,7 @@ import io.ashlar.node.frontend.driver.DriverFrontEnd;
 import io.ashlar.node.frontend.fuse.FuseFrontend;
 import io.ashlar.node.frontend.fuse.FuseOptions;
 import io.ashlar.node.frontend.fuse.holder.DescriptorKeeper;
+import io.ashlar.node.frontend.internal.SocketFrontEnd;
 import io.ashlar.node.frontend.internal.UdevRules;
 import io.ashlar.node.frontend.nbd.NbdDriver;
 import io.ashlar.node.frontend.ublk.UblkDriver;
@@ -48,7 +49,8 @@ final class FrontEndSetup {
             FrontEndKind.UBLK,
                 withDriver("ublk", new UblkDriver(loops, refusal -> ublkRefusal = refusal), loops),
             FrontEndKind.NBD, withDriver("nbd", new NbdDriver(loops), loops),
-            FrontEndKind.FUSE, new FuseFrontend(fuse, holder)),
+            FrontEndKind.FUSE, new FuseFrontend(fuse, holder),
+FrontEndKind.SOCKET, new SocketFrontEnd(config.nbdSocket())),
         this::choiceForNewDevice);
   }
 
@@ -98,6 +100,7 @@ final class FrontEndSetup {
           case UBLK -> UblkDriver.probe();
           case NBD -> NbdDriver.probe();
           case FUSE -> FuseFrontend.probe();
+case SOCKET -> KernelSupport.FULL;
         };
     LOG.info(
         "event=front_end_probed front_end={} support={} reason=\"{}\"",

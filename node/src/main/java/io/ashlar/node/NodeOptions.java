@@ -280,7 +280,8 @@ final class NodeOptions {
       paramLabel = "NAME",
       defaultValue = "${env:ASHLAR_FRONT_END:-auto}",
       description =
-          "Kernel interface of new volume devices: auto, ublk, nbd or fuse. Default:"
+          "Kernel interface of new volume devices: auto, ublk, nbd or fuse; socket serves"
++ " volumes only on --nbd-socket. Default:"
               + " ASHLAR_FRONT_END, or auto.")
   private String frontEnd;
 

@@ -68,7 +68,7 @@ components:
         reachable: {type: boolean, description: Whether this controller has heard of it in the last seconds.}
         scheduling: {$ref: "#/components/schemas/Scheduling"}
         version: {type: string, description: Of its daemon.}
-        frontEnd: {type: string, description: "Kernel interface of new devices: ublk, nbd, fuse or none. Absent if the node does not respond."}
+        frontEnd: {type: string, description: "Kernel interface of new devices: ublk, nbd, fuse, socket or none. Absent if the node does not respond."}
         frontEndWarning: {type: string, description: "What limits the front-end, if anything."}
         copies: {type: integer, description: Copies of volumes that are or will be there.}
         provisionedBytes: {type: integer, description: Sum of the sizes of their volumes.}

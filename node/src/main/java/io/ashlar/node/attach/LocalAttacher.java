@@ -93,6 +93,15 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
   }
 
   @Override
+  public void requireKernelDevice(VolumeId volume) {
+    if (!attachments.findDevice(volume).map(ExposedDevice::isKernelDevice).orElse(true)) {
+      throw Status.FAILED_PRECONDITION
+          .withDescription("Cannot mount volume " + volume + ": it has no kernel device with --front-end socket. Stage it as a block volume" + " and use the NBD socket, or choose another front-end.")
+          .asRuntimeException();
+    }
+  }
+
+  @Override
   public void detach(VolumeId volume) throws IOException {
     try {
       attachments.detach(volume);

@@ -50,6 +50,11 @@ public interface VolumeAttacher {
    */
   void requireAnswer(VolumeId volume);
 
+  /**
+   * @throws io.grpc.StatusRuntimeException FAILED_PRECONDITION if only the NBD socket serves it
+   */
+  default void requireKernelDevice(VolumeId volume) {}
+
   /** Takes the device down; nothing attached is success. Fails if it is open. */
   void detach(VolumeId volume) throws IOException;
 

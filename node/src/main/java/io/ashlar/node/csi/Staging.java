@@ -110,6 +110,7 @@ final class Staging {
       VolumeId volume, VolumeView view, VolumeUse use, Path path, Map<String, String> secrets)
       throws IOException {
     AttachedVolume attached = devices.attach(volume, secrets);
+    attacher.requireKernelDevice(volume);
     if (use.block()) {
       return;
     }
@@ -190,6 +191,7 @@ final class Staging {
       formatter.giveUp(volume, view, attached, use);
       return;
     }
+    attacher.requireKernelDevice(volume);
     if (!staged) {
       if (!hasLostOnlyStagingMount(volume, path)) {
         formatter.prepare(volume, view, attached, use);

@@ -13,4 +13,9 @@ public interface ExposedDevice {
 
   /** False once the device returns only errors, which is permanent. */
   boolean isConnected();
+
+  /** False if {@link #devicePath} is an NBD socket, which cannot be mounted. */
+  default boolean isKernelDevice() {
+    return true;
+  }
 }

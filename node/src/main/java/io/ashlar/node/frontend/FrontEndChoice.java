@@ -15,6 +15,8 @@ public record FrontEndChoice(FrontEndKind kind, boolean usable, String warning) 
   /** The release before this level cannot take over an NBD or ublk device after a rollback. */
   private static final int DRIVER_FEATURE_LEVEL = 2;
 
+  private static final List<FrontEndKind> AUTOMATIC = List.of(FrontEndKind.UBLK, FrontEndKind.NBD, FrontEndKind.FUSE);
+
   /**
    * Chooses the best supported front-end, and among equals the preferred one.
    *
@@ -27,7 +29,7 @@ public record FrontEndChoice(FrontEndKind kind, boolean usable, String warning) 
     if (featureLevel < DRIVER_FEATURE_LEVEL) {
       return whileRollbackIsPossible(override, probe.apply(FrontEndKind.FUSE));
     }
-    List<FrontEndKind> candidates = override.map(List::of).orElse(List.of(FrontEndKind.values()));
+    List<FrontEndKind> candidates = override.map(List::of).orElse(AUTOMATIC);
     FrontEndKind best = candidates.getLast();
     Level bestLevel = Level.UNUSABLE;
     List<String> problems = new ArrayList<>();

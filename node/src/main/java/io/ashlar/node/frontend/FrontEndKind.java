@@ -10,7 +10,9 @@ import java.util.stream.Stream;
 public enum FrontEndKind {
   UBLK,
   NBD,
-  FUSE;
+  FUSE,
+  /** No kernel device. Never selected automatically. */
+  SOCKET;
 
   /** Parses the value of --front-end; empty for "auto". */
   public static Optional<FrontEndKind> parseOverride(String text) {
@@ -18,7 +20,7 @@ public enum FrontEndKind {
         Stream.of(values()).filter(each -> each.toString().equals(text)).findFirst();
     require(
         kind.isPresent() || text.equals("auto"),
-        "Invalid --front-end '%s'. Use auto, ublk, nbd or fuse.",
+        "Invalid --front-end '%s'. Use auto, ublk, nbd or fuse, or socket for no kernel device.",
         text);
     return kind;
   }

@@ -209,8 +209,8 @@ public final class CsiVolume {
     var _ = controller.call(ControllerGrpc.getControllerUnpublishVolumeMethod(), request);
   }
 
-  /** Makes the device and mounts it, where the node's pods would find it. */
-  public void mount(String node) throws IOException, InterruptedException {
+  /** The first half of {@link #mount}, after which the node's NBD socket exports the volume. */
+  public void stage(String node) throws IOException, InterruptedException {
     Files.createDirectories(staging(node));
     CsiClient client = new CsiClient(cluster.socket(node));
     NodeStageVolumeRequest stage =
@@ -223,6 +223,12 @@ public final class CsiVolume {
             .putAllSecrets(secrets)
             .build();
     var _ = client.call(NodeGrpc.getNodeStageVolumeMethod(), stage);
+  }
+
+  /** Makes the device and mounts it, where the node's pods would find it. */
+  public void mount(String node) throws IOException, InterruptedException {
+    stage(node);
+    CsiClient client = new CsiClient(cluster.socket(node));
     NodePublishVolumeRequest publish =
         NodePublishVolumeRequest.newBuilder()
             .setVolumeId(id())
@@ -243,6 +249,11 @@ public final class CsiVolume {
             .setTargetPath(target(node).toString())
             .build();
     var _ = client.call(NodeGrpc.getNodeUnpublishVolumeMethod(), unpublish);
+    unstage(node);
+  }
+
+  public void unstage(String node) throws InterruptedException {
+    CsiClient client = new CsiClient(cluster.socket(node));
     NodeUnstageVolumeRequest unstage =
         NodeUnstageVolumeRequest.newBuilder()
             .setVolumeId(id())

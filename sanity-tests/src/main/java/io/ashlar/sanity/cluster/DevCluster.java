@@ -162,14 +162,18 @@ public final class DevCluster implements AutoCloseable {
     return metric(node, Pattern.compile("(?m)^" + name + "\\{disk=[^}]*\\} (\\S+)"));
   }
 
+  private String host(String node) throws IOException {
+    String number = node.replace("node", "");
+    if (Files.exists(folder.resolve("loopback"))) {
+      return Files.readString(folder.resolve("loopback")).strip() + "." + number;
+    }
+    return Files.exists(folder.resolve("ipv6")) ? "[fd77::" + number + "]" : address(node);
+  }
+
   /** The sum of the first groups of all that matches. */
   private OptionalDouble metric(String node, Pattern line) throws InterruptedException {
     try {
-      String host =
-          Files.exists(folder.resolve("ipv6"))
-              ? "[fd77::" + node.replace("node", "") + "]"
-              : address(node);
-      String url = "http://" + host + ":7435/metrics";
+      String url = "http://" + host(node) + ":7435/metrics";
       String all = exec(node, "curl", "-s", "-m", "5", url);
       List<Double> found =
           line.matcher(all).results().map(match -> Double.parseDouble(match.group(1))).toList();

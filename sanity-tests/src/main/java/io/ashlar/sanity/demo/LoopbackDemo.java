@@ -1,0 +1,98 @@
+package io.ashlar.sanity.demo;
+
+import static io.ashlar.sanity.cluster.Report.after;
+import static io.ashlar.sanity.cluster.Report.say;
+
+import io.ashlar.sanity.cluster.Copies;
+import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.cluster.DevCluster;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+
+/** The demo without privileges: replication and a failover, with I/O through the NBD sockets. */
+final class LoopbackDemo {
+  private static final int MIB = 1 << 20;
+  private static final int SIZE_MIB = 32;
+  private static final List<String> NODES = List.of("node1", "node2", "node3");
+
+  private final DevCluster cluster;
+  private final CsiVolume volume;
+  private final byte[][] acknowledged = new byte[SIZE_MIB][MIB];
+  private final Random random = new Random();
+
+  LoopbackDemo(DevCluster cluster) throws InterruptedException {
+    this.cluster = cluster;
+    volume =
+        CsiVolume.create(cluster, "demo", (long) SIZE_MIB * MIB, NODES.size() - 1, CsiVolume.BLOCK);
+  }
+
+  void run() throws IOException, InterruptedException {
+    replicate();
+    failOver();
+    resync();
+    volume.unstage("node2");
+    volume.detach("node2");
+    volume.delete();
+  }
+
+  private void replicate() throws IOException, InterruptedException {
+    long started = System.nanoTime();
+    volume.attach("node1");
+    volume.stage("node1");
+    write("node1", SIZE_MIB);
+    verifyReplicas("node1");
+    say("a) node1 wrote " + SIZE_MIB + " MiB, and all three replicas hold them" + after(started));
+  }
+
+  private void failOver() throws IOException, InterruptedException {
+    write("node1", SIZE_MIB / 2);
+    long started = System.nanoTime();
+    cluster.act("poweroff", "node1");
+    volume.detach("node1");
+    volume.attach("node2");
+    volume.stage("node2");
+    verify("node2", volume.id());
+    say("b) node1 was killed and fenced; node2 reads every acknowledged write" + after(started));
+  }
+
+  private void resync() throws IOException, InterruptedException {
+    write("node2", SIZE_MIB / 4);
+    long started = System.nanoTime();
+    cluster.act("start", "node1");
+    verifyReplicas("node2");
+    say("c) node1 is back and has resynced what node2 wrote meanwhile" + after(started));
+  }
+
+  private void write(String node, int mebibytes) throws IOException {
+    try (NbdExport export = open(node, volume.id())) {
+      for (int i = 0; i < mebibytes; i++) {
+        random.nextBytes(acknowledged[i]);
+        export.writeDurably((long) i * MIB, acknowledged[i]);
+      }
+    }
+  }
+
+  private void verifyReplicas(String attached) throws IOException, InterruptedException {
+    Copies.awaitSampleAfter(System.nanoTime());
+    var _ = new Copies(cluster, volume.id()).awaitInSync(attached, NODES.size());
+    for (String node : NODES) {
+      verify(node, "replica/" + volume.id());
+    }
+  }
+
+  private void verify(String node, String name) throws IOException {
+    try (NbdExport export = open(node, name)) {
+      for (int i = 0; i < SIZE_MIB; i++) {
+        if (!Arrays.equals(export.read((long) i * MIB, MIB), acknowledged[i])) {
+          throw new IOException("%s on %s has wrong data in MiB %d".formatted(name, node, i));
+        }
+      }
+    }
+  }
+
+  private NbdExport open(String node, String name) throws IOException {
+    return new NbdExport(cluster.folder(node).resolve("nbd.sock"), name);
+  }
+}
