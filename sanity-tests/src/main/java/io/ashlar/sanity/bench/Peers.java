@@ -15,18 +15,13 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What a user could take instead without modules of the kernel: nbdkit on a file, through the page
- * cache; qemu-nbd on a file, past it; and qemu's quorum of three files, on one node or on three.
- * All of their processes end with this.
+ * The pod benchmark's qemu quorum. Closing it ends its processes.
  */
 final class Peers implements AutoCloseable {
   private static final long START_SECONDS = 10;
   private static final int POLL_MILLIS = 20;
-  private static final int COPIES = 3;
   private static final String PORT = "10809"; // NBD's own
 
-  private static final String LEAST_PORT = "10808";
-  private static final String LEAST = LeastCopies.class.getName();
 
   /** io_uring, or what qemu can where the kernel does not allow that. */
   private static final List<String> ENGINES = List.of("io_uring", "native");
@@ -40,44 +35,8 @@ final class Peers implements AutoCloseable {
     this.sizeBytes = sizeBytes;
   }
 
-  Target nbdkit() throws IOException, InterruptedException {
-    return served(
-        "nbdkit (page cache)",
-        "",
-        socket -> List.of("nbdkit", "-f", "-U", socket, "file", file("nbdkit")));
-  }
-
-  /** Has no data and does nothing: what is left is the price of NBD. */
-  Target nothing() throws IOException, InterruptedException {
-    return served(
-        "nbdkit null (NBD alone)",
-        "",
-        socket -> List.of("nbdkit", "-f", "-U", socket, "null", Long.toString(sizeBytes)));
-  }
-
-  Target qemuNbd() throws IOException, InterruptedException {
-    return withBestEngine(
-        engine ->
-            served(
-                "qemu-nbd (" + engine + ")",
-                "",
-                socket -> qemuNbd(engine, "qemu-nbd", "--socket=" + socket)));
-  }
-
-  /** Three files on one disk, as our three copies are here; two of three have to agree. */
-  Target quorum() throws IOException, InterruptedException {
-    return withBestEngine(
-        engine -> {
-          List<String> files = new ArrayList<>();
-          for (int i = 0; i < COPIES; i++) {
-            files.add(child("quorum" + i, engine));
-          }
-          return quorum("qemu quorum of three", engine, List.of(), files);
-        });
-  }
-
   /**
-   * The same, and its files are where our copies are: one on the user's node, the others behind a
+   * Three files where our replicas are: one on the user's node, the others behind a
    * server on theirs and the network.
    */
   Target quorumAcross(DevCluster cluster, String here, List<String> others)
@@ -98,40 +57,6 @@ final class Peers implements AutoCloseable {
           List<String> prefix = cluster.execCommand(here, List.of());
           return quorum("qemu quorum across nodes", engine, prefix, children).with(servers);
         });
-  }
-
-  /** As little as can be done for single writes with three copies: {@link LeastCopies}. */
-  Target least(DevCluster cluster, String here, List<String> others)
-      throws IOException, InterruptedException {
-    List<String> copies = new ArrayList<>();
-    List<Process> servers = new ArrayList<>();
-    for (String node : others) {
-      Path file = Path.of(file("least-" + node));
-      servers.add(start(least(cluster, node, "copy", LEAST_PORT, file.toString()), file));
-      copies.add(DevCluster.address(node) + ":" + LEAST_PORT);
-    }
-    Target target =
-        served(
-            "least, one at a time",
-            "",
-            socket -> {
-              List<String> command =
-                  least(cluster, here, "serve", socket, file("least"), Long.toString(sizeBytes));
-              command.addAll(copies);
-              return command;
-            });
-    // Only now are the servers running; earlier, their launchers have short-lived children.
-    return target.with(servers.stream().flatMap(server -> pids(server).stream()).toList());
-  }
-
-  private static List<String> least(DevCluster cluster, String node, String... arguments) {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    String classes = System.getProperty("java.class.path");
-    List<String> command =
-        cluster.execCommand(
-            node, List.of(java, "-Xmx64m", "-XX:+UseSerialGC", "-cp", classes, LEAST));
-    command.addAll(List.of(arguments));
-    return command;
   }
 
   private String child(String file, String engine) {

@@ -18,18 +18,6 @@ record Target(String name, List<String> prefix, List<String> engine, List<Long> 
     return device(name, List.of(), path, List.of());
   }
 
-  /** So many files at once, each with the workload's whole depth; their speeds are added up. */
-  static Target files(String name, Path folder, int count) {
-    List<String> engine =
-        List.of(
-            "--ioengine=libaio",
-            "--directory=" + folder,
-            "--filename_format=raw.$jobnum",
-            "--numjobs=" + count,
-            "--group_reporting");
-    return new Target(name, List.of(), engine, List.of());
-  }
-
   /** A block device or file, perhaps where only commands with a prefix see it. */
   static Target device(String name, List<String> prefix, String path, List<Long> servers) {
     return new Target(name, prefix, List.of("--ioengine=libaio", "--filename=" + path), servers);
