@@ -1,0 +1,26 @@
+# Built by deploy/dev/manual. The hooks take the home page and the navigation from README.md.
+site_name: Ashlar
+site_description: Replicated block storage for Kubernetes
+site_dir: target/manual
+strict: true
+hooks: [deploy/dev/lib/manual_hooks.py]
+not_in_nav: /source/
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+theme:
+  name: material
+  font: false
+  features: [content.code.copy, navigation.tabs, search.highlight]
+  palette:
+    - {media: "(prefers-color-scheme: light)", scheme: default, primary: blue grey}
+    - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: blue grey}
+markdown_extensions:
+  - pymdownx.highlight
+  - pymdownx.superfences
+  - toc:
+      permalink: true
+      # The same anchors as in a repository browser.
+      slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}}
