@@ -17,19 +17,31 @@ final class VerifyTest {
   @BeforeEach
   void createTree(@TempDir Path root) throws IOException {
     tree = new ScriptTree(root);
-    tree.copy(".ci/run", "deploy/dev/verify", "deploy/dev/lib/tiers", "deploy/dev/lib/turn");
+    tree.copy(".ci/run", "deploy/dev/verify");
+    tree.copy("deploy/dev/lib/tiers", "deploy/dev/lib/turn", "deploy/dev/lib/affected");
     tree.fake("deploy/dev/prepare", "true");
-    tree.fake("deploy/dev/lib/cgroup-v1", "true");
-    tree.fake("bin/git", "echo $COMMIT");
-    for (String check : List.of("10-build", "73-faults", "80-kubernetes", "99-new")) {
-      tree.fake("sanity-tests/checks/" + check, "echo ran ${0##*-} $ASHLAR_COUNTS $1 $CI");
+    tree.fake("deploy/dev/lib/privileges", "true");
+    tree.fake("deploy/dev/lib/times", "store ~400\nspace 400");
+    tree.fake("deploy/dev/lib/affected.map", "");
+    addChecks("10-build", "60-demo", "73-faults", "79-new");
+  }
+
+  private void addChecks(String... checks) throws IOException {
+    for (String check : checks) {
+      tree.fake("sanity-tests/checks/" + check, "echo ran ${0##*-} $ASHLAR_COUNTS $1");
     }
+  }
+
+  private void commitWithMap() throws Exception {
+    addChecks("25-store", "57-space");
+    tree.fake("deploy/dev/lib/affected.map", "^gc/ space st*\n^log/ store");
+    assertThat(tree.run("git init -qb main && git add . && git -c user.name=a -c user.email=a commit -qm a")).isEqualTo("exit 0");
   }
 
   @Test
   void defaultTierIsTheSameInCi() throws Exception {
     assertThat(ran("deploy/dev/verify"))
-        .containsExactly("build short", "faults short")
+        .containsExactly("build short", "demo short")
         .isEqualTo(ran("CI=true deploy/dev/verify"));
   }
 
@@ -46,38 +58,81 @@ final class VerifyTest {
         .hasSize(4)
         .allMatch(line -> line.endsWith("--full"));
     assertThat(ran("deploy/dev/verify --full 73-faults"))
-        .containsExactly("build small", "faults full --full", "kubernetes small", "new small");
+        .containsExactly("build small", "demo small", "faults full --full", "new small");
   }
 
   @Test
-  void rotationReachesEveryCheckWithinTheBudget() throws Exception {
-    List<String> rotated = new ArrayList<>();
-    for (int commit = 0; commit < 6; commit++) {
-      List<String> ran = ran("COMMIT=" + commit + " .ci/run");
-      assertThat(ran).contains("build short true", "kubernetes short true");
-      List<String> share = ran.stream().filter(line -> line.contains("small")).toList();
-      assertThat(share).hasSize(1);
-      rotated.addAll(share);
+  void partsCoverEveryCheckOnce() throws Exception {
+    assertThat(ran("for i in 1 2 3; do deploy/dev/verify --all --part $i/3; done"))
+        .containsExactlyInAnyOrderElementsOf(ran("deploy/dev/verify --all"));
+  }
+
+  @Test
+  void consecutiveTurnsReachEveryCheckButGuestsAndBenchmarks() throws Exception {
+    addChecks("95-speed");
+    tree.fake("sanity-tests/checks/78-emulated", "deploy/dev/prepare guest; exit 1");
+    assertThat(ran("ASHLAR_TURN=8 .ci/run")).containsExactly("build short", "demo short", "faults small");
+    assertThat(ran("ASHLAR_TURN=9 .ci/run")).containsExactly("build short", "demo short", "faults short", "new small");
+    assertThat(ran("deploy/dev/verify --all --no-guests --no-benchmarks")).hasSize(4);
+  }
+
+  @Test
+  void changedRunsMappedChecksAndThoseOfChangedScenarios() throws Exception {
+    tree.fake("sanity-tests/checks/79-new", "echo ran NewTest");
+    tree.fake("sanity-tests/src/a/NewTest.java", "");
+    commitWithMap();
+    assertThat(ran("deploy/dev/verify --changed")).isEmpty();
+
+    tree.fake("log/Tail.java", "");
+    tree.fake("sanity-tests/src/a/Fixture.java", "");
+    tree.fake("sanity-tests/checks/60-demo", "echo ran edited");
+    assertThat(ran("deploy/dev/verify --changed")).containsExactly("store small", "edited", "NewTest");
+  }
+
+  @Test
+  void ciWithoutABaseRunsTheMostImportantChecksThatFit() throws Exception {
+    tree.fake("gc/Collector.java", "");
+    commitWithMap();
+    for (String base : List.of("", "0000000")) {
+      assertThat(tree.run("ASHLAR_SHARE=1 ASHLAR_BASE=" + base + " .ci/run"))
+          .contains("no base commit", "ran space", "nightly run: 25-store")
+          .endsWith("4 passed, 0 failed\nexit 0");
     }
-    assertThat(rotated).containsOnly("faults small true", "new small true");
+    assertThat(ran("ASHLAR_SHARE=1 ASHLAR_BASE=HEAD .ci/run")).hasSize(3);
+  }
+
+  @Test
+  void aMapThatNamesNoCheckFails() throws Exception {
+    tree.fake("deploy/dev/lib/affected.map", ". gone");
+    assertThat(tree.run("deploy/dev/verify --changed")).contains("'gone'").endsWith("exit 1");
   }
 
   @Test
   void ciSkipsOnlyRotatingChecksNearItsTimeLimit() throws Exception {
     assertThat(tree.run("ASHLAR_SHARE=2 ASHLAR_CI_MINUTES=0 .ci/run"))
-        .endsWith("1 skipped: 99-new\n3 passed, 0 failed\nexit 0");
+        .endsWith("1 skipped: 79-new\n3 passed, 0 failed\nexit 0");
   }
 
   @Test
-  void cgroupV2SkipsKubernetesOnlyInAll() throws Exception {
-    tree.fake("deploy/dev/lib/cgroup-v1", "false");
-    assertThat(tree.run("deploy/dev/verify")).doesNotContain("SKIP").endsWith("exit 0");
-    assertThat(tree.run("deploy/dev/verify --all"))
-        .contains("SKIP 80-kubernetes: needs cgroup v1")
-        .endsWith("3 passed, 0 failed\nexit 0");
-    for (String command : List.of("deploy/dev/verify kubernetes", ".ci/run")) {
-      assertThat(tree.run(command)).endsWith("1 failed: 80-kubernetes\nexit 1");
+  void missingPrivilegesSkipChecksExceptInCi() throws Exception {
+    addChecks("60-demo-loopback");
+    tree.fake("deploy/dev/lib/privileges", "echo no FUSE; false");
+    assertThat(tree.run("deploy/dev/verify"))
+        .startsWith("verify: no FUSE")
+        .contains("ran loopback")
+        .endsWith("1 skipped: 60-demo\n2 passed, 0 failed\nexit 0");
+    for (String command : List.of("deploy/dev/verify demo", "CI=true deploy/dev/verify", ".ci/run")) {
+      assertThat(tree.run(command)).contains("no FUSE").endsWith("exit 1");
     }
+  }
+
+  @Test
+  void aSharedClusterIsUsedLastAndRemovedOnce() throws Exception {
+    tree.fake("sanity-tests/kubernetes/cluster", "echo ran $1");
+    tree.fake("sanity-tests/kubernetes/run", "test -e $ASHLAR_SHARED_CLUSTER || echo ran up; mkdir -p $ASHLAR_SHARED_CLUSTER/nodes");
+    tree.fake("sanity-tests/checks/85-a", "sanity-tests/kubernetes/run --shared");
+    tree.fake("sanity-tests/checks/85-b", "sanity-tests/kubernetes/run --shared");
+    assertThat(ran("deploy/dev/verify a new b")).containsExactly("new small", "up", "down");
   }
 
   @Test
@@ -88,7 +143,7 @@ final class VerifyTest {
 
   @Test
   void badArgumentsRunNothing() throws Exception {
-    for (String arguments : List.of("build typo", "--fast", "--all build", "--all --full", "''")) {
+    for (String arguments : List.of("build typo", "--fast", "--all build", "--all --full", "''", "--part 3/2", "--part")) {
       assertThat(tree.run("deploy/dev/verify " + arguments))
           .startsWith("verify: ")
           .doesNotContain("ran ")
