@@ -20,15 +20,21 @@ record Acks(List<Ack> all) {
   record Ack(long number, long atMillis) {}
 
   static Acks read(List<Path> files) throws IOException {
-    List<Ack> all = new ArrayList<>();
+    List<String> logs = new ArrayList<>();
     for (Path file : files) {
       if (Files.exists(file)) {
-        for (String line : Files.readString(file).split("\n")) {
-          String[] words = line.split(" ");
-          if (words.length == 2) { // the last line may be half written
-            all.add(new Ack(Long.parseLong(words[0]), Long.parseLong(words[1])));
-          }
-        }
+        logs.add(Files.readString(file));
+      }
+    }
+    return parse(String.join("\n", logs));
+  }
+
+  static Acks parse(String log) {
+    List<Ack> all = new ArrayList<>();
+    for (String line : log.split("\n")) {
+      String[] words = line.split(" ");
+      if (words.length == 2) { // the last line may be half written
+        all.add(new Ack(Long.parseLong(words[0]), Long.parseLong(words[1])));
       }
     }
     all.sort(java.util.Comparator.comparingLong(Ack::atMillis));

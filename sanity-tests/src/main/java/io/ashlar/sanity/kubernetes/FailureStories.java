@@ -36,12 +36,12 @@ final class FailureStories {
         new Scenario("a pod that writes", false, this::begin),
         new Scenario("the node pod is replaced", false, this::nodePodReplaced),
         new Scenario("the chart is upgraded", true, this::upgraded),
-        new Scenario("the node daemon is killed", false, this::daemonKilled),
+        Scenario.onMachines("the node daemon is killed", false, this::daemonKilled),
         new Scenario("the controllers are deleted", false, this::controllersDeleted),
-        new Scenario("the API server is away", false, this::apiAway),
-        new Scenario("the kubelet is killed", true, this::kubeletKilled),
-        new Scenario("a node with a copy is switched off", true, this::replicaNodeOff),
-        new Scenario("the pod's node is switched off", false, this::consumerNodeOff),
+        Scenario.onMachines("the API server is away", false, this::apiAway),
+        Scenario.onMachines("the kubelet is killed", true, this::kubeletKilled),
+        Scenario.onMachines("a node with a copy is switched off", true, this::replicaNodeOff),
+        Scenario.onMachines("the pod's node is switched off", false, this::consumerNodeOff),
         new Scenario("the pod is deleted", false, this::end));
   }
 

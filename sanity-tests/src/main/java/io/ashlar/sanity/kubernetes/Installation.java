@@ -101,9 +101,13 @@ final class Installation {
         "all pods of the chart are ready",
         READY_SECONDS,
         () ->
-            ready("daemonset/ashlar-node", ".status.numberReady", Kube.NODES.size())
-                && ready("daemonset/ashlar-device-holder", ".status.numberReady", Kube.NODES.size())
+            ready("daemonset/ashlar-node", ".status.numberReady", nodeCount())
+                && ready("daemonset/ashlar-device-holder", ".status.numberReady", nodeCount())
                 && ready("deployment/ashlar-controller", ".status.readyReplicas", 2));
+  }
+
+  private int nodeCount() throws IOException, InterruptedException {
+    return kube.hasMachines() ? Kube.NODES.size() : Integer.parseInt(kube.field("daemonset/ashlar-node", ".status.desiredNumberScheduled"));
   }
 
   private boolean ready(String object, String field, int count)

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/** A test cluster: kubectl, helm, and its machines. */
+/** A cluster under test: kubectl, helm, and its machines if it is our own. */
 final class Kube {
   /** Names of the machines that run pods. */
   static final List<String> NODES = List.of("worker1", "worker2", "worker3");
@@ -37,8 +37,30 @@ final class Kube {
     this.patience = Files.exists(dir.resolve("guest")) ? 3 : 1;
   }
 
+  /** False for a cluster of {@code run-on}, which is reached only through its API. */
+  boolean hasMachines() {
+    return Files.exists(dir.resolve("nodes"));
+  }
+
+  private void requireMachines() {
+    if (!hasMachines()) {
+      throw new IllegalStateException("This scenario needs the test cluster's machines, and must declare that.");
+    }
+  }
+
+  /** Of the installation, and of objects that name none. */
+  String namespace() throws IOException, InterruptedException {
+    return field("serviceaccount/default", ".metadata.namespace");
+  }
+
+  /** One of the images that are built for the tests. */
+  static String image(String name) {
+    return System.getenv().getOrDefault("ASHLAR_TEST_REGISTRY", "ashlar.io") + "/" + name + ":test";
+  }
+
   /** A node's disk as the host sees it: {@code path} is absolute in the node, below /var. */
   Path onNode(String node, String path) {
+    requireMachines();
     return dir.resolve(node).resolve(path.substring(1));
   }
 
@@ -71,6 +93,7 @@ final class Kube {
 
   /** A command of the test cluster's own script. */
   String machine(String... arguments) throws IOException, InterruptedException {
+    requireMachines();
     List<String> command =
         new ArrayList<>(
             List.of(

@@ -24,29 +24,35 @@ public final class KubernetesMain {
     Kube kube = new Kube(Path.of(args[0]), Path.of(args[1]));
     boolean full = args[2].equals("full");
     List<String> words = List.of(args).subList(3, args.length);
-    int failed = run(stories(kube, full, words));
+    int failed = run(kube, stories(kube, full, words));
     System.exit(failed == 0 ? 0 : 1);
   }
 
   private static List<Scenario> stories(Kube kube, boolean full, List<String> words) {
     Installation installation = new Installation(kube);
     List<Scenario> all = new ArrayList<>();
-    all.add(new Scenario("helm install", false, installation::install));
     all.addAll(new VolumeStories(kube).all());
     all.addAll(new SnapshotStories(kube).all());
     all.addAll(new FailureStories(kube, installation, full).all());
     all.addAll(new PostgresStories(kube).all());
-    all.add(new Scenario("helm uninstall", false, installation::uninstall));
+    if (kube.hasMachines()) { // elsewhere, run-on installs the chart
+all.addFirst(new Scenario("helm install", false, installation::install));
+all.add(new Scenario("helm uninstall", false, installation::uninstall));
+}
     return all.stream()
         .filter(story -> full || !story.full())
         .filter(story -> words.isEmpty() || words.stream().anyMatch(story.name()::contains))
         .toList();
   }
 
-  private static int run(List<Scenario> stories) throws InterruptedException {
+  private static int run(Kube kube, List<Scenario> stories) throws InterruptedException {
     int passed = 0;
     int failed = 0;
     for (Scenario scenario : stories) {
+      if (scenario.needsMachines() && !kube.hasMachines()) {
+        say("SKIP " + scenario.name() + ": needs the test cluster's machines");
+        continue;
+      }
       long start = System.nanoTime();
       say("-- " + scenario.name());
       try {

@@ -24,9 +24,9 @@ final class PostgresStories {
 
   List<Scenario> all() {
     return List.of(
-        new Scenario("PostgreSQL is set up", true, this::setUp),
-        new Scenario("PostgreSQL works while its node pod is replaced", true, this::nodePod),
-        new Scenario("PostgreSQL comes back when its node is switched off", true, this::nodeOff));
+        Scenario.onMachines("PostgreSQL is set up", true, this::setUp),
+        Scenario.onMachines("PostgreSQL works while its node pod is replaced", true, this::nodePod),
+        Scenario.onMachines("PostgreSQL comes back when its node is switched off", true, this::nodeOff));
   }
 
   private void setUp() throws IOException, InterruptedException {

@@ -93,7 +93,7 @@ final class Writer {
   }
 
   private void awaitWriting() throws IOException, InterruptedException {
-    long before = acks().count();
+    long before = kube.hasMachines() ? acks().count() : 0;
     kube.await(name + " writes", RUNNING_SECONDS, () -> acks().count() > before + 10);
   }
 
@@ -113,6 +113,8 @@ final class Writer {
 
   private String deployment() {
     String use = block ? "volumeDevices: [{name: data, devicePath: /data}]" : "";
+    // Only scenarios with machines move the pod, and need a log that outlives it.
+    String acks = kube.hasMachines() ? "hostPath: {path: /var/log/ashlar-acks, type: DirectoryOrCreate}" : "emptyDir: {}";
     String mount = block ? "" : "- {name: data, mountPath: /data" + subPath + "}";
     return """
     apiVersion: apps/v1
@@ -129,7 +131,7 @@ final class Writer {
           terminationGracePeriodSeconds: 2
           containers:
             - name: writer
-              image: ashlar.io/writer:test
+              image: %8$s
               imagePullPolicy: IfNotPresent
               args: [run, %2$s, /acks/%1$s]
               env: [%7$s]
@@ -139,9 +141,9 @@ final class Writer {
                 %4$s
           volumes:
             - {name: data, persistentVolumeClaim: {claimName: %1$s}}
-            - {name: acks, hostPath: {path: /var/log/ashlar-acks, type: DirectoryOrCreate}}
+            - {name: acks, %9$s}
     """
-        .formatted(name, dataPath(), use, mount, podLabels, podSpec, environment);
+        .formatted(name, dataPath(), use, mount, podLabels, podSpec, environment, Kube.image("writer"), acks);
   }
 
   private String dataPath() {
@@ -152,7 +154,10 @@ final class Writer {
     return name;
   }
 
-  Acks acks() throws IOException {
+  Acks acks() throws IOException, InterruptedException {
+    if (!kube.hasMachines()) {
+      return Acks.parse(kube.kubectl("exec", pod(), "--", "cat", "/acks/" + name));
+    }
     return Acks.read(
         Kube.NODES.stream()
             .map(node -> kube.onNode(node, "/var/log/ashlar-acks/" + name))

@@ -67,7 +67,7 @@ final class AccessScenarioTest extends KubernetesScenario {
 
     assertThat(asDeveloper("whoami")).contains("dana", "tenant", "shop");
     assertThat(asDeveloper("volume list")).contains("shop/data").doesNotContain("ledger");
-    assertThatThrownBy(() -> asDeveloper("snapshot create theirs --volume default/ledger"))
+    assertThatThrownBy(() -> asDeveloper("snapshot create theirs --volume " + kube.namespace() + "/ledger"))
         .hasMessageContaining("does not exist");
     assertThatThrownBy(() -> asDeveloper("node list"))
         .hasMessageContaining("does not have the viewer role");
@@ -86,7 +86,7 @@ final class AccessScenarioTest extends KubernetesScenario {
     verify(other);
     other.verifyNoError();
     other.delete();
-    kube.kubectl("delete", "namespace", "shop");
+    kube.kubectl("delete", "namespace/shop", "clusterrolebinding/ashlar-developers");
   }
 
   private String inShop(String command) throws Exception {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
  * A claim is moved to Ashlar, backed up to a directory by a schedule and to S3 by a VolumeSnapshot,
  * and restored in its own namespace only.
  */
+@NeedsMachines("uses the nodes' directories")
 final class BackupScenarioTest extends KubernetesScenario {
   private S3Server s3;
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A qcow2 image becomes a ReadWriteMany block claim, which pods on two nodes use like KubeVirt's.
  */
+@NeedsMachines("powers nodes off")
 final class BlockSharingTest extends KubernetesScenario {
   private static final String CLAIM = "disk";
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two databases are backed up, and their cluster is destroyed. On a new one, the key, the target
  * and the same manifests bring them back.
  */
+@NeedsMachines("powers nodes off")
 final class ClusterRebuildTest extends KubernetesScenario {
   private static final String NODE = "worker1";
   private static final long CLUSTER_SECONDS = 600;

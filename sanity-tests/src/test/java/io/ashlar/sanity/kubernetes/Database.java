@@ -14,7 +14,7 @@ import java.util.Set;
 record Database(Kube kube, String name) {
   static void loadImage(Kube kube, Path folder) throws Exception {
     String archive = folder.resolve("postgres.tar").toString();
-    if (!kube.machine("exec", Kube.NODES.getFirst(), "ctr", "-n", "k8s.io", "images", "ls", "-q")
+    if (kube.hasMachines() && !kube.machine("exec", Kube.NODES.getFirst(), "ctr", "-n", "k8s.io", "images", "ls", "-q")
         .contains("postgres")) {
       Commands.run(
           600,

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Faults short of a lost node, under a pod that has asked for the fastest failover. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@NeedsMachines("kills daemons and cuts links")
 final class DisturbanceTest extends KubernetesScenario {
   /** About twice the time after which the pod would fail over from a lost node. */
   private static final Duration FAULT = Duration.ofSeconds(35);

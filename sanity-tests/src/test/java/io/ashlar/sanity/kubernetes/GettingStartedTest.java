@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Runs docs/getting-started.md as written, on a cluster where Ashlar is not installed. */
+@NeedsMachines("powers nodes off")
 final class GettingStartedTest extends KubernetesScenario {
   @Test
   void thePageWorksFromPreflightToUninstall() throws Exception {

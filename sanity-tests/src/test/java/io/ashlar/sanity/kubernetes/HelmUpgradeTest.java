@@ -15,6 +15,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 /** From the first release to this tree and back with Helm alone, under writes. */
+@NeedsMachines("controls which images the nodes have")
 final class HelmUpgradeTest extends KubernetesScenario {
   private static final String NEXT = "ashlar.io/ashlar:next";
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a plain installation gives: encryption with no set-up, and pod placement. */
+@NeedsMachines("relabels nodes")
 final class InstallDefaultsTest extends KubernetesScenario {
   private static final String KEY = "secret/ashlar-cluster-key";
 

@@ -15,12 +15,17 @@ import org.junit.jupiter.api.Tag;
 abstract class KubernetesScenario {
   static final Duration SETTLE = Duration.ofMinutes(4);
 
-  final Kube kube =
-      new Kube(
-          Path.of(System.getProperty("ashlar.top")),
-          Path.of(System.getenv("ASHLAR_KUBERNETES_DIR")));
+  final Kube kube = namedCluster();
   final Installation installation = new Installation(kube);
   final Volumes volumes = new Volumes(kube);
+
+  static Kube namedCluster() {
+    String dir = System.getenv("ASHLAR_KUBERNETES_DIR");
+    if (dir == null) {
+      throw new IllegalStateException("No cluster is named. Use sanity-tests/kubernetes/run or run-on.");
+    }
+    return new Kube(Path.of(System.getProperty("ashlar.top")), Path.of(dir));
+  }
 
   final void ensureInstalled() throws Exception {
     if (kube.field("daemonset/ashlar-node", ".metadata.name").isEmpty()) {

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 /**
  * The CRDs are protected; once they are deleted anyway, the recovery guide brings everything back.
  */
+@NeedsMachines("deletes the CRDs and searches every disk")
 final class MetadataLossTest extends KubernetesScenario {
   @Test
   void recoversVolumesSnapshotsAndClaims() throws Exception {

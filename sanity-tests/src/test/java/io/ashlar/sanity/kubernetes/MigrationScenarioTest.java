@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kubectl ashlar migrate}, from local PersistentVolumes and between classes. */
+@NeedsMachines("uses the nodes' directories")
 final class MigrationScenarioTest extends KubernetesScenario {
   private static final String NODE = "worker1";
   private static final String DEVICE = "/dev/data";

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A node is lost together with the leading controller. The test only causes the fault. */
+@NeedsMachines("powers nodes off")
 final class NodeLossTest extends KubernetesScenario {
   private static final String FAST = "storageos.com/fenced: \"true\"";
 

@@ -6,6 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What managed node pools have and do: virtual, Karpenter and full nodes, and mass cordons. */
+@NeedsMachines("powers nodes off")
 final class NodePoolTest extends KubernetesScenario {
   private static final String GUARDS = "ashlar.io/drain-guard";
 

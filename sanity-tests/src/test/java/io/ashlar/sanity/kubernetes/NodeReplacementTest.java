@@ -9,6 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A node-pool upgrade: kubectl alone, and no waiting for Ashlar between the nodes. */
+@NeedsMachines("powers nodes off")
 final class NodeReplacementTest extends KubernetesScenario {
   private static final String SINGLE = "{ashlar.io/replicas: \"0\"}";
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Classes, attribute classes and labels control volumes, on nodes in the zones a, a and b. */
+@NeedsMachines("relabels nodes")
 final class ParametersScenarioTest extends KubernetesScenario {
   private static final String ZONE = "topology.kubernetes.io/zone";
   private static final String RACK = "example.com/rack";

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 
 /** Base of the scenarios whose pods run on the {@link GuestWorker}. */
+@NeedsMachines("uses an emulated node")
 abstract class RealNodeScenario extends KubernetesScenario {
 
   final GuestWorker guest = new GuestWorker(kube);

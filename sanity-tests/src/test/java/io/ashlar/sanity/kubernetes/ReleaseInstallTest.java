@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The README's two commands: {@code deploy/package/release}, then {@code helm install oci://}. */
+@NeedsMachines("controls which images the nodes have")
 final class ReleaseInstallTest extends KubernetesScenario {
   private static final int PORT = 5000;
   private static final String REGISTRY = "127.0.0.1:" + PORT + "/storage";

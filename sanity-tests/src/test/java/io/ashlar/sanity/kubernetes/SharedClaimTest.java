@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 
 /** A ReadWriteMany claim, encrypted under its own Secret, through a power-off and a drain. */
+@NeedsMachines("powers nodes off")
 final class SharedClaimTest extends KubernetesScenario {
   private static final int BATCH = 8;
 

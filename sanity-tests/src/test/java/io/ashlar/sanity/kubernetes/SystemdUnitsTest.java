@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /**
  * The tarball under systemd, on the guest without its Kubernetes daemons, with a disk under udev.
  */
+@NeedsMachines("uses an emulated node")
 final class SystemdUnitsTest extends KubernetesScenario {
   private static final String DISK = "/dev/disk/by-id/virtio-blank";
 

@@ -117,11 +117,11 @@ final class UndoScenarioTest extends KubernetesScenario {
               terminationGracePeriodSeconds: 2
               containers:
                 - name: postgres
-                  image: ashlar.io/postgres:test
+                  image: %s
                   volumeMounts: [{name: data, mountPath: /data}, {name: socket, mountPath: /tmp}]
               volumes: [{name: socket, emptyDir: {}}]
         """
-            .formatted(namespace));
+            .formatted(namespace, Kube.image("postgres")));
     awaitDatabase(namespace);
   }
 

@@ -1,0 +1,51 @@
+package io.ashlar.sanity.guest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.sanity.cluster.DevCluster;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The Kubernetes test cluster on a host with only cgroup v2, mounted as systemd does. */
+@Tag("server")
+final class CgroupV2Test {
+  private static final String UP =
+      """
+      mount -t cgroup2 -o nsdelegate cgroup2 /sys/fs/cgroup
+      mkdir /sys/fs/cgroup/session /disk
+      echo $$ >/sys/fs/cgroup/session/cgroup.procs
+      mount --bind /var/lib/ashlar /disk
+      ASHLAR_CACHE=$2 ASHLAR_PATIENCE=3 $1 up --dir /disk/k --nodes 1 --no-sidecars || { tail -n 8 /disk/k/*/log/*; exit 1; }
+      """;
+
+  private static final String POD =
+      """
+      {apiVersion: v1, kind: Pod, metadata: {name: limited}, spec: {nodeName: worker1, containers: [
+        {name: c, image: "busybox:stable", resources: {limits: {memory: 64Mi}},
+         command: [sh, -c, "cat /sys/fs/cgroup/memory.max; sleep 3600"]}]}}
+      """;
+
+  @TempDir Path folder;
+
+  @Test
+  void aPodGetsItsLimitAndNoControlGroupRemains() throws Exception {
+    Path top = Path.of(System.getProperty("ashlar.top"));
+    Path cache = Path.of(System.getProperty("ashlar.cache"));
+    Path script = top.resolve("sanity-tests/kubernetes/cluster");
+    GuestImage image = GuestImage.of(top, "6.1", "amd64");
+    try (DevCluster network = DevCluster.up(top, folder.resolve("c"), 0);
+        Guest guest = Guest.boot(network, "node1", image, List.of(top, cache), "")) {
+      System.out.println(guest.run(UP, script, cache));
+
+      guest.await("/disk/k/bin/kubectl create --validate=false -f - <<<\"---\n$1\"", POD);
+      String log = "/disk/k/worker1/var/log/pods/*/c/0.log";
+      guest.await("test -s " + log);
+      assertThat(guest.run("cat " + log)).endsWith(" " + (64 << 20));
+
+      assertThat(guest.run("$1 down --dir /disk/k; ls /sys/fs/cgroup", script)).doesNotContain("ashlar");
+    }
+  }
+}
