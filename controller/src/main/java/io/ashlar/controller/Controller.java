@@ -59,9 +59,13 @@ public final class Controller implements AutoCloseable {
    * @throws IOException if a socket or port cannot be bound or the state folder not be made
    */
   public static Controller start(ControllerConfig config) throws IOException {
+    return start(config, Platform.SYSTEM);
+  }
+
+  static Controller start(ControllerConfig config, Platform platform) throws IOException {
     Controller controller = new Controller();
     try {
-      controller.open(config);
+      controller.open(config, platform);
       return controller;
     } catch (IOException | RuntimeException failed) {
       controller.close();
@@ -69,15 +73,14 @@ public final class Controller implements AutoCloseable {
     }
   }
 
-  private void open(ControllerConfig config) throws IOException {
+  private void open(ControllerConfig config, Platform platform) throws IOException {
     log.info("controller starts version={} config={}", version(), config);
     Backend backend = parts.add(backend(config));
     Optional<TrustTasks> security =
         backend.trust().map(it -> parts.add(new TrustTasks(it, backend.store())));
     Optional<Tls> tls = security.map(TrustTasks::tls);
     ControlPlane plane =
-        new ControlPlane(
-            config, backend, Platform.SYSTEM, nodes -> connect(config, nodes, tls), parts);
+        new ControlPlane(config, backend, platform, nodes -> connect(config, nodes, tls), parts);
     ControllerReports reports =
         parts.add(
             new ControllerReports(

@@ -13,6 +13,7 @@ import io.ashlar.csi.v1.GroupControllerGrpc;
 import io.ashlar.csi.v1.GroupControllerGrpc.GroupControllerBlockingStub;
 import io.ashlar.csi.v1.IdentityGrpc;
 import io.ashlar.csi.v1.IdentityGrpc.IdentityBlockingStub;
+import io.ashlar.testing.Eventually;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
@@ -40,6 +41,7 @@ public final class TestCluster implements AutoCloseable {
   private final Path folder;
   private final Duration callWait;
   private final boolean tls;
+  private final FastForwardPlatform platform = new FastForwardPlatform();
   private final List<FakeNode> nodes = new ArrayList<>();
   private final EventLoopGroup clientLoop =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -107,7 +109,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Starts one on what is in the folder; the nodes find it. */
   public void startController() throws IOException {
-    controller = Controller.start(config());
+    controller = Controller.start(config(), platform);
     channel =
         NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(folder.resolve("csi.sock")))
             .channelType(NioDomainSocketChannel.class)
@@ -116,6 +118,16 @@ public final class TestCluster implements AutoCloseable {
             .usePlaintext()
             .build();
     nodes.forEach(node -> node.connect(controller.controlPort()));
+  }
+
+  /** Waits while the controller's wall clock runs ahead, so that retry back-offs take no time. */
+  public <E extends Exception> void fastForwardUntil(Eventually.Condition<E> condition)
+      throws E, InterruptedException {
+    Eventually.await(
+        () -> {
+          platform.advance(Duration.ofMillis(300));
+          return condition.holds();
+        });
   }
 
   public void stopController() {

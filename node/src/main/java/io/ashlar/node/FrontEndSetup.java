@@ -47,10 +47,13 @@ final class FrontEndSetup {
     return new FrontEndRouter(
         Map.of(
             FrontEndKind.UBLK,
-                withDriver("ublk", new UblkDriver(loops, refusal -> ublkRefusal = refusal), loops),
-            FrontEndKind.NBD, withDriver("nbd", new NbdDriver(loops), loops),
-            FrontEndKind.FUSE, new FuseFrontend(fuse, holder),
-FrontEndKind.SOCKET, new SocketFrontEnd(config.nbdSocket())),
+            withDriver("ublk", new UblkDriver(loops, refusal -> ublkRefusal = refusal), loops),
+            FrontEndKind.NBD,
+            withDriver("nbd", new NbdDriver(loops), loops),
+            FrontEndKind.FUSE,
+            new FuseFrontend(fuse, holder),
+            FrontEndKind.SOCKET,
+            new SocketFrontEnd(config.nbdSocket())),
         this::choiceForNewDevice);
   }
 
@@ -100,7 +103,7 @@ FrontEndKind.SOCKET, new SocketFrontEnd(config.nbdSocket())),
           case UBLK -> UblkDriver.probe();
           case NBD -> NbdDriver.probe();
           case FUSE -> FuseFrontend.probe();
-case SOCKET -> KernelSupport.FULL;
+          case SOCKET -> KernelSupport.FULL;
         };
     LOG.info(
         "event=front_end_probed front_end={} support={} reason=\"{}\"",

@@ -281,7 +281,7 @@ final class NodeOptions {
       defaultValue = "${env:ASHLAR_FRONT_END:-auto}",
       description =
           "Kernel interface of new volume devices: auto, ublk, nbd or fuse; socket serves"
-+ " volumes only on --nbd-socket. Default:"
+              + " volumes only on --nbd-socket. Default:"
               + " ASHLAR_FRONT_END, or auto.")
   private String frontEnd;
 

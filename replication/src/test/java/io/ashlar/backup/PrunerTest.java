@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class PrunerTest {
@@ -23,6 +24,7 @@ final class PrunerTest {
   private final ModelVolume volume = new ModelVolume();
 
   @Test
+  @Tag("slow")
   void halfAMillionLiveIndexesFitASmallHeap() throws Exception {
     Process child =
         new ProcessBuilder(

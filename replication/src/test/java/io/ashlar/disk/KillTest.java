@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,12 +34,14 @@ final class KillTest {
 
   @Test
   @Timeout(120)
+  @Tag("slow")
   void whatWasAppliedSurvivesKills(@TempDir Path folder) throws Exception {
     killAgainAndAgain(folder, "");
   }
 
   @Test
   @Timeout(120)
+  @Tag("slow")
   void whatWasKeptInMemoryDoesToo(@TempDir Path folder) throws Exception {
     Path memory = Path.of("/dev/shm", "kill-test-" + ProcessHandle.current().pid());
     assumeTrue(Files.isWritable(memory.getParent()), "no shared memory");

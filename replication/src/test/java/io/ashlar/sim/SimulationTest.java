@@ -10,13 +10,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The production machines, runtime, codec and store under simulated faults. A small count here;
- * {@code deploy/dev/verify} runs thousands. {@code -Dsim.seeds=N} runs more.
+ * The production machines, runtime, codec and store under simulated faults. Tests of many seeds are
+ * tagged slow, and the check {@code simulation} runs thousands. {@code -Dsim.seeds=N} runs more.
  */
 final class SimulationTest {
   /** Seeds that failed once, each for a bug that was mended. */
@@ -60,12 +61,14 @@ final class SimulationTest {
         19212,
         250_000_014
       })
+  @Tag("slow")
   void seedsThatFailedOncePass(long seed) {
     SimSummary summary = new SimCluster(seed, false).run();
     assertThat(summary.writes).isPositive();
   }
 
   @Test
+  @Tag("slow")
   void acknowledgedWritesSurviveEveryFault() {
     long count = Long.getLong("sim.seeds", 60);
     SimSummary all = new SimSummary();
@@ -96,6 +99,7 @@ final class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void resyncsSurviveFaultsWhileTheyWaitForTheBudget() {
     long joins =
         LongStream.range(0, Long.getLong("sim.seeds", 60) / 4)
@@ -106,6 +110,7 @@ final class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void acknowledgedWritesSurviveFaultsWithInterleavedLoops() {
     long failovers =
         LongStream.range(0, Long.getLong("sim.seeds", 60) / 6)
@@ -117,6 +122,7 @@ final class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void acknowledgedWritesSurviveFaultsWhileDisksAreBalanced() {
     SimSummary all = new SimSummary();
     LongStream.range(0, Long.getLong("sim.seeds", 60) / 4)
@@ -129,6 +135,7 @@ final class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void acknowledgedWritesSurviveFaultsWhileSeveralNodesWrite() {
     SimSummary all = new SimSummary();
     assertThatCode(
@@ -151,6 +158,7 @@ final class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void aCoordinatorEndsOnceItsRecordIsWithheld() {
     long withheld =
         LongStream.range(0, Long.getLong("sim.seeds", 60) / 3)
@@ -176,6 +184,7 @@ final class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void aSeedMeansTheSameInAnotherJvm() throws IOException, InterruptedException {
     SimCluster here = new SimCluster(11, false);
     here.run();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.sim.SimRng;
 import java.util.Arrays;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -17,6 +18,7 @@ final class CrashPointTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void everyCrashPointRecovers(long seed) {
     CrashWorkload.crash(seed, 80);
   }

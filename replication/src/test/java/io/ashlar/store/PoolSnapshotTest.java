@@ -3,6 +3,7 @@ package io.ashlar.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,6 +16,7 @@ final class PoolSnapshotTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void whatSnapshotsHoldMovesWithItsShards(long seed) {
     assertThat(PoolSnapshotRun.run(seed)).isPositive();
   }

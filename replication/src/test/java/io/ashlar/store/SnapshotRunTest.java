@@ -1,6 +1,7 @@
 package io.ashlar.store;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,7 @@ final class SnapshotRunTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void snapshotsHoldWhatWasWrittenUpToTheirVersion(long seed) {
     SnapshotRun.run(seed, 6, 150);
   }

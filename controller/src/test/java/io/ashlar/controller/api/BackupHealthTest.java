@@ -226,12 +226,12 @@ final class BackupHealthTest {
     assertThat(metric("ashlar_standby_stuck")).isZero();
     mover.outcome = _ -> State.INTERRUPTED;
     String next = foreign(2, Duration.ZERO);
-    await(() -> !findings("StandbyStuck").isEmpty());
+    cluster.fastForwardUntil(() -> !findings("StandbyStuck").isEmpty());
     assertThat(findings("StandbyStuck")).singleElement().asString().contains("as told");
     assertThat(metric("ashlar_standby_stuck")).isEqualTo(1);
 
     mover.outcome = _ -> State.DONE;
-    awaitField("/restores/s", "applied", next);
+    cluster.fastForwardUntil(() -> api.get("/restores/s").text("applied").equals(next));
     assertThat(findings("StandbyStuck")).isEmpty();
   }
 
@@ -267,7 +267,7 @@ final class BackupHealthTest {
     backUp("one");
     mover.outcome = _ -> State.INTERRUPTED;
     ok("POST", "/restores", "{'name':'copy','backup':'one'}");
-    await(() -> !findings("RestoreStalled").isEmpty());
+    cluster.fastForwardUntil(() -> !findings("RestoreStalled").isEmpty());
     assertThat(api.get("/restores/copy").text("state")).isEqualTo("restoring");
   }
 }

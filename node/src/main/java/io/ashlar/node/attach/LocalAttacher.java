@@ -96,7 +96,11 @@ public final class LocalAttacher implements VolumeAttacher, IoStatusSource {
   public void requireKernelDevice(VolumeId volume) {
     if (!attachments.findDevice(volume).map(ExposedDevice::isKernelDevice).orElse(true)) {
       throw Status.FAILED_PRECONDITION
-          .withDescription("Cannot mount volume " + volume + ": it has no kernel device with --front-end socket. Stage it as a block volume" + " and use the NBD socket, or choose another front-end.")
+          .withDescription(
+              "Cannot mount volume "
+                  + volume
+                  + ": it has no kernel device with --front-end socket. Stage it as a block volume"
+                  + " and use the NBD socket, or choose another front-end.")
           .asRuntimeException();
     }
   }

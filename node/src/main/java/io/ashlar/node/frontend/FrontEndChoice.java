@@ -15,7 +15,8 @@ public record FrontEndChoice(FrontEndKind kind, boolean usable, String warning) 
   /** The release before this level cannot take over an NBD or ublk device after a rollback. */
   private static final int DRIVER_FEATURE_LEVEL = 2;
 
-  private static final List<FrontEndKind> AUTOMATIC = List.of(FrontEndKind.UBLK, FrontEndKind.NBD, FrontEndKind.FUSE);
+  private static final List<FrontEndKind> AUTOMATIC =
+      List.of(FrontEndKind.UBLK, FrontEndKind.NBD, FrontEndKind.FUSE);
 
   /**
    * Chooses the best supported front-end, and among equals the preferred one.

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -95,6 +96,7 @@ final class HttpEndpointTest {
 
   /** A byte now and then is no request; and a request does not earn the right to stay for ever. */
   @Test
+  @Tag("slow")
   void whoBringsNoRequestIsSentAwayAfterTenSeconds() throws Exception {
     try (Socket silent = connect();
         Socket dripping = connect();

@@ -14,14 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/**
- * The pod benchmark's qemu quorum. Closing it ends its processes.
- */
+/** The pod benchmark's qemu quorum. Closing it ends its processes. */
 final class Peers implements AutoCloseable {
   private static final long START_SECONDS = 10;
   private static final int POLL_MILLIS = 20;
   private static final String PORT = "10809"; // NBD's own
-
 
   /** io_uring, or what qemu can where the kernel does not allow that. */
   private static final List<String> ENGINES = List.of("io_uring", "native");
@@ -36,8 +33,8 @@ final class Peers implements AutoCloseable {
   }
 
   /**
-   * Three files where our replicas are: one on the user's node, the others behind a
-   * server on theirs and the network.
+   * Three files where our replicas are: one on the user's node, the others behind a server on
+   * theirs and the network.
    */
   Target quorumAcross(DevCluster cluster, String here, List<String> others)
       throws IOException, InterruptedException {

@@ -107,7 +107,9 @@ final class Installation {
   }
 
   private int nodeCount() throws IOException, InterruptedException {
-    return kube.hasMachines() ? Kube.NODES.size() : Integer.parseInt(kube.field("daemonset/ashlar-node", ".status.desiredNumberScheduled"));
+    return kube.hasMachines()
+        ? Kube.NODES.size()
+        : Integer.parseInt(kube.field("daemonset/ashlar-node", ".status.desiredNumberScheduled"));
   }
 
   private boolean ready(String object, String field, int count)

@@ -44,7 +44,8 @@ final class Kube {
 
   private void requireMachines() {
     if (!hasMachines()) {
-      throw new IllegalStateException("This scenario needs the test cluster's machines, and must declare that.");
+      throw new IllegalStateException(
+          "This scenario needs the test cluster's machines, and must declare that.");
     }
   }
 

@@ -36,9 +36,9 @@ public final class KubernetesMain {
     all.addAll(new FailureStories(kube, installation, full).all());
     all.addAll(new PostgresStories(kube).all());
     if (kube.hasMachines()) { // elsewhere, run-on installs the chart
-all.addFirst(new Scenario("helm install", false, installation::install));
-all.add(new Scenario("helm uninstall", false, installation::uninstall));
-}
+      all.addFirst(new Scenario("helm install", false, installation::install));
+      all.add(new Scenario("helm uninstall", false, installation::uninstall));
+    }
     return all.stream()
         .filter(story -> full || !story.full())
         .filter(story -> words.isEmpty() || words.stream().anyMatch(story.name()::contains))

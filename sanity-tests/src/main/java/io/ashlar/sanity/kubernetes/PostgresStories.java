@@ -26,7 +26,8 @@ final class PostgresStories {
     return List.of(
         Scenario.onMachines("PostgreSQL is set up", true, this::setUp),
         Scenario.onMachines("PostgreSQL works while its node pod is replaced", true, this::nodePod),
-        Scenario.onMachines("PostgreSQL comes back when its node is switched off", true, this::nodeOff));
+        Scenario.onMachines(
+            "PostgreSQL comes back when its node is switched off", true, this::nodeOff));
   }
 
   private void setUp() throws IOException, InterruptedException {

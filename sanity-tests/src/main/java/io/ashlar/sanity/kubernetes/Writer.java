@@ -114,7 +114,10 @@ final class Writer {
   private String deployment() {
     String use = block ? "volumeDevices: [{name: data, devicePath: /data}]" : "";
     // Only scenarios with machines move the pod, and need a log that outlives it.
-    String acks = kube.hasMachines() ? "hostPath: {path: /var/log/ashlar-acks, type: DirectoryOrCreate}" : "emptyDir: {}";
+    String acks =
+        kube.hasMachines()
+            ? "hostPath: {path: /var/log/ashlar-acks, type: DirectoryOrCreate}"
+            : "emptyDir: {}";
     String mount = block ? "" : "- {name: data, mountPath: /data" + subPath + "}";
     return """
     apiVersion: apps/v1
@@ -143,7 +146,16 @@ final class Writer {
             - {name: data, persistentVolumeClaim: {claimName: %1$s}}
             - {name: acks, %9$s}
     """
-        .formatted(name, dataPath(), use, mount, podLabels, podSpec, environment, Kube.image("writer"), acks);
+        .formatted(
+            name,
+            dataPath(),
+            use,
+            mount,
+            podLabels,
+            podSpec,
+            environment,
+            Kube.image("writer"),
+            acks);
   }
 
   private String dataPath() {

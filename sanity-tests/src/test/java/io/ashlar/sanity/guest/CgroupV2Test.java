@@ -45,7 +45,8 @@ final class CgroupV2Test {
       guest.await("test -s " + log);
       assertThat(guest.run("cat " + log)).endsWith(" " + (64 << 20));
 
-      assertThat(guest.run("$1 down --dir /disk/k; ls /sys/fs/cgroup", script)).doesNotContain("ashlar");
+      assertThat(guest.run("$1 down --dir /disk/k; ls /sys/fs/cgroup", script))
+          .doesNotContain("ashlar");
     }
   }
 }

@@ -67,7 +67,8 @@ final class AccessScenarioTest extends KubernetesScenario {
 
     assertThat(asDeveloper("whoami")).contains("dana", "tenant", "shop");
     assertThat(asDeveloper("volume list")).contains("shop/data").doesNotContain("ledger");
-    assertThatThrownBy(() -> asDeveloper("snapshot create theirs --volume " + kube.namespace() + "/ledger"))
+    assertThatThrownBy(
+            () -> asDeveloper("snapshot create theirs --volume " + kube.namespace() + "/ledger"))
         .hasMessageContaining("does not exist");
     assertThatThrownBy(() -> asDeveloper("node list"))
         .hasMessageContaining("does not have the viewer role");

@@ -14,8 +14,9 @@ import java.util.Set;
 record Database(Kube kube, String name) {
   static void loadImage(Kube kube, Path folder) throws Exception {
     String archive = folder.resolve("postgres.tar").toString();
-    if (kube.hasMachines() && !kube.machine("exec", Kube.NODES.getFirst(), "ctr", "-n", "k8s.io", "images", "ls", "-q")
-        .contains("postgres")) {
+    if (kube.hasMachines()
+        && !kube.machine("exec", Kube.NODES.getFirst(), "ctr", "-n", "k8s.io", "images", "ls", "-q")
+            .contains("postgres")) {
       Commands.run(
           600,
           List.of(

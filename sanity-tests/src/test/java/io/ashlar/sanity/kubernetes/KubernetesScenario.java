@@ -22,7 +22,8 @@ abstract class KubernetesScenario {
   static Kube namedCluster() {
     String dir = System.getenv("ASHLAR_KUBERNETES_DIR");
     if (dir == null) {
-      throw new IllegalStateException("No cluster is named. Use sanity-tests/kubernetes/run or run-on.");
+      throw new IllegalStateException(
+          "No cluster is named. Use sanity-tests/kubernetes/run or run-on.");
     }
     return new Kube(Path.of(System.getProperty("ashlar.top")), Path.of(dir));
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,7 +34,11 @@ final class VerifyTest {
   private void commitWithMap() throws Exception {
     addChecks("25-store", "57-space");
     tree.fake("deploy/dev/lib/affected.map", "^gc/ space st*\n^log/ store");
-    assertThat(tree.run("git init -qb main && git add . && git -c user.name=a -c user.email=a commit -qm a")).isEqualTo("exit 0");
+    assertThat(
+            tree.run(
+                "git init -qb main && git add . && git -c user.name=a -c user.email=a commit -qm"
+                    + " a"))
+        .isEqualTo("exit 0");
   }
 
   @Test
@@ -71,8 +74,10 @@ final class VerifyTest {
   void consecutiveTurnsReachEveryCheckButGuestsAndBenchmarks() throws Exception {
     addChecks("95-speed");
     tree.fake("sanity-tests/checks/78-emulated", "deploy/dev/prepare guest; exit 1");
-    assertThat(ran("ASHLAR_TURN=8 .ci/run")).containsExactly("build short", "demo short", "faults small");
-    assertThat(ran("ASHLAR_TURN=9 .ci/run")).containsExactly("build short", "demo short", "faults short", "new small");
+    assertThat(ran("ASHLAR_TURN=8 .ci/run"))
+        .containsExactly("build short", "demo short", "faults small");
+    assertThat(ran("ASHLAR_TURN=9 .ci/run"))
+        .containsExactly("build short", "demo short", "faults short", "new small");
     assertThat(ran("deploy/dev/verify --all --no-guests --no-benchmarks")).hasSize(4);
   }
 
@@ -86,7 +91,8 @@ final class VerifyTest {
     tree.fake("log/Tail.java", "");
     tree.fake("sanity-tests/src/a/Fixture.java", "");
     tree.fake("sanity-tests/checks/60-demo", "echo ran edited");
-    assertThat(ran("deploy/dev/verify --changed")).containsExactly("store small", "edited", "NewTest");
+    assertThat(ran("deploy/dev/verify --changed"))
+        .containsExactly("store small", "edited", "NewTest");
   }
 
   @Test
@@ -121,7 +127,8 @@ final class VerifyTest {
         .startsWith("verify: no FUSE")
         .contains("ran loopback")
         .endsWith("1 skipped: 60-demo\n2 passed, 0 failed\nexit 0");
-    for (String command : List.of("deploy/dev/verify demo", "CI=true deploy/dev/verify", ".ci/run")) {
+    for (String command :
+        List.of("deploy/dev/verify demo", "CI=true deploy/dev/verify", ".ci/run")) {
       assertThat(tree.run(command)).contains("no FUSE").endsWith("exit 1");
     }
   }
@@ -129,7 +136,9 @@ final class VerifyTest {
   @Test
   void aSharedClusterIsUsedLastAndRemovedOnce() throws Exception {
     tree.fake("sanity-tests/kubernetes/cluster", "echo ran $1");
-    tree.fake("sanity-tests/kubernetes/run", "test -e $ASHLAR_SHARED_CLUSTER || echo ran up; mkdir -p $ASHLAR_SHARED_CLUSTER/nodes");
+    tree.fake(
+        "sanity-tests/kubernetes/run",
+        "test -e $ASHLAR_SHARED_CLUSTER || echo ran up; mkdir -p $ASHLAR_SHARED_CLUSTER/nodes");
     tree.fake("sanity-tests/checks/85-a", "sanity-tests/kubernetes/run --shared");
     tree.fake("sanity-tests/checks/85-b", "sanity-tests/kubernetes/run --shared");
     assertThat(ran("deploy/dev/verify a new b")).containsExactly("new small", "up", "down");
@@ -143,7 +152,9 @@ final class VerifyTest {
 
   @Test
   void badArgumentsRunNothing() throws Exception {
-    for (String arguments : List.of("build typo", "--fast", "--all build", "--all --full", "''", "--part 3/2", "--part")) {
+    for (String arguments :
+        List.of(
+            "build typo", "--fast", "--all build", "--all --full", "''", "--part 3/2", "--part")) {
       assertThat(tree.run("deploy/dev/verify " + arguments))
           .startsWith("verify: ")
           .doesNotContain("ran ")
