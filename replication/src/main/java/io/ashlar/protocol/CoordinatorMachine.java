@@ -424,6 +424,7 @@ public final class CoordinatorMachine {
       context.fence().clearSuspicion();
     }
     members.connect(context.now());
+    eviction.acceptTailsWithoutPeer();
     if (status.hasServed() && eviction.noTrustedMember()) {
       end("every in-sync replica lost power or a disk; a new coordinator must take over");
       return;

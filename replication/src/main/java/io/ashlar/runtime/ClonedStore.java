@@ -476,4 +476,9 @@ final class ClonedStore implements ReplicaStore {
   public Map<Integer, Long> reclaimableBytes() {
     return own.reclaimableBytes();
   }
+
+  @Override
+  public boolean lacksTailMarks() {
+    return own.lacksTailMarks();
+  }
 }

@@ -60,6 +60,11 @@ public final class LogReplica implements ReplicaStore {
     this.state = new OpenReplica(io, content, meta);
   }
 
+  @Override
+  public boolean lacksTailMarks() {
+    return owner.lacksTailMarks();
+  }
+
   OpenReplica state() {
     return state;
   }

@@ -104,6 +104,10 @@ public final class LogStore implements StoreEngine {
     // A single disk fails as a whole, so there are no partial losses to report.
   }
 
+  boolean lacksTailMarks() {
+    return !(disk instanceof WriteBackDisk);
+  }
+
   public DiskIdentity identity() {
     return identity;
   }

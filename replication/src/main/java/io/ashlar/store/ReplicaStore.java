@@ -275,4 +275,9 @@ public interface ReplicaStore {
    * blocks.
    */
   long storedBytes();
+
+  /** Whether recovery from a process crash may take an acknowledged, corrupt batch for torn. */
+  default boolean lacksTailMarks() {
+    return false;
+  }
 }

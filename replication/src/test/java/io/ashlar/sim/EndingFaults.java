@@ -28,9 +28,8 @@ final class EndingFaults {
 
   /**
    * A member's process dies, and the newest bytes of its log rot before it is back. It may come
-   * back without writes that it has acknowledged, and believe that it is clean; the others notice
-   * it if all of the copy is on one disk. Of several disks each has to know by itself, which it
-   * does from its tail marks, or else once it has been at rest for a while
+   * back without writes that it has acknowledged, and believe that it is clean; its tail marks or a
+   * rest prevent that, and otherwise a resync compares it with a surviving peer
    * (docs/internals/store.md#torn-or-corrupt). In half of the cases the coordinator dies as well,
    * so that nobody remembers.
    */
@@ -48,7 +47,8 @@ final class EndingFaults {
     SimNode victim = others.get(end.nextInt(others.size()));
     long blocks = cluster.options().blocks();
     List<Long> disks = StoreProbe.diskIds(storeOf(victim), blocks);
-    boolean atRest = disks.size() > 1 && !cluster.options().writeBack();
+    boolean atRest =
+        disks.size() > 1 && !cluster.options().writeBack() && end.fork("rest").oneIn(3);
     if (atRest) {
       cluster.events().runUntil(cluster.events().now() + 2 * Timing.DEFAULT.selfSync());
     }
@@ -65,7 +65,8 @@ final class EndingFaults {
     long version = StoreProbe.version(storeOf(victim), block);
     victim.kill();
     medium.flipBit(offset.orElseThrow(), 0);
-    if (end.oneIn(2)) {
+    boolean needsPeer = disks.size() > 1 && !cluster.options().writeBack() && !atRest;
+    if (end.oneIn(2) && (!needsPeer || others.size() > 1)) {
       cluster.node(consumer).kill();
       cluster.node(consumer).start();
     }
@@ -85,6 +86,7 @@ final class EndingFaults {
     }
     cluster.events().runUntil(cluster.events().now() + 5 * SimCluster.SECOND);
     cluster.await("healed after a rotten end", cluster::allWell);
+    cluster.checks().membersAreEqual("after a rotten end");
   }
 
   /** True after a discarded move, but not after a discarded write or repair. */

@@ -44,6 +44,9 @@ final class PoolFixture {
   /** Whether processes also end while they still make one state of what they found; else null. */
   SimRng interruptions;
 
+  /** Overrides the refusal, to test what the pool then does with stale disks. */
+  boolean acceptsStale = true;
+
   private final int segments;
   private int process;
   private boolean powerLost;
@@ -262,10 +265,9 @@ final class PoolFixture {
       return known;
     }
 
-    /** Overrides the refusal, to test what the pool then does with stale disks. */
     @Override
     public boolean acceptsStaleDisks() {
-      return true;
+      return acceptsStale;
     }
 
     @Override

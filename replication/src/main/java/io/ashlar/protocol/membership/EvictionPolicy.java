@@ -130,4 +130,29 @@ public final class EvictionPolicy {
     }
     return true;
   }
+
+  /**
+   * A member with an unverified tail is untrusted, so it is evicted and its resync compares the
+   * tail with a peer (I29). If no trusted peer survives, the tails are all there is, and are
+   * accepted.
+   */
+  public void acceptTailsWithoutPeer() {
+    long unverified = 0;
+    for (MemberLink member : context.members().all()) {
+      unverified |= member.health().tailUnverified() ? member.bit() : 0;
+    }
+    long inSync = context.sets().inSyncMask();
+    if ((unverified & inSync) == 0
+        || context.members().of(inSync & ~unverified).stream().anyMatch(this::mayServeAsPeer)) {
+      return;
+    }
+    for (MemberLink member : context.members().of(inSync & unverified)) {
+      member.health().acceptTail();
+      context.status().log("event=tail_not_compared node=" + member.member().node());
+    }
+  }
+
+  private boolean mayServeAsPeer(MemberLink member) {
+    return !isUntrusted(member) && unresponsiveSince(member) < 0;
+  }
 }

@@ -2,6 +2,7 @@ package io.ashlar.protocol.peer;
 
 import io.ashlar.model.Member;
 import io.ashlar.model.Version;
+import io.ashlar.protocol.internal.UnverifiedTail;
 import io.ashlar.wire.Message.Welcome;
 
 /**
@@ -26,6 +27,7 @@ public final class MemberHealth {
   private long applied;
 
   private boolean lostWrites;
+  private boolean tailUnverified;
 
   void recorded(Member member) {
     recordedAttempt = member.joinAttempt();
@@ -35,6 +37,7 @@ public final class MemberHealth {
     failed &= startId == welcome.startId(); // a new process has reopened its disks
     startId = welcome.startId();
     highest = welcome.highest();
+    tailUnverified = welcome.attempt() == UnverifiedTail.ATTEMPT;
     lostWrites |= highest < applied;
     reported(welcome.clean(), welcome.whole(), welcome.attempt());
   }
@@ -66,12 +69,22 @@ public final class MemberHealth {
   }
 
   public boolean isTrusted() {
-    return clean && complete();
+    return clean && complete() && !tailUnverified;
   }
 
-  /** Whether it has lost the tail of its log without knowing. */
+  /** Whether it crashed without tail marks, and may lack a write below its highest version. */
+  public boolean tailUnverified() {
+    return tailUnverified;
+  }
+
+  /** There is no peer to compare its tail with. */
+  public void acceptTail() {
+    tailUnverified = false;
+  }
+
+  /** Whether it has, or may have, lost the tail of its log without knowing. */
   boolean lostWrites() {
-    return lostWrites;
+    return lostWrites || tailUnverified;
   }
 
   boolean hasStaleMarker() {
@@ -99,6 +112,7 @@ public final class MemberHealth {
   }
 
   public void joinedBy(long joinAttempt) {
+    tailUnverified = false;
     lostWrites = false;
     clean = true;
     complete = false;

@@ -58,6 +58,8 @@ public final class LeaseGrantor {
 
   /** Extends the lease. The response also grants credit and reports a corrupt extent, if any. */
   public void renew(ReplicaSession session, Renew renew, long now) {
+    // A coordinator renews only after it has evicted this replica or accepted its tail.
+    status.setTailUnverified(false);
     if (renew.leaseNanos() > Timing.LEASE_MAX) {
       // After a restart, this replica waits only for LEASE_MAX.
       session.send(new Refused(renew.request(), "lease too long: nanos=" + renew.leaseNanos()));

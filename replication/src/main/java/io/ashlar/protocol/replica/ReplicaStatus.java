@@ -1,6 +1,7 @@
 package io.ashlar.protocol.replica;
 
 import io.ashlar.model.ReplicaMeta;
+import io.ashlar.protocol.internal.UnverifiedTail;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.internal.MonitoredDisk;
 
@@ -19,6 +20,7 @@ public final class ReplicaStatus {
   private final ReplicaStore store;
   private final MetaWriter metaWriter;
   private boolean clean;
+  private boolean tailUnverified;
   private boolean ready;
 
   public ReplicaStatus(
@@ -65,6 +67,16 @@ public final class ReplicaStatus {
 
   void setClean(boolean isClean) {
     clean = isClean;
+    tailUnverified = false;
+  }
+
+  /** Whether the log may lack its last batch, and no coordinator has acted on that yet. */
+  boolean tailUnverified() {
+    return tailUnverified;
+  }
+
+  void setTailUnverified(boolean unverified) {
+    tailUnverified = unverified;
   }
 
   public boolean complete() {
@@ -83,7 +95,10 @@ public final class ReplicaStatus {
   /** The resync attempt that produced this content; 0 if none is pending. */
   long attempt() {
     return store.isComplete()
-        ? meta().incomplete().map(ReplicaMeta.Incomplete::attempt).orElse(0L)
+        ? meta()
+            .incomplete()
+            .map(ReplicaMeta.Incomplete::attempt)
+            .orElse(tailUnverified ? UnverifiedTail.ATTEMPT : 0)
         : SHARD_LOST;
   }
 }

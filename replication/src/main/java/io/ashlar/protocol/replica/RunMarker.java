@@ -39,6 +39,8 @@ public final class RunMarker {
     ReplicaMeta meta = store.meta();
     boolean survived = meta.closed() || meta.isParked() || meta.runningOn().equals(status.host());
     status.setClean(survived && !meta.unclean());
+    status.setTailUnverified(
+        status.clean() && !meta.closed() && !meta.isParked() && store.lacksTailMarks());
     if (meta.isParked()) {
       metaWriter.change(old -> old.running(status.host()), status::markReady);
       return;
@@ -56,13 +58,13 @@ public final class RunMarker {
     metaWriter.change(old -> old.withUnclean(true), status::markReady);
   }
 
-  /** Syncs and clears the marker until the next process starts. */
+  /** Syncs and clears the marker until the next process starts. An unverified tail keeps it. */
   public void park(Runnable done) {
     blockIo.afterApplied(
         () ->
             store.sync(
                 result -> {
-                  if (result == ReplicaStore.Result.OK) {
+                  if (result == ReplicaStore.Result.OK && !status.tailUnverified()) {
                     metaWriter.changeIfPossible(ReplicaMeta::parked, done);
                   } else {
                     done.run();

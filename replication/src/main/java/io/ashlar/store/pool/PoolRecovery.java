@@ -2,8 +2,10 @@ package io.ashlar.store.pool;
 
 import io.ashlar.env.Roster;
 import io.ashlar.model.ReplicaMeta;
+import io.ashlar.model.ReplicaMeta.Incomplete;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Spread;
+import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
 import io.ashlar.store.LogReplica;
 import io.ashlar.store.ReplicaStore.Callback;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Reconciles a replica's parts when a pool opens: spreads the newest metadata, drops leftovers of
@@ -48,6 +51,13 @@ final class PoolRecovery {
     parts.forEach(this::planLeftovers);
     planSnapshots();
     mergeProgressAndTrust(stayed);
+    Optional<Incomplete> marker = meta.incomplete();
+    limitDurableVersion();
+    meta =
+        pool.roster().acceptsStaleDisks()
+            ? StaleParts.cleared(meta)
+            : new StaleParts(parts, stayed, pool.diskIds()).judge(meta);
+    needed |= !meta.incomplete().equals(marker);
     // An absent disk may hold a later change, which a new sequence must outrank.
     needed |= meta.spread().sequence() < pool.roster().firstSequence();
     provisional =
@@ -161,6 +171,30 @@ final class PoolRecovery {
     if ((broken || !known) && !meta.unclean()) {
       meta = meta.withUnclean(true);
       needed = true;
+    }
+  }
+
+  /**
+   * A disk's log vouches only for its own writes, and its last batch may have been discarded as
+   * torn. So a resync must compare from the lowest durable version of any disk with a shard (I14).
+   */
+  private void limitDurableVersion() {
+    long claimed = meta.durableVersion();
+    long lowest = claimed;
+    long held = Version.NONE;
+    for (Map.Entry<PoolDisk, LogReplica> part : parts.entrySet()) {
+      held = Math.max(held, part.getValue().highestVersion());
+      if (hasShards(part.getKey())) {
+        lowest = Math.min(lowest, part.getValue().meta().durableVersion());
+      }
+    }
+    meta = meta.withProgress(meta.watermark(), lowest);
+    // The lower version would hide from the coordinator that a flushed write is gone.
+    boolean lostFlushed = lowest < claimed && held < claimed && Version.sequence(claimed) > 0;
+    if (lostFlushed
+        && meta.source().isEmpty()
+        && meta.spread().isComplete(pool.diskIds()::contains)) {
+      meta = StaleParts.marked(meta);
     }
   }
 

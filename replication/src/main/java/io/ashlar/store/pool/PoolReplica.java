@@ -397,6 +397,11 @@ public final class PoolReplica implements ReplicaStore {
   }
 
   @Override
+  public boolean lacksTailMarks() {
+    return parts.all().stream().anyMatch(LogReplica::lacksTailMarks);
+  }
+
+  @Override
   public List<long[]> fresh() {
     return router.spread().fresh();
   }

@@ -25,6 +25,7 @@ final class RosterWriter {
   /** Until recovery ends, replicas may not have recorded that failed disks lost unsynced writes. */
   private boolean recovered;
 
+  private boolean acceptsStaleDisks;
   private boolean writing;
   private final ArrayDeque<Runnable> waiters = new ArrayDeque<>();
 
@@ -37,6 +38,7 @@ final class RosterWriter {
   Known open(Map<VolumeId, Map<PoolDisk, LogReplica>> found, List<Long> present)
       throws IOException {
     Optional<Known> known = roster.known();
+    acceptsStaleDisks = roster.acceptsStaleDisks();
     if (known.isEmpty()) {
       OpeningChecks.requireAllDisks(found, present);
     }
@@ -45,7 +47,7 @@ final class RosterWriter {
     if (stayed.isEmpty() && found.isEmpty() && known.isPresent()) {
       OpeningChecks.refuseBlankReplacement(known.get());
     }
-    if (stayed.isEmpty() && !found.isEmpty() && !roster.acceptsStaleDisks()) {
+    if (stayed.isEmpty() && !found.isEmpty() && !acceptsStaleDisks) {
       OpeningChecks.refuseStaleReplacement(known.orElseThrow());
     }
     int epoch = Math.max(known.map(Known::epoch).orElse(0), OpeningChecks.highestEpoch(found));
@@ -56,6 +58,11 @@ final class RosterWriter {
       roster.keepNow(current);
     }
     return current;
+  }
+
+  /** The operator's consent at this start. */
+  boolean acceptsStaleDisks() {
+    return acceptsStaleDisks;
   }
 
   void recoveryFinished() {

@@ -143,13 +143,19 @@ final class ReplicaInventory {
     announcedVersion = version;
   }
 
+  /** A negative attempt marks a replica that was found only on stale disks. */
+  private static boolean lacksDisk(ReplicaStore store) {
+    return !store.isComplete()
+        || store.meta().incomplete().filter(it -> it.attempt() < 0).isPresent();
+  }
+
   private static Sample sample(ReplicaMachine machine, ReplicaStore store, SnapshotSpace space) {
     return new Sample(
         new Condition(
             store.meta().incarnation(),
             machine.promise(),
             machine.whole(),
-            !store.isComplete(),
+            lacksDisk(store),
             store.meta().source().isPresent(),
             store.corruptBlocks()),
         store.mappedBlocks() * Blocks.BLOCK_BYTES,
