@@ -30,7 +30,8 @@ public enum ParameterType {
   THRESHOLD("a percentage from 10 to 99, true or false"),
   STEP("a size from 1Mi, or a percentage such as 25% (25pct in a label)"),
   SIZE("a size from 1Mi, or 0 for no limit"),
-  KEYS("parameter names such as iops-limit,replicas, or all, or none");
+  KEYS("parameter names such as iops-limit,replicas, or all, or none"),
+  RESTORE_POINT("the id of a backup, a volume or a cluster, or newest");
 
   private static final String PERCENT = " ?(%|pct|percent)";
 
@@ -84,6 +85,8 @@ public enum ParameterType {
       case DISK_CLASS -> DiskClass.canonical(DiskClass.orDefault(text));
       case DISK_SELECTOR ->
           DISK_CLASS.canonical(lower.replaceFirst("^(disk-?)?class\\s*==?(?=.)", ""));
+      case RESTORE_POINT ->
+          matching(lower, "newest|[0-9a-f]{16}|(bak|vol)-[0-9a-f]{20}-[0-9a-f]{8}");
       case TARGET ->
           matching(
               lower.replaceFirst("^(false|off|no|)$", "none"),

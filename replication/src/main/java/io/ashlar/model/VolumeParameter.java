@@ -89,7 +89,13 @@ public enum VolumeParameter {
       Support.IMMUTABLE,
       ParameterType.TARGET,
       "none",
-      "Restores a new claim from the newest backup of the same namespace and name in this target."),
+      "Gives a new claim the newest data of its namespace and name, from this target or the"
+          + " trash."),
+  RESTORE_POINT(
+      Support.IMMUTABLE,
+      ParameterType.RESTORE_POINT,
+      "newest",
+      "Chooses what restore-from restores, when the claim's history has forked."),
   KEEP_DELETED(
       Support.MUTABLE,
       ParameterType.DURATION,

@@ -38,7 +38,7 @@ final class ManifestLineageTest {
       lineage =
           lineage
               .superseding(volume, sequence, snapshot)
-              .from(volume, snapshot, random.nextBoolean())
+              .from(volume, snapshot, random.nextBoolean(), "other")
               .since(random.nextLong());
       Manifest manifest = PLAIN.withHistory(Optional.of(lineage), Optional.of(random.nextLong()));
       assertThat(Manifest.parse(manifest.toJson())).isEqualTo(manifest);

@@ -1,5 +1,6 @@
 package io.ashlar.backup.internal;
 
+import io.ashlar.backup.Manifest;
 import io.ashlar.model.StoredAs;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.List;
  * @param predecessor the volume whose data it began with, or empty
  * @param forkPoint the number of that volume's snapshot; 0 for its last content
  * @param promoted it was a standby, so its predecessor must take no more writes
+ * @param forkedFrom the cluster from which the data was restored without a switchover, or empty
  * @param supersedes what it is known to replace, oldest first
  */
 public record Lineage(
@@ -23,6 +25,7 @@ public record Lineage(
     @StoredAs("predecessor") String predecessor,
     @StoredAs("forkPoint") int forkPoint,
     @StoredAs("promoted") boolean promoted,
+    @StoredAs("forkedFrom") String forkedFrom,
     @StoredAs("supersedes") List<Superseded> supersedes) {
   public static final int LEVEL = 4;
 
@@ -42,7 +45,7 @@ public record Lineage(
 
   /** Of a volume that replaces nothing. An empty cluster is unknown. */
   public static Lineage root(String cluster) {
-    return new Lineage(cluster, 0, 0, "", 0, false, List.of());
+    return new Lineage(cluster, 0, 0, "", 0, false, "", List.of());
   }
 
   /** The last snapshot of that volume that this one replaces; -1 if it does not know the volume. */
@@ -58,13 +61,29 @@ public record Lineage(
     return supersededUpTo(volume) >= 0;
   }
 
-  public Lineage since(long millis) {
-    return new Lineage(
-        cluster, Math.max(1, sequence), millis, predecessor, forkPoint, promoted, supersedes);
+  /** Whether this volume has replaced that backup's volume within its cluster. */
+  public boolean tookClaimOf(Manifest backup) {
+    Lineage other = backup.lineage().orElse(root(cluster));
+    return other.cluster.equals(cluster)
+        && sequence > other.sequence
+        && supersededUpTo(backup.volume().id()) == EVERYTHING;
   }
 
-  public Lineage from(String volume, int snapshot, boolean asStandby) {
-    return new Lineage(cluster, sequence, sinceMillis, volume, snapshot, asStandby, supersedes);
+  public Lineage since(long millis) {
+    return new Lineage(
+        cluster,
+        Math.max(1, sequence),
+        millis,
+        predecessor,
+        forkPoint,
+        promoted,
+        forkedFrom,
+        supersedes);
+  }
+
+  public Lineage from(String volume, int snapshot, boolean asStandby, String fromCluster) {
+    return new Lineage(
+        cluster, sequence, sinceMillis, volume, snapshot, asStandby, fromCluster, supersedes);
   }
 
   public Lineage superseding(String volume, long itsSequence, int upTo) {
@@ -78,6 +97,7 @@ public record Lineage(
         predecessor,
         forkPoint,
         promoted,
+        forkedFrom,
         next.subList(Math.max(0, next.size() - SUPERSEDED_MAX), next.size()));
   }
 }
