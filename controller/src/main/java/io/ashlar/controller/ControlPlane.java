@@ -6,6 +6,8 @@ import io.ashlar.controller.backup.BackupLoops;
 import io.ashlar.controller.backup.Catalog;
 import io.ashlar.controller.failover.Fencer;
 import io.ashlar.controller.http.ControllerMetrics;
+import io.ashlar.controller.internal.history.Histories;
+import io.ashlar.controller.internal.history.LineageRecorder;
 import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.internal.request.VolumeWatch;
@@ -134,12 +136,14 @@ final class ControlPlane {
     tasks = new PeriodicTasks(cluster, backend, stats, config.automation());
     startObserving();
     controllers = startPresence();
-    nodesService = nodesService(store);
+    ClusterIdentity identity = new ClusterIdentity(store, platform.rng()::nextLong);
+    nodesService = nodesService(identity);
     leader = leaderRole();
     election = backend.election();
     integrations = parts.add(new IntegrationTasks(config, backend, cluster, leader::leads));
     keys = integrations.keys();
     volumesService = new VolumesService(metadata.volumes, nodes, storeClock, keys.cluster());
+    Catalog catalog = parts.add(new Catalog(store, features::reached));
     services =
         Services.create(
             new Services.Ports(
@@ -148,17 +152,19 @@ final class ControlPlane {
                 parts.add(new VolumeWatch(metadata.volumes)),
                 backend.claims(),
                 keys,
-                new TrashPolicy(config.automation().keepDeleted(), backend.claimObjects())),
+                new TrashPolicy(config.automation().keepDeleted(), backend.claimObjects()),
+                new Histories.Backups(catalog::withTerm, identity::id)),
             config.times().callWait());
     backups =
         new BackupContext(
             services,
-            parts.add(new Catalog(store, features::reached)),
+            catalog,
             channels,
             backend.backupEnvironment(),
             new Events(Optional.of(tasks.eventLog())));
-    backupLoops = startBackups();
+
     Optional<Claims> claims = backend.orchestrator().map(Orchestrator::claims);
+    backupLoops = startBackups(claims);
     status =
         new StatusService(
             cluster,
@@ -190,7 +196,7 @@ final class ControlPlane {
         placement,
         platform.rng(),
         space,
-        platform);
+        nodes.time());
   }
 
   private ControllerMetrics metrics() {
@@ -221,11 +227,11 @@ final class ControlPlane {
         ::addresses;
   }
 
-  private NodesService nodesService(ClusterStore store) {
+  private NodesService nodesService(ClusterIdentity identity) {
     return new NodesService(
         cluster.nodes(),
         cluster.clock(),
-        new ClusterIdentity(store, platform.rng()::nextLong),
+        identity,
         controllers,
         Optional.of(features),
         tasks.rollouts()::notReadyReason,
@@ -253,7 +259,7 @@ final class ControlPlane {
     return role;
   }
 
-  private BackupLoops startBackups() {
+  private BackupLoops startBackups(Optional<Claims> claims) {
     BackupLoops loops = parts.add(new BackupLoops(backups, leader::leads));
     Periodic periodic = parts.add(new Periodic(platform));
     periodic.every(
@@ -262,6 +268,11 @@ final class ControlPlane {
         () -> backups.catalog().refresh(platform, cluster.clock().age().era()));
     periodic.every(TICK, "backups", loops::scan);
     periodic.every(TICK.multipliedBy(30), "backup-metrics", loops::refreshMetrics);
+    LineageRecorder lineages = new LineageRecorder(cluster, services.histories(), claims);
+    periodic.every(
+        TICK.multipliedBy(2),
+        "lineages",
+        () -> lineages.step(leader.leads() && backups.catalog().isLoaded()));
     return loops;
   }
 

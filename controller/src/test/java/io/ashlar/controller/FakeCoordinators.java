@@ -50,6 +50,12 @@ final class FakeCoordinators {
     }
   }
 
+  synchronized void rollBack(String volume) {
+    open(volume);
+    change(volume, open.get(volume), old -> old.clearRollback().clearRollbackUnstarted());
+    close(volume);
+  }
+
   /** It ends without a word: the record still names it. */
   synchronized void crash(String volume) {
     open.remove(volume);

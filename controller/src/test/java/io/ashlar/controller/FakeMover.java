@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A data mover whose target is a map of manifests, and whose jobs end as the test says. */
@@ -38,7 +39,9 @@ public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
 
   public volatile long totalBytes = 1;
   public volatile boolean unreachable;
+  volatile Consumer<String> rollBack = _ -> {};
 
+  private final Set<String> rolledBack = ConcurrentHashMap.newKeySet();
   private final Map<String, JobSpec> jobs = new ConcurrentHashMap<>();
 
   private final Map<String, String> decisions = new ConcurrentHashMap<>();
@@ -76,6 +79,8 @@ public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
     String manifest = job.hasBackup() ? job.getBackup().getDraft() : job.getRestore().getManifest();
     if (state == State.DONE && job.hasBackup()) {
       manifests.put(Manifest.parse(manifest).id(), Manifest.parse(manifest));
+    } else if (state == State.DONE && job.hasRollBack() && rolledBack.add(job.getId())) {
+      rollBack.accept(job.getRollBack().getVolumeId());
     } else if (state == State.DONE && job.hasDelete()) {
       manifests.remove(job.getDelete().getBackupId());
     }

@@ -138,6 +138,7 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
 
   /** Registers again with the feature level that has a data mover. */
   public FakeMover enableMover() {
+    mover.rollBack = coordinators::rollBack;
     featureLevel = FeatureLevel.SUPPORTED;
     if (controller != null) {
       register();

@@ -4,6 +4,7 @@ import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.api.internal.ApiServices;
 import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.backup.BackupsResource;
+import io.ashlar.controller.api.internal.backup.HistoryResource;
 import io.ashlar.controller.api.internal.backup.ImagesResource;
 import io.ashlar.controller.api.internal.backup.RestoresResource;
 import io.ashlar.controller.api.internal.backup.SchedulesResource;
@@ -168,6 +169,7 @@ public final class ApiServer implements AutoCloseable {
     return List.of(
         new BackupsResource(context, new Backups(backups)),
         new TargetsResource(new Targets(backups)),
+        new HistoryResource(context, new Schedules(backups)),
         new SchedulesResource(new Schedules(backups)),
         new RestoresResource(context, new Restores(backups)),
         new ImagesResource(context, new Images(backups)));

@@ -4,6 +4,7 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.control.v1.TargetAccess;
 import io.ashlar.controller.csi.VolumeWork;
+import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.nodes.NodeChannels;
@@ -49,6 +50,10 @@ public record BackupContext(
   /** For callers that wait less. */
   public BackupContext waiting(Duration longest) {
     return new BackupContext(services.waiting(longest), catalog, channels, environment, events);
+  }
+
+  public Histories histories() {
+    return services.histories();
   }
 
   Cluster cluster() {

@@ -38,6 +38,8 @@ public final class BackupLoops implements AutoCloseable {
   private final ReconcileLoop scheduleLoop;
   private final DrillRunner drills;
   private final ReconcileLoop drillLoop;
+  private final ReconcileLoop rollbackLoop;
+  private final ReconcileLoop withdrawalLoop;
   private final List<Subscription> watches;
 
   public BackupLoops(BackupContext shared, BooleanSupplier leads) {
@@ -54,6 +56,8 @@ public final class BackupLoops implements AutoCloseable {
     scheduleLoop = loop("schedule", new ScheduleRunner(context, snapshots)::step);
     drills = new DrillRunner(context);
     drillLoop = loop("drill", _ -> drills.step());
+    rollbackLoop = loop("rollback", new RollbackRunner(context)::step);
+    withdrawalLoop = loop("final-backup", new FinalBackups(context)::step);
     CachedRecords<BackupRecord> records = context.catalog().backups.cached();
     CachedRecords<VolumeRecord> volumes = context.cluster().volumes().cached();
     // New requests begin at once; the scan finds everything else.
@@ -107,6 +111,8 @@ public final class BackupLoops implements AutoCloseable {
     context.cluster().volumes().cached().where(MAY_NEED_STEP).stream()
         .filter(it -> restores.wanted(it.value()) || !snapshots.unneeded(it.value()).isEmpty())
         .forEach(it -> volumeLoop.kick(it.key()));
+    new RollbackRunner(context).active().forEach(rollbackLoop::kick);
+    new FinalBackups(context).outdated().forEach(withdrawalLoop::kick);
     if (drills.wanted()) {
       drillLoop.kick("all");
     }
@@ -138,7 +144,14 @@ public final class BackupLoops implements AutoCloseable {
   @Override
   public void close() {
     watches.forEach(Subscription::close);
-    List.of(backupLoop, volumeLoop, targetLoop, scheduleLoop, drillLoop)
+    List.of(
+            backupLoop,
+            volumeLoop,
+            targetLoop,
+            scheduleLoop,
+            drillLoop,
+            rollbackLoop,
+            withdrawalLoop)
         .forEach(ReconcileLoop::close);
   }
 }

@@ -1,6 +1,8 @@
 package io.ashlar.controller.backup;
 
 import io.ashlar.backup.Manifest;
+import io.ashlar.controller.internal.history.DeletionGate;
+import io.ashlar.controller.internal.history.RestorePoint;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;
@@ -9,6 +11,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.BackupRecord.Phase;
+import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.RecoveredSnapshots;
 import io.ashlar.controller.store.Records.Versioned;
@@ -104,8 +107,12 @@ final class BackupSnapshots {
                   .findFirst()
                   .ifPresent(it -> needed.add(originalName(volume, it)));
             });
-    if (volume.visible()) {
+    if (volume.visible()
+        || (volume.trashed()
+            && RestoreChanges.active(volume).flatMap(Restore::applying).isPresent())) {
       RestoreChanges.fallbackName(volume).ifPresent(needed::add);
+    }
+    if (volume.visible()) {
       backups.stream()
           .map(BackupRecord::target)
           .distinct()
@@ -128,7 +135,13 @@ final class BackupSnapshots {
   }
 
   void release(VolumeRecord volume) {
-    unneeded(volume)
+    List<VolumeSnapshot> unneeded = unneeded(volume);
+    if (unneeded.isEmpty()) {
+      return;
+    }
+    DeletionGate gate = new DeletionGate(context.cluster());
+    unneeded.stream()
+        .filter(it -> gate.mayExpire(RestorePoint.of(volume, it)))
         .forEach(
             it -> context.services().snapshots().delete(SnapshotIds.of(volume.id(), it.number())));
   }

@@ -3,6 +3,9 @@ package io.ashlar.controller.backup;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.backup.Manifest;
+import io.ashlar.backup.internal.Lineage;
+import io.ashlar.controller.backup.internal.Standby;
+import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
@@ -23,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Requests about backups. They return once recorded; {@link BackupReconciler} does the work. */
@@ -124,7 +128,9 @@ public record Backups(BackupContext context) {
             Manifests.untaken(volume, context.epochMillis()),
             Manifest.Content.NONE,
             role,
-            "");
+            "",
+            lineage(volume),
+            intervalSeconds(request.schedule()));
     Records<BackupRecord> records = context.catalog().backups;
     BackupRecord backup =
         records
@@ -144,6 +150,20 @@ public record Backups(BackupContext context) {
           Kind.CONFLICT, "backup '%s' already exists, and was not requested as a full one", name);
     }
     return backup;
+  }
+
+  private Optional<Lineage> lineage(VolumeRecord volume) {
+    return Optional.of(context.histories())
+        .filter(Histories::recordsLineage)
+        .map(it -> it.lineageOf(volume));
+  }
+
+  /** For standbys, which cannot read it from backups that retention has thinned out. */
+  private Optional<Long> intervalSeconds(String schedule) {
+    return Optional.of(schedule)
+        .filter(it -> !it.isEmpty() && context.histories().recordsLineage())
+        .flatMap(context.catalog().schedules.cached()::get)
+        .map(it -> Standby.intervalSeconds(it.value().spec().times(), context.epochMillis()));
   }
 
   private String newId(String key) {
@@ -168,7 +188,9 @@ public record Backups(BackupContext context) {
             Manifests.point(volume, taken),
             Manifest.Content.NONE,
             "",
-            sameAs.id());
+            sameAs.id(),
+            lineage(context.histories().restored(volume, true)),
+            Optional.empty());
     var _ =
         context
             .catalog()

@@ -5,6 +5,7 @@ import static io.ashlar.model.Invariants.require;
 import com.google.common.cache.CacheBuilder;
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.backup.internal.Standby;
+import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
@@ -13,6 +14,7 @@ import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.TargetRecord;
+import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.CachedRecords;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.ClusterStore.Collection;
@@ -22,8 +24,10 @@ import io.ashlar.env.Clock;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -42,6 +46,9 @@ public final class Catalog implements AutoCloseable {
   final Set<String> listingRequestedFor =
       Collections.newSetFromMap(
           CacheBuilder.newBuilder().maximumSize(10_000).<String, Boolean>build().asMap());
+
+  /** By target, the era of the metadata store in which this controller last listed it. */
+  final Map<String, Integer> listedEras = new ConcurrentHashMap<>();
 
   private volatile int loadedEra = -1;
 
@@ -83,6 +90,11 @@ public final class Catalog implements AutoCloseable {
         .ifPresent(
             found ->
                 backups.update(found.key(), now -> now.id().equals(id) ? change.apply(now) : now));
+  }
+
+  /** The backups with this index term, from the cache; none until it is loaded. */
+  public List<Versioned<BackupRecord>> withTerm(String term) {
+    return isLoaded() ? backups.cached().withTerm(term) : List.of();
   }
 
   List<BackupRecord> ofVolume(String volumeId) {
@@ -128,7 +140,28 @@ public final class Catalog implements AutoCloseable {
         standby,
         targets.cached().get(source.target()).map(Versioned::value),
         ofVolume(source.volume(), source.target()).toList(),
-        this::isUsable);
+        this::isUsable,
+        () -> replacementOf(source));
+  }
+
+  private Optional<BackupRecord> replacementOf(Restore.Source source) {
+    return newest(source.volume(), source.target(), BackupRecord::good)
+        .flatMap(
+            last ->
+                withTerm(VolumeHistory.claimTerm(Histories.claimOf(last))).stream()
+                    .map(Versioned::value)
+                    .filter(
+                        it ->
+                            it.good()
+                                && it.manifest()
+                                    .lineage()
+                                    .filter(lineage -> lineage.tookClaimOf(last.manifest()))
+                                    .isPresent())
+                    .max(
+                        Comparator.comparingLong(
+                                (BackupRecord it) ->
+                                    it.manifest().lineage().orElseThrow().sequence())
+                            .thenComparingInt(BackupRecord::snapshot)));
   }
 
   /** The first backups of the volumes that have taken over from a final backup, oldest first. */

@@ -1,7 +1,18 @@
 package io.ashlar.controller.backup;
 
+import io.ashlar.backup.internal.Lineage;
+import io.ashlar.controller.internal.history.Branch;
+import io.ashlar.controller.internal.history.ClaimHistory;
+import io.ashlar.controller.internal.history.Histories;
+import io.ashlar.controller.internal.history.RestorePoint;
+import io.ashlar.controller.internal.observe.UnrecordedReplicas;
 import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.volume.ClaimName;
+import io.ashlar.controller.internal.volume.RestoreFrom;
 import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.recovery.ClusterRecovery;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
@@ -10,8 +21,11 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.TargetRecord;
+import io.ashlar.controller.state.internal.DataLoss;
+import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.VolumeParameter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,13 +33,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Serves {@code ashlar.io/restore-from}: a new claim gets the data of its newest backup. It stays
- * empty only if the target was read and has none. The provisioner repeats a call until it succeeds.
+ * Serves {@code ashlar.io/restore-from}: a new claim gets its newest data, from the trash, a
+ * snapshot or a backup. It stays empty only if the target was read and has none. The provisioner
+ * repeats a call until it succeeds.
  */
 record ClaimRestores(BackupContext context) {
   private static final int LEVEL = 3;
+
+  /** How long the trash outlasts the last request of a pending claim. */
+  private static final Duration TRASH_EXTENSION = Duration.ofDays(1);
 
   /** Empty if the volume is to be created as usual. */
   Optional<VolumeRecord> restore(VolumeRequest request, Deadline deadline) {
@@ -42,20 +61,54 @@ record ClaimRestores(BackupContext context) {
             .filter(it -> !it.deleted());
     if (begun.isPresent()) {
       VolumeSpec spec = begun.get().spec();
-      return spec.restore()
-          .map(
-              it ->
-                  backups.restore(atLeast(request, spec.sizeBytes()), it.source().id(), deadline));
+      VolumeRequest same = atLeast(request, spec.sizeBytes());
+      if (begun.get().source().isPresent()
+          && context.services().volumes().restoreTarget(request).isPresent()) {
+        return Optional.of(
+            context
+                .services()
+                .volumes()
+                .create(same.withSource(VolumeRequest.Source.of(begun.get())), deadline));
+      }
+      return spec.restore().map(it -> backups.restore(same, it.source().id(), deadline));
     }
-    return context
-        .services()
-        .volumes()
-        .restoreTarget(request)
-        .flatMap(target -> choose(target, request, deadline))
-        .map(
-            it ->
-                backups.restore(
-                    atLeast(request, it.manifest().snapshot().sizeBytes()), it.id(), deadline));
+    try {
+      return context
+          .services()
+          .volumes()
+          .restoreTarget(request)
+          .map(it -> begin(it, request, deadline));
+    } catch (RefusedException pending) {
+      extendTrash(
+          claimOf(request),
+          pending.kind() == Kind.IN_PROGRESS ? Duration.ofMinutes(10) : TRASH_EXTENSION);
+      throw pending;
+    }
+  }
+
+  private static ClaimName claimOf(VolumeRequest request) {
+    return new ClaimName(request.claimNamespace(), request.claimName());
+  }
+
+  /** The newest copy of a claim must not expire while the claim waits for it. */
+  private void extendTrash(ClaimName claim, Duration time) {
+    long now = context.epochMillis();
+    for (Branch head : context.histories().ofClaim(claim.toString()).heads()) {
+      if (head.record()
+          .flatMap(VolumeRecord::trash)
+          .filter(it -> it.expiresMillis() < now + time.toMillis() / 2)
+          .isPresent()) {
+        var _ =
+            context
+                .services()
+                .records()
+                .update(
+                    head.volume(),
+                    it ->
+                        it.withTrash(
+                            it.trash().map(entry -> entry.expiringAt(now + time.toMillis()))));
+      }
+    }
   }
 
   /** The claim may have been expanded since its manifest was written. */
@@ -63,7 +116,7 @@ record ClaimRestores(BackupContext context) {
     return request.withSize(request.size().raisedTo(bytes));
   }
 
-  private Optional<BackupRecord> choose(String name, VolumeRequest request, Deadline deadline) {
+  private VolumeRecord begin(RestoreFrom from, VolumeRequest request, Deadline deadline) {
     if (!context.cluster().volumes().allowsLevel(LEVEL)) {
       throw new RefusedException(
           Kind.WRONG_STATE,
@@ -71,10 +124,13 @@ record ClaimRestores(BackupContext context) {
           VolumeParameter.RESTORE_FROM.key(),
           LEVEL);
     }
+    String name = from.target();
     TargetRecord target = awaitListing(name, request, deadline);
-    Optional<BackupRecord> chosen =
-        new ClaimBackups(backupsIn(target, request), restoredBackups())
-            .choose(request.claimNamespace(), request.claimName());
+    ClaimChoice choice = choice(target, request);
+    if (from.point().isEmpty()) {
+      requireRecorded(choice);
+    }
+    Optional<RestorePoint> chosen = from.point().map(choice::chosen).or(choice::newest);
     if (chosen.isEmpty() && !target.message().isEmpty()) {
       throw new RefusedException(
           Kind.WRONG_STATE,
@@ -84,7 +140,147 @@ record ClaimRestores(BackupContext context) {
           target.message(),
           VolumeParameter.RESTORE_FROM.key());
     }
-    return chosen;
+    ClaimHistory history = choice.history();
+    ClaimHistory everywhere = context.histories().ofClaim(choice.claim().toString());
+    Lineage lineage =
+        history
+            .superseding(
+                Lineage.root(history.cluster()),
+                Stream.concat(
+                        everywhere.branches().stream().filter(everywhere::isOwn),
+                        history.branches().stream())
+                    .toList())
+            .since(context.epochMillis());
+    if (chosen.isEmpty()) {
+      return context.services().volumes().create(request.withLineage(lineage), deadline);
+    }
+    RestorePoint point = chosen.get();
+    Branch source = history.branch(point.volume()).orElseThrow();
+    try {
+      return fill(
+          request.withLineage(history.continuing(lineage, source, point.number(), false)),
+          choice,
+          point,
+          deadline);
+    } finally {
+      announce(request, point, everywhere);
+    }
+  }
+
+  /** From consistent reads. */
+  private ClaimChoice choice(TargetRecord target, VolumeRequest request) {
+    String claim = claimOf(request).toString();
+    List<Versioned<BackupRecord>> backups = backupsIn(target, request);
+    List<VolumeRecord> volumes =
+        context.cluster().volumes().listFor("spec", request.claimName()).stream()
+            .map(Versioned::value)
+            .filter(it -> VolumeHistory.claimTerms(it).contains(VolumeHistory.claimTerm(claim)))
+            .toList();
+    return new ClaimChoice(
+        claimOf(request),
+        context
+            .histories()
+            .of(
+                claim,
+                volumes,
+                backups.stream()
+                    .filter(it -> Histories.claimOf(it.value()).equals(claim))
+                    .toList()),
+        backups.stream().map(Versioned::value).toList(),
+        restoredBackups());
+  }
+
+  /** After a loss of the metadata store, the disks have newer data than any backup. */
+  private void requireRecorded(ClaimChoice choice) {
+    Cluster cluster = context.cluster();
+    if (!choice.history().branches().stream()
+        .flatMap(it -> it.record().stream())
+        .allMatch(cluster::isSure)) {
+      throw choice.undecided("the record of one of its volumes is not verified yet");
+    }
+    if (UnrecordedReplicas.of(cluster).volumes() > 0
+        && new ClusterRecovery(cluster, Optional.empty())
+            .plan(new ClusterRecovery.Scope(Set.of(), Set.of())).volumes().stream()
+                .anyMatch(it -> it.claim().equals(choice.claim().toString()))) {
+      throw choice.undecided(
+          "the disks hold a volume of it that 'ashlar cluster recover' can bring back");
+    }
+  }
+
+  private VolumeRecord fill(
+      VolumeRequest request, ClaimChoice choice, RestorePoint point, Deadline deadline) {
+    if (point.backup().isPresent()) {
+      return new SnapshotBackups(context)
+          .restore(
+              atLeast(request, point.backup().get().manifest().snapshot().sizeBytes()),
+              point.id(),
+              deadline);
+    }
+    VolumeRecord source =
+        choice.history().branch(point.volume()).flatMap(Branch::record).orElseThrow();
+    DataLoss loss = DataLoss.of(source);
+    if (!loss.replicas().isEmpty() || (loss.hasLostBlocks() && !loss.acknowledged())) {
+      throw choice.undecided("its last volume has lost data");
+    }
+    try {
+      return context
+          .services()
+          .volumes()
+          .create(
+              atLeast(request, source.spec().sizeBytes())
+                  .withSource(
+                      point.kind() == RestorePoint.Kind.SNAPSHOT
+                          ? new VolumeRequest.FromSnapshot(point.id())
+                          : new VolumeRequest.FromVolume(point.id())),
+              deadline);
+    } catch (RefusedException refused) {
+      throw Movers.isTransient(refused)
+          ? refused
+          : choice.undecided(
+              "%s, cannot be cloned: %s%s"
+                  .formatted(
+                      point.describe(),
+                      refused.getMessage(),
+                      source.trashed()
+                          ? ". To use it without a copy, delete the claim and run 'ashlar trash restore %s'"
+                              .formatted(source.id())
+                          : ""));
+    }
+  }
+
+  /** Once the volume has a record, which a later request joins. */
+  private void announce(VolumeRequest request, RestorePoint point, ClaimHistory history) {
+    Optional<RestorePoint> skipped =
+        history.heads().stream()
+            .filter(it -> history.isOwn(it) || it.volume().equals(point.volume()))
+            .flatMap(it -> history.at(it, ClaimHistory.NOW, each -> !each.isTemporary()).stream())
+            .filter(it -> !it.volume().equals(point.volume()) || it.number() > point.number())
+            .findFirst();
+    context
+        .cluster()
+        .volumes()
+        .cached()
+        .get(VolumeKeys.ofName(request.name()))
+        .ifPresent(
+            volume ->
+                context
+                    .events()
+                    .volume(
+                        volume.value().id(),
+                        skipped
+                            .map(
+                                it ->
+                                    Events.warning(
+                                        "NewerDataSkipped",
+                                        "The claim gets %s, and not the newer %s.",
+                                        point.describe(),
+                                        it.describe()))
+                            .orElseGet(
+                                () ->
+                                    Events.normal(
+                                        "RestorePointChosen",
+                                        "The claim gets %s.",
+                                        point.describe()))));
   }
 
   private TargetRecord awaitListing(String name, VolumeRequest request, Deadline deadline) {
@@ -100,17 +296,16 @@ record ClaimRestores(BackupContext context) {
   }
 
   /** A backup is recorded once, under the first target that listed it. A consistent read. */
-  private List<BackupRecord> backupsIn(TargetRecord target, VolumeRequest request) {
+  private List<Versioned<BackupRecord>> backupsIn(TargetRecord target, VolumeRequest request) {
     Map<String, String> locations =
         context.catalog().targets.list().stream()
             .collect(Collectors.toMap(Versioned::key, it -> it.value().spec().location()));
-    List<BackupRecord> found = new ArrayList<>();
+    List<Versioned<BackupRecord>> found = new ArrayList<>();
     for (Versioned<BackupRecord> stored :
         context.catalog().backups.listFor("manifest", request.claimName())) {
       BackupRecord backup = stored.value();
       String location = locations.get(backup.target());
-      if (location == null
-          && ClaimBackups.isOf(backup, request.claimNamespace(), request.claimName())) {
+      if (location == null && Histories.claimOf(backup).equals(claimOf(request).toString())) {
         throw new RefusedException(
             Kind.IN_PROGRESS,
             "backup %s of the deleted target '%s' is still being forgotten",
@@ -118,7 +313,7 @@ record ClaimRestores(BackupContext context) {
             backup.target());
       }
       if (target.spec().location().equals(location)) {
-        found.add(backup);
+        found.add(stored);
       }
     }
     return found;
@@ -134,7 +329,7 @@ record ClaimRestores(BackupContext context) {
           .map(it -> it.source().id())
           .flatMap(context.catalog()::byId)
           .map(Versioned::value)
-          .filter(it -> ClaimBackups.isOf(it, claim.get().namespace(), claim.get().name()))
+          .filter(it -> Histories.claimOf(it).equals(claim.get().qualifiedName()))
           .ifPresent(it -> ids.add(it.id()));
     }
     return ids;

@@ -15,6 +15,7 @@ import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.internal.Drill;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.VolumeParameter;
+import io.ashlar.model.internal.DiskClass;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -159,7 +160,15 @@ final class DrillRunner {
             SizeRange.atLeast(backup.manifest().snapshot().sizeBytes()),
             VolumeUses.block(VolumeUses.SINGLE_NODE_WRITER),
             Map.of(
-                VolumeParameter.REPLICAS.key(), "0", VolumeParameter.FAILURE_MODE.key(), "soft"));
+                VolumeParameter.REPLICAS.key(),
+                "0",
+                VolumeParameter.FAILURE_MODE.key(),
+                "soft",
+                VolumeParameter.DISK_CLASS.key(),
+                context
+                    .cachedVolume(source.id())
+                    .map(it -> it.spec().diskClass())
+                    .orElse(DiskClass.DEFAULT)));
     var _ =
         new Restores(context)
             .create(

@@ -34,7 +34,7 @@ record Drills(BackupContext context) {
     return states;
   }
 
-  private static boolean isValid(ScheduleSpec spec) {
+  static boolean isValid(ScheduleSpec spec) {
     try {
       spec.validate();
       return true;

@@ -15,6 +15,7 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.Attempt;
+import io.ashlar.model.Attachment;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.grpc.StatusRuntimeException;
@@ -111,6 +112,10 @@ record Movers(NodeChannels channels, NodeDirectory nodes, Platform platform) {
         .filter(it -> it.reachable() && !it.computeOnly())
         .map(NodeStatus::id)
         .toList();
+  }
+
+  Optional<Attachment> attachmentTo(NodeId node) {
+    return nodes.find(node).map(it -> new Attachment(node, it.record().bootId()));
   }
 
   /** Successive turns try different nodes. */

@@ -16,12 +16,17 @@ import java.util.Optional;
 /** Finds the snapshots that hold the same data as the one before. Thread-safe. */
 final class RepeatedSnapshots {
   private final BackupContext context;
+  private final boolean asksReplicas;
 
   /** Pairs of snapshots that the replicas have compared. Losing an entry costs a comparison. */
   private final Cache<List<Object>, Boolean> compared =
       CacheBuilder.newBuilder().maximumSize(100_000).build();
 
-  RepeatedSnapshots(BackupContext context) {
+  /**
+   * @param asksReplicas false for a report, which may then list a repeated snapshot as kept
+   */
+  RepeatedSnapshots(BackupContext context, boolean asksReplicas) {
+    this.asksReplicas = asksReplicas;
     this.context = context;
   }
 
@@ -45,7 +50,8 @@ final class RepeatedSnapshots {
     Snapshot next = volume.membership().snapshot(newer.number()).orElseThrow();
     return older.sizeBytes() == newer.sizeBytes()
         && (base.version() == next.version()
-            || (Version.sequence(next.version()) == 0
+            || (asksReplicas
+                && Version.sequence(next.version()) == 0
                 && hasSameBlocks(new SnapshotContent(volume, newer, next), base)));
   }
 

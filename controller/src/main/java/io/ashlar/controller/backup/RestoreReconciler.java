@@ -18,7 +18,6 @@ import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Attachment;
-import io.ashlar.model.NodeId;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -50,6 +49,9 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
     VolumeRecord volume = stored.value();
     boolean attached = volume.membership().attachment().isPresent();
     VolumeRecord next = attached ? polled(volume) : planned(volume);
+    if (RestoreChanges.unfinished(next).isEmpty()) {
+      next = context.histories().restored(next, RestoreChanges.of(volume).follows());
+    }
     if (next.equals(volume) || context.cluster().volumes().swap(stored, next).isEmpty()) {
       return attached ? Movers.POLL : Step.DONE;
     }
@@ -103,7 +105,7 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
     Restore restore = RestoreChanges.of(volume);
     Attachment attachment = volume.membership().attachment().orElseThrow();
     if (!restore.attempt().started()
-        || !attachmentTo(attachment.node()).equals(Optional.of(attachment))) {
+        || !context.movers().attachmentTo(attachment.node()).equals(Optional.of(attachment))) {
       return RestoreChanges.released(volume); // the node has rebooted or was removed
     }
     JobStatus status =
@@ -225,18 +227,10 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
     context.cluster().space().fills().requireRestore(volume);
     return Movers.pick(
             context.movers().replicasOf(volume), RestoreChanges.of(volume).attempt().failures())
-        .flatMap(this::attachmentTo)
+        .flatMap(context.movers()::attachmentTo)
         .map(it -> RestoreChanges.attached(volume, it, volume.id() + "/" + context.randomId()))
         .orElseThrow(
             () -> new RefusedException(Kind.UNREACHABLE, "no in-sync replica is reachable"));
-  }
-
-  private Optional<Attachment> attachmentTo(NodeId node) {
-    return context
-        .cluster()
-        .nodes()
-        .find(node)
-        .map(it -> new Attachment(node, it.record().bootId()));
   }
 
   private VolumeRecord followed(VolumeRecord volume) {
@@ -247,6 +241,11 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
         return volume;
       }
       new Targets(context).requireAvailable(restore.source().target());
+      Optional<String> replaced = context.catalog().following(restore).sourceReplaced();
+      if (replaced.isPresent()) {
+        throw new RefusedException(
+            Kind.WRONG_STATE, "%s, or promote the older data with --now", replaced.get());
+      }
     }
     Optional<String> refusal =
         restore.phase() == Phase.TAKING_OVER ? switchover().refusal(volume) : Optional.empty();

@@ -23,6 +23,7 @@ import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import java.time.Duration;
@@ -138,6 +139,9 @@ public record Restores(BackupContext context) {
           .filter(Restore::follows)
           .ifPresent(it -> new Targets(context).sync(it.source().target()));
     }
+    if (how == Promotion.NOW) {
+      new FinalBackups(context).tryWithdraw(volume);
+    }
     return update(volume, now -> promoted(now, how));
   }
 
@@ -146,7 +150,7 @@ public record Restores(BackupContext context) {
     if (how == Promotion.FORCE
         && RestoreChanges.isStale(volume)
         && !RestoreChanges.isScratch(volume)) {
-      return RestoreChanges.finished(volume);
+      return context.histories().restored(RestoreChanges.finished(volume), restore.follows());
     }
     if (!(restore.follows() || restore.demoted()) || RestoreChanges.isStale(volume)) {
       RestoreChanges.requireFinished(volume);
@@ -166,7 +170,12 @@ public record Restores(BackupContext context) {
           "standby %s holds no complete backup yet: wait for it",
           volume.spec().name());
     }
-    return RestoreChanges.finished(reverted);
+    VolumeRecord done = context.histories().restored(RestoreChanges.finished(reverted), true);
+    // The half-applied blocks are in no snapshot, so their rollback needs no space.
+    return done.membership().rollback() != 0
+            && context.cluster().volumes().allowsLevel(RollbackJob.LEVEL)
+        ? RollbackJob.begun(done, 0)
+        : done;
   }
 
   VolumeRecord update(VolumeRecord volume, UnaryOperator<VolumeRecord> change) {

@@ -1,137 +1,112 @@
 package io.ashlar.controller.backup;
 
-import com.google.common.collect.ListMultimap;
-import com.google.common.collect.MultimapBuilder;
-import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.internal.history.DeletionGate;
+import io.ashlar.controller.internal.history.HeldPoint;
+import io.ashlar.controller.internal.history.RestorePoint;
+import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.state.SnapshotIds;
-import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.controller.state.VolumeSnapshot;
-import io.ashlar.controller.state.backup.BackupRecord;
-import io.ashlar.controller.state.backup.Retention;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.controller.state.backup.internal.RetentionState;
 import io.ashlar.controller.store.Records.Versioned;
-import io.ashlar.model.Durations;
 import io.ashlar.model.VolumeId;
-import java.time.Duration;
-import java.util.Comparator;
-import java.util.HashSet;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
 
-/** Applies a schedule's retention. Backups that were found in a target never expire. */
-record ScheduleExpiry(
-    BackupContext context, RepeatedSnapshots repeats, String name, ScheduleSpec spec) {
-  /** Returns the schedule with its current note of deleted volumes. */
+/**
+ * Deletes the snapshots or backups of a schedule that nothing holds, and announces a grace period.
+ */
+record ScheduleExpiry(BackupContext context, RepeatedSnapshots repeats, String name) {
+  /**
+   * Returns the schedule with its grace period and its note of deleted volumes brought up to date.
+   */
   ScheduleRecord apply(ScheduleRecord schedule, long nowMillis) {
-    for (VolumeRecord volume : context.cluster().volumes().cached().values()) {
-      if (volume.visible() && context.cluster().isSure(volume)) {
-        if (spec.target().isEmpty()) {
-          expireSnapshots(volume);
-        } else {
-          expireBackups(volume);
-        }
-      }
+    DeletionGate gate = new DeletionGate(context.cluster());
+    if (!gate.isOpen()) {
+      return schedule;
     }
-    return schedule.withDeleted(
-        spec.expireDeleted()
-            .map(it -> expireDeleted(schedule.deletedMillis(), Durations.parse(it), nowMillis))
-            .orElse(Map.of()));
-  }
-
-  private void expireSnapshots(VolumeRecord volume) {
-    List<VolumeSnapshot> taken =
-        RunNames.snapshotsOf(name, volume)
-            .filter(it -> SnapshotChanges.isTaken(volume, it))
-            .sorted(Comparator.comparingInt(VolumeSnapshot::number).reversed())
-            .toList();
-    List<VolumeSnapshot> counted =
-        spec.skipUnchanged().isPresent() ? repeats.without(volume, taken) : taken;
-    Set<VolumeSnapshot> kept =
-        RetentionTiers.kept(spec, counted, it -> RunNames.due(name, it.name()));
-    counted.stream().limit(spec.keep()).forEach(kept::add);
-    taken.stream().filter(it -> !kept.contains(it)).forEach(it -> delete(volume, it));
-  }
-
-  private void delete(VolumeRecord volume, VolumeSnapshot snapshot) {
-    context.services().snapshots().expire(new SnapshotIds(volume.id().value(), snapshot.number()));
-  }
-
-  private void expireBackups(VolumeRecord volume) {
-    List<BackupRecord> backups = backups(volume);
-    Set<BackupRecord> kept =
-        RetentionTiers.kept(
-            spec,
-            backups.stream()
-                .filter(context.catalog()::isUsable)
-                .sorted(Comparator.comparingInt(BackupRecord::snapshot).reversed())
-                .toList(),
-            it -> RunNames.due(name, it.manifest().name()));
-    Retention.expired(backups, spec.keep(), context.catalog()::isUsable).stream()
-        .filter(it -> !kept.contains(it))
-        .filter(it -> spec.drill().isEmpty() || !new Drills(context).keeps(it))
-        .forEach(new Backups(context)::delete);
-  }
-
-  List<BackupRecord> backups(VolumeRecord volume) {
-    return context
-        .catalog()
-        .ofVolume(volume.id().value(), spec.target())
-        .filter(this::isOwn)
-        .toList();
-  }
-
-  private boolean isOwn(BackupRecord backup) {
-    return backup.target().equals(spec.target()) && backup.manifest().schedule().equals(name);
-  }
-
-  /** The time counts from the deletion, however old the volume's last run was by then. */
-  private Map<String, Long> expireDeleted(
-      Map<String, Long> before, Duration after, long nowMillis) {
+    Optional<RetentionState> grace = schedule.retention().filter(RetentionState::inGrace);
+    boolean complete = grace.isPresent() && seesAllPoints(schedule.spec());
+    RetentionPlan plan = new RetentionPlan(context, repeats, name, schedule);
     Map<String, Long> deletedMillis = new TreeMap<>();
-    ofDeletedVolumes()
-        .asMap()
-        .forEach(
-            (volume, deletions) -> {
-              long since = before.getOrDefault(volume, nowMillis);
-              deletedMillis.put(volume, since);
-              if (nowMillis - since >= after.toMillis() && isDeleted(volume)) {
-                deletions.forEach(Runnable::run);
-              }
-            });
-    return deletedMillis;
+    Map<String, Long> expiring = new TreeMap<>();
+    for (String volume : plan.volumes()) {
+      List<HeldPoint> points = plan.of(volume);
+      boolean deleted = RetentionPlan.isDeleted(context.cachedVolume(volume));
+      if (deleted && !points.isEmpty() && schedule.spec().expireDeleted().isPresent()) {
+        deletedMillis.put(volume, schedule.deletedMillis().getOrDefault(volume, nowMillis));
+      }
+      points.stream()
+          .filter(HeldPoint::isExpiring)
+          .forEach(_ -> expiring.merge(volume, 1L, Long::sum));
+      List<RestorePoint> expired =
+          points.stream()
+              .filter(it -> it.holds().isEmpty())
+              .map(HeldPoint::point)
+              .filter(gate::mayExpire)
+              .toList();
+      if (!expired.isEmpty() && (!deleted || isDeleted(volume))) {
+        expired.forEach(this::delete);
+      }
+    }
+    ScheduleRecord next = schedule.withDeleted(deletedMillis);
+    return grace
+        .map(it -> next.withRetention(advanced(it, expiring, complete, nowMillis)))
+        .orElse(next);
   }
 
-  /** From the caches: by volume id, the deletion of each snapshot or backup. */
-  private ListMultimap<String, Runnable> ofDeletedVolumes() {
-    ListMultimap<String, Runnable> found = MultimapBuilder.treeKeys().arrayListValues().build();
-    Set<String> alive = new HashSet<>();
-    for (VolumeRecord volume : context.cluster().volumes().cached().values()) {
-      if (!volume.deleted() || volume.trashed() || !context.cluster().isSure(volume)) {
-        alive.add(volume.id().value());
-      } else if (spec.target().isEmpty()) {
-        RunNames.snapshotsOf(name, volume)
-            .forEach(it -> found.put(volume.id().value(), () -> delete(volume, it)));
-      }
+  /** A restored store learns of newer points from the replicas and the target. */
+  private boolean seesAllPoints(ScheduleSpec spec) {
+    return (spec.target().isEmpty()
+            || context.catalog().listedEras.getOrDefault(spec.target(), -1)
+                == context.cluster().clock().age().era())
+        && context.cluster().volumes().cached().values().stream()
+            .allMatch(context.cluster()::isSure);
+  }
+
+  private RetentionState advanced(
+      RetentionState grace, Map<String, Long> expiring, boolean complete, long nowMillis) {
+    if (nowMillis >= grace.endMillis(nowMillis) || (expiring.isEmpty() && complete)) {
+      return grace.settled();
     }
-    for (Versioned<BackupRecord> stored : context.catalog().backups.cached().all()) {
-      BackupRecord backup = stored.value();
-      boolean madeHere = !stored.key().equals(backup.id());
-      if (madeHere && isOwn(backup) && !backup.busy() && !alive.contains(backup.volumeId())) {
-        found.put(backup.volumeId(), () -> new Backups(context).delete(backup));
-      }
+    if (expiring.isEmpty() || grace.untilMillis() != 0) {
+      return grace;
     }
-    return found;
+    expiring.forEach(
+        (volume, count) ->
+            context
+                .events()
+                .volume(
+                    new VolumeId(volume),
+                    Events.warning(
+                        "RetentionReduced",
+                        "Schedule %s no longer keeps %d of the volume's restore points, and deletes"
+                            + " them after %s. %s",
+                        name,
+                        count,
+                        Instant.ofEpochSecond(grace.endMillis(nowMillis) / 1000),
+                        grace.remedy())));
+    return grace.announced(nowMillis);
+  }
+
+  private void delete(RestorePoint point) {
+    point
+        .backup()
+        .ifPresentOrElse(
+            new Backups(context)::delete,
+            () ->
+                context
+                    .services()
+                    .snapshots()
+                    .expire(new SnapshotIds(point.volume(), point.number())));
   }
 
   /** A consistent read, which fails if the record is unreadable. */
   private boolean isDeleted(String volume) {
-    return context
-        .cluster()
-        .volume(new VolumeId(volume))
-        .filter(it -> !it.value().deleted() || it.value().trashed())
-        .isEmpty();
+    return RetentionPlan.isDeleted(
+        context.cluster().volume(new VolumeId(volume)).map(Versioned::value));
   }
 }

@@ -47,7 +47,7 @@ final class ScheduleRunner {
     this.context = context;
     this.catalog = context.catalog();
     this.snapshots = snapshots;
-    this.repeats = new RepeatedSnapshots(context);
+    this.repeats = new RepeatedSnapshots(context, true);
   }
 
   Step step(String name) {
@@ -71,6 +71,10 @@ final class ScheduleRunner {
     } catch (IllegalArgumentException invalid) {
       return schedule.countingFrom(0).withMessage(invalid.getMessage());
     }
+    ScheduleRecord observed = new Schedules(context).observed(schedule);
+    if (!observed.equals(schedule)) {
+      return observed;
+    }
     // A clock that was set back must not postpone the schedule.
     if (schedule.sinceMillis() == 0 || schedule.sinceMillis() > now + RETRY_WINDOW.toMillis()) {
       return schedule.countingFrom(now);
@@ -87,7 +91,7 @@ final class ScheduleRunner {
               || Math.abs(now - expiredMillis.getOrDefault(name, 0L))
                   > EXPIRY_INTERVAL.toMillis())) {
         expiredMillis.put(name, now);
-        next = new ScheduleExpiry(context, repeats, name, schedule.spec()).apply(next, now);
+        next = new ScheduleExpiry(context, repeats, name).apply(next, now);
       }
       return next;
     } catch (RefusedException | IllegalArgumentException failed) {
@@ -151,7 +155,8 @@ final class ScheduleRunner {
       }
       snapshots.take(name, volumes.stream().map(it -> it.id().value()).toList());
     } else if (volumes.stream()
-        .flatMap(it -> new ScheduleExpiry(context, repeats, schedule, spec).backups(it).stream())
+        .flatMap(it -> catalog.ofVolume(it.id().value(), spec.target()))
+        .filter(it -> it.manifest().schedule().equals(schedule))
         .anyMatch(it -> it.unfinished() && !it.manifest().name().startsWith(run))) {
       throw new RefusedException(
           Kind.WRONG_STATE, "skipped, because the previous backup is still running");

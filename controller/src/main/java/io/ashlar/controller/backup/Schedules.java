@@ -3,12 +3,15 @@ package io.ashlar.controller.backup;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.controller.backup.internal.DrillState;
+import io.ashlar.controller.internal.history.ClaimHistory;
+import io.ashlar.controller.internal.history.HeldPoint;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.controller.state.backup.internal.RetentionState;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.VolumeId;
@@ -44,9 +47,38 @@ public record Schedules(BackupContext context) {
     List<String> unknown = unknown(spec, matching(spec));
     require(unknown.isEmpty(), "no such volume: %s", unknown);
     return records()
-        .create(name, ScheduleRecord.of(spec).countingFrom(context.epochMillis()))
-        .or(() -> records().update(name, old -> old.with(spec)))
+        .create(name, observed(ScheduleRecord.of(spec).countingFrom(context.epochMillis())))
+        .or(() -> records().update(name, old -> observed(old.with(spec))))
         .orElseGet(() -> get(name));
+  }
+
+  /** See {@link RetentionState#observed}. */
+  ScheduleRecord observed(ScheduleRecord schedule) {
+    return records().allowsLevel(RetentionState.LEVEL)
+        ? RetentionState.observed(
+            schedule,
+            context.cluster().clock().age().era(),
+            context.cluster().nodes().time().latestMillis())
+        : schedule;
+  }
+
+  /** The points that only the schedule's grace period still holds, from the caches. */
+  public List<HeldPoint> expiring(Versioned<ScheduleRecord> schedule) {
+    return new PointHolds(context).expiring(schedule);
+  }
+
+  /** Ends the grace period, so that those points are deleted. */
+  public Versioned<ScheduleRecord> endGrace(String name) {
+    return records()
+        .update(
+            get(name).key(),
+            now -> now.retention().map(it -> now.withRetention(it.settled())).orElse(now))
+        .orElseGet(() -> get(name));
+  }
+
+  /** The points of a history, oldest first, with what holds them. From the caches. */
+  public List<HeldPoint> holds(ClaimHistory history) {
+    return new PointHolds(context).of(history);
   }
 
   /** Its snapshots and backups stay. */

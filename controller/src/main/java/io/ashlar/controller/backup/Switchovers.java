@@ -12,6 +12,7 @@ import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.TargetRecord;
+import io.ashlar.controller.state.internal.RollbackJob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -153,6 +154,9 @@ record Switchovers(BackupContext context) {
     String name = volume.spec().name();
     if (RestoreChanges.active(volume).filter(it -> it.phase() == Phase.DEMOTING).isEmpty()) {
       RestoreChanges.requireFinished(volume);
+    }
+    if (RollbackJob.isRunning(volume)) {
+      throw RollbackJob.inProgress(volume);
     }
     if (volume.membership().inUse() || volume.share().isPresent()) {
       throw new RefusedException(

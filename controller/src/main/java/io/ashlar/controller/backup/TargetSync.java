@@ -1,6 +1,7 @@
 package io.ashlar.controller.backup;
 
 import io.ashlar.backup.Manifest;
+import io.ashlar.backup.internal.Lineage;
 import io.ashlar.control.v1.ListManifestsRequest;
 import io.ashlar.control.v1.ManifestRef;
 import io.ashlar.control.v1.ManifestText;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -64,7 +66,11 @@ final class TargetSync {
         .filter(this::wanted)
         .ifPresent(
             stored -> {
+              int era = context.cluster().clock().age().era();
               TargetRecord next = list(name, stored.value());
+              if (next.available()) {
+                catalog.listedEras.put(name, era);
+              }
               listedNanos.put(name, context.cluster().platform().nanos());
               if (!next.equals(stored.value()) && catalog.targets.swap(stored, next).isPresent()) {
                 log.info(
@@ -145,6 +151,9 @@ final class TargetSync {
         warning = text.getDamage() + "; repair or remove that object";
       } else if (!text.getJson().isEmpty() && catalog.byId(ref.getBackupId()).isEmpty()) {
         Manifest manifest = Manifest.parse(text.getJson());
+        if (!catalog.backups.allowsLevel(Lineage.LEVEL)) {
+          manifest = manifest.withHistory(Optional.empty(), Optional.empty());
+        }
         catalog.backups.create(
             ref.getBackupId(),
             BackupRecord.discovered(

@@ -27,6 +27,7 @@ public final class ClusterIdentity {
   }
 
   private final Records<Named> records;
+  private volatile String settledId = "";
 
   public ClusterIdentity(ClusterStore store, LongSupplier random) {
     records = new Records<>(store, Collection.CLUSTER, Named.class);
@@ -65,6 +66,17 @@ public final class ClusterIdentity {
           known,
           named.id());
     }
+    settledId = named.id();
+    return named.id();
+  }
+
+  /** Reads the store until a node has settled it, after which it never changes. */
+  public String id() {
+    if (!settledId.isEmpty()) {
+      return settledId;
+    }
+    Named named = records.get(KEY).orElseThrow().value();
+    settledId = named.settled() ? named.id() : "";
     return named.id();
   }
 }

@@ -21,6 +21,7 @@ import io.ashlar.controller.state.Publication;
 import io.ashlar.controller.state.StoreAge;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.IoLimits;
 import io.ashlar.model.MembershipRecovery.Copy;
@@ -129,7 +130,9 @@ final class ControlMapping {
         .setFsType(record.fsType())
         .setMounted(record.publication().filter(it -> !it.use().block()).isPresent())
         // A drill checks its scratch volume through an ordinary device.
-        .setRestoring(RestoreChanges.active(record).filter(it -> !it.checking()).isPresent())
+        .setRestoring(
+            RollbackJob.holds(record)
+                || RestoreChanges.active(record).filter(it -> !it.checking()).isPresent())
         .putAllIoLimits(IoLimits.of(record.spec().settings()).rates())
         .setSectorBytes(Integer.parseInt(VolumeParameter.SECTOR_SIZE.in(record.spec().settings())))
         .setReadOnly(record.publication().map(Publication::readOnly).orElse(false))

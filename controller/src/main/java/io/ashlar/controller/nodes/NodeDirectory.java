@@ -4,6 +4,8 @@ import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.internal.health.Connectivity;
 import io.ashlar.controller.internal.health.NodeLiveness;
 import io.ashlar.controller.internal.health.Observations;
+import io.ashlar.controller.internal.ports.ClusterTime;
+import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.orchestrator.Machine;
 import io.ashlar.controller.orchestrator.Machines;
 import io.ashlar.controller.state.NodeRecord;
@@ -50,6 +52,7 @@ public final class NodeDirectory implements NodeLiveness {
   private final Optional<Machines> machines;
   private final ReportedFaults faults = new ReportedFaults();
   private final Observations observations;
+  private final ClusterTime time;
   private final Connectivity connectivity;
   private volatile Drains drains = Drains.NONE;
   private final Map<NodeId, Heard> heard = new ConcurrentSkipListMap<>();
@@ -103,6 +106,7 @@ public final class NodeDirectory implements NodeLiveness {
     this.clock = clock;
     this.silence = silence;
     this.observations = new Observations(clock);
+    this.time = new ClusterTime(clock instanceof Platform platform ? platform : Platform.SYSTEM);
     this.connectivity = new Connectivity(clock, this::isReachable);
     this.findUsNanos = clock.nanos() + TIME_TO_FIND_US.toNanos();
     this.heardAllAtNanos = clock.nanos() + TIME_TO_BE_HEARD.toNanos();
@@ -435,6 +439,11 @@ public final class NodeDirectory implements NodeLiveness {
 
   public ReportedFaults faults() {
     return faults;
+  }
+
+  /** The wall clock, checked against what the nodes have reported. */
+  public ClusterTime time() {
+    return time;
   }
 
   /** What the nodes have reported of their replicas. */

@@ -104,6 +104,9 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
   public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatReply> observer) {
     NodeId caller = new NodeId(request.getNodeId());
     Speaker.requireIs(caller);
+    if (request.hasClockMillis()) {
+      nodes.time().report(caller, request.getClockMillis());
+    }
     if (clock.heardOf(ControlMapping.age(request.getStoreAge()))) {
       nodes.heardOut(caller);
     }

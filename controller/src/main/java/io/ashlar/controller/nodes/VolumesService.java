@@ -106,7 +106,9 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
               throw new RefusedException(Kind.WRONG_STATE, "volume %s: %s", record.id(), reason);
             });
     Optional<Versioned<VolumeRecord>> swapped =
-        volumes.swap(current, SnapshotChanges.recorded(record, next).withoutDrained());
+        volumes.swap(
+            current,
+            SnapshotChanges.recorded(record, next, nodes.time().epochMillis()).withoutDrained());
     if (swapped.isPresent()) {
       logChange(record, next, caller);
     }

@@ -4,11 +4,15 @@ import io.ashlar.control.MembershipMapping;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeAgents.Testimony;
 import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.RecordRecovered;
 import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.RecoveredIntent;
+import io.ashlar.controller.state.internal.RollbackJob;
+import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.internal.ChangeFeed;
 import io.ashlar.model.Member;
@@ -38,6 +42,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class RecordRecovery {
   private static final Logger log = LoggerFactory.getLogger(RecordRecovery.class);
+
+  private static final RecordCodec<VolumeRecord> CODEC = new RecordCodec<>(VolumeRecord.class);
 
   private final Cluster cluster;
   private final ChangeFeed<VolumeRecord> changes;
@@ -72,7 +78,7 @@ public final class RecordRecovery {
       return;
     }
     Map<NodeId, Testimony> heard = ask();
-    SavedSnapshots saved = new SavedSnapshots(cluster.agents()::catalog);
+    SavedRecords saved = new SavedRecords(cluster.agents()::catalog);
     unsure.forEach(volume -> recover(volume, heard, saved, era));
   }
 
@@ -109,11 +115,11 @@ public final class RecordRecovery {
   /** Reconciles one record now, if every replica that may be newer responds. */
   public void recover(Versioned<VolumeRecord> volume) {
     recover(
-        volume, ask(), new SavedSnapshots(cluster.agents()::catalog), cluster.clock().age().era());
+        volume, ask(), new SavedRecords(cluster.agents()::catalog), cluster.clock().age().era());
   }
 
   private void recover(
-      Versioned<VolumeRecord> volume, Map<NodeId, Testimony> heard, SavedSnapshots saved, int era) {
+      Versioned<VolumeRecord> volume, Map<NodeId, Testimony> heard, SavedRecords saved, int era) {
     VolumeRecord record = volume.value();
     if (record.operations().deleting().isPresent()) {
       cluster.volumes().swap(volume, record.withEra(era));
@@ -122,8 +128,13 @@ public final class RecordRecovery {
     Heard about = about(record.id(), heard);
     switch (MembershipRecovery.recover(record.membership(), about)) {
       case Missing missing -> problems.put(record.id(), describe(record, missing.replicas()));
+      case Known _ when about.copies().stream().map(Copy::node).anyMatch(saved::isUnreachable) ->
+          problems.put(
+              record.id(),
+              "the store was restored from a backup, and a node's recovery catalog is not read"
+                  + " yet");
       case Known known -> {
-        VolumeRecord next = saved.named(corrected(record, known, about.copies(), era));
+        VolumeRecord next = saved.named(corrected(record, known, about.copies(), saved, era));
         if (cluster.volumes().swap(volume, next).isPresent()) {
           problems.remove(record.id());
           log.info(
@@ -138,7 +149,25 @@ public final class RecordRecovery {
     }
   }
 
-  private VolumeRecord corrected(VolumeRecord old, Known known, List<Copy> copies, int era) {
+  private VolumeRecord corrected(
+      VolumeRecord old, Known known, List<Copy> copies, SavedRecords saved, int era) {
+    Optional<VolumeRecord> newer = saved.newerThan(old, copies);
+    if (newer.isPresent()) {
+      VolumeRecord next =
+          RecoveredIntent.of(
+              old, newer.get(), known, copies, era, cluster.platform().epochMillis());
+      // A store from before an upgrade is at a lower feature level again.
+      if (cluster.volumes().allowsLevel(CODEC.requiredLevel(next))) {
+        return next;
+      }
+      VolumeRecord plain =
+          RollbackJob.released(next)
+              .withHistory(VolumeHistory.NONE)
+              .withRollbackJob(Optional.empty());
+      if (cluster.volumes().allowsLevel(CODEC.requiredLevel(plain))) {
+        return plain;
+      }
+    }
     VolumeRecord next =
         RecordRecovered.of(old, known, copies, era, cluster.platform().epochMillis());
     return cluster.volumes().allowsLevel(RecoveredRollback.LEVEL)
@@ -175,7 +204,8 @@ public final class RecordRecovery {
                         node));
     Known known = new Known(MembershipRecovery.chosen(record.membership(), chosen, copies), true);
     int era = cluster.clock().age().era();
-    VolumeRecord next = corrected(record, known, copies, era);
+    VolumeRecord next =
+        corrected(record, known, copies, new SavedRecords(cluster.agents()::catalog), era);
     if (cluster.volumes().swap(volume, next).isEmpty()) {
       throw new RefusedException(
           Kind.STALE, "volume %s was modified concurrently: check it and retry", record.id());

@@ -8,6 +8,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.internal.ChangeFeed;
+import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.util.ArrayList;
@@ -73,6 +74,24 @@ public final class CatalogPublisher {
     cluster
         .toAll(due, this::publish)
         .forEach((node, failure) -> failure.ifPresent(it -> failed(node, it)));
+  }
+
+  /**
+   * Sends a change that a recovery must not miss, without waiting for the next step. Best effort.
+   * Any thread.
+   */
+  public static void publishNow(Cluster cluster, Versioned<VolumeRecord> volume) {
+    if (cluster.volumes().allowsLevel(FEATURE_LEVEL)) {
+      List<CatalogEntry> entry = batch(List.of(volume));
+      var _ =
+          cluster.toAll(
+              volume.value().membership().members().stream()
+                  .map(Member::node)
+                  .distinct()
+                  .filter(cluster.nodes()::isReachable)
+                  .toList(),
+              node -> cluster.agents().putCatalog(node, entry));
+    }
   }
 
   private void noteChanges() {

@@ -8,6 +8,7 @@ import io.ashlar.controller.reconcile.replica.DetachedRepair;
 import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Attachment;
@@ -89,12 +90,13 @@ public final class ShareReconciler {
     return keys;
   }
 
-  /** A restore attaches the volume for itself. */
+  /** A restore or a rollback attaches the volume for itself. */
   private static boolean isActive(VolumeRecord record) {
     return record.share().isPresent()
         || (record.membership().attachment().isPresent()
             && record.shared()
-            && RestoreChanges.unfinished(record).isEmpty());
+            && RestoreChanges.unfinished(record).isEmpty()
+            && !RollbackJob.holds(record));
   }
 
   public Step step(String key) {

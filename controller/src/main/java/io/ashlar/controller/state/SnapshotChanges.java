@@ -42,21 +42,29 @@ public final class SnapshotChanges {
    * too small for its file system nor be formatted anew.
    */
   public static VolumeRecord recorded(VolumeRecord record, Membership next) {
+    return recorded(record, next, 0);
+  }
+
+  /**
+   * Also dates the snapshot, which may have waited while writes continued. A group's never waits.
+   */
+  public static VolumeRecord recorded(VolumeRecord record, Membership next, long nowMillis) {
     SnapshotBook book = record.snapshots();
     for (VolumeSnapshot snapshot : record.snapshots().all()) {
       if (!isTaken(record, snapshot) && next.snapshot(snapshot.number()).isPresent()) {
-        book = book.with(ofNow(record, snapshot));
+        book = book.with(ofNow(record, snapshot, snapshot.isOfGroup() ? 0 : nowMillis));
       }
     }
     return record.withMembership(next).withSnapshots(book);
   }
 
-  private static VolumeSnapshot ofNow(VolumeRecord record, VolumeSnapshot snapshot) {
+  private static VolumeSnapshot ofNow(
+      VolumeRecord record, VolumeSnapshot snapshot, long nowMillis) {
     return new VolumeSnapshot(
         snapshot.number(),
         snapshot.name(),
         record.spec().sizeBytes(),
-        snapshot.createdMillis(),
+        Math.max(snapshot.createdMillis(), nowMillis),
         record.format(),
         record.fsType(),
         snapshot.coordinator(),

@@ -10,8 +10,10 @@ import io.ashlar.controller.state.Operations.Expanding;
 import io.ashlar.controller.state.Operations.Fencing;
 import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.controller.state.internal.Rewind;
+import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.SnapshotTerms;
 import io.ashlar.controller.state.internal.TrashEntry;
+import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.IoLimits;
@@ -59,7 +61,9 @@ public record VolumeRecord(
     @StoredAs(value = "share", since = Share.LEVEL) Optional<Share> share,
     @StoredAs(value = "loss", since = DataLoss.LEVEL) Optional<DataLoss> loss,
     @StoredAs(value = "trash", since = TrashEntry.LEVEL) Optional<TrashEntry> trash,
-    @StoredAs(value = "rewind", since = Rewind.LEVEL) Optional<Rewind> rewind)
+    @StoredAs(value = "rewind", since = Rewind.LEVEL) Optional<Rewind> rewind,
+    @StoredAs(value = "history", since = VolumeHistory.LEVEL) Optional<VolumeHistory> history,
+    @StoredAs(value = "rollbackJob", since = RollbackJob.LEVEL) Optional<RollbackJob> rollbackJob)
     implements Indexed {
 
   public VolumeRecord {
@@ -71,6 +75,45 @@ public record VolumeRecord(
     loss = Objects.requireNonNullElse(loss, Optional.empty());
     trash = Objects.requireNonNullElse(trash, Optional.empty());
     rewind = Objects.requireNonNullElse(rewind, Optional.empty());
+    history = Objects.requireNonNullElse(history, Optional.empty());
+    rollbackJob = Objects.requireNonNullElse(rollbackJob, Optional.empty());
+  }
+
+  /** With no history or rollback job. */
+  public VolumeRecord(
+      VolumeId id,
+      VolumeSpec spec,
+      Membership membership,
+      FormatState format,
+      String fsType,
+      Optional<Publication> publication,
+      Operations operations,
+      Optional<WrappedKey> key,
+      SnapshotBook snapshots,
+      Optional<ContentSource> source,
+      Integer era,
+      Optional<Share> share,
+      Optional<DataLoss> loss,
+      Optional<TrashEntry> trash,
+      Optional<Rewind> rewind) {
+    this(
+        id,
+        spec,
+        membership,
+        format,
+        fsType,
+        publication,
+        operations,
+        key,
+        snapshots,
+        source,
+        era,
+        share,
+        loss,
+        trash,
+        rewind,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** With no recorded loss, trash entry or rewind. */
@@ -234,7 +277,7 @@ public record VolumeRecord(
 
   @Override
   public Set<String> secondaryTerms() {
-    Set<String> terms = SnapshotTerms.of(id, snapshots);
+    Set<String> terms = Sets.union(SnapshotTerms.of(id, snapshots), VolumeHistory.claimTerms(this));
     if (trashed()) {
       return Sets.union(terms, Set.of(TrashEntry.TERM));
     }
@@ -501,6 +544,15 @@ public record VolumeRecord(
     return with(copy -> copy.rewind = Optional.of(next));
   }
 
+  public VolumeRecord withHistory(VolumeHistory next) {
+    return with(
+        copy -> copy.history = Optional.of(next).filter(it -> !it.equals(VolumeHistory.NONE)));
+  }
+
+  public VolumeRecord withRollbackJob(Optional<RollbackJob> next) {
+    return with(copy -> copy.rollbackJob = next);
+  }
+
   private VolumeRecord with(Consumer<Builder> change) {
     Builder copy = new Builder();
     change.accept(copy);
@@ -523,6 +575,8 @@ public record VolumeRecord(
     Optional<DataLoss> loss = loss();
     Optional<TrashEntry> trash = trash();
     Optional<Rewind> rewind = rewind();
+    Optional<VolumeHistory> history = history();
+    Optional<RollbackJob> rollbackJob = rollbackJob();
 
     VolumeRecord build() {
       return new VolumeRecord(
@@ -540,7 +594,9 @@ public record VolumeRecord(
           share,
           loss,
           trash,
-          rewind);
+          rewind,
+          history,
+          rollbackJob);
     }
   }
 }

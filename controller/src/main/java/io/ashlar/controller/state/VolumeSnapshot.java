@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param number of the last one that a coordinator was asked for under this name; never used again
  * @param sizeBytes of the volume when the membership named it
- * @param createdMillis when it was asked for, since 1970, UTC
+ * @param createdMillis when it was taken, or requested while it is pending; since 1970, UTC
  * @param format of the volume when the membership named it, and so of a volume made from it
  * @param coordinator instance that was asked; another one has to be asked for another number
  * @param hidden nobody has it any more, or ever had: it is there for volumes that are made from it,

@@ -55,6 +55,7 @@ components:
       additionalProperties: false
       required: [to]
       properties:
+        safetySnapshot: {type: boolean, description: "False discards the present content for good, which needs less space. Default: true."}
         to: {type: string, description: "As for the plan. Send the plan's snapshot, so that a repeated request means the same."}
     NewRewindCopy:
       type: object
@@ -68,11 +69,12 @@ components:
       additionalProperties: false
       required: [snapshot, snapshotName, created, workloads, obstacles]
       properties:
-        snapshot: {type: string, description: "Its id. For a time, the newest snapshot up to then."}
+        snapshot: {type: string, description: "Its id. For a time, the newest snapshot of the data that the claim had then."}
         snapshotName: {type: string}
         created: {type: string, format: date-time}
         workloads: {type: array, items: {$ref: "#/components/schemas/ScaledWorkload"}}
         obstacles: {type: array, items: {type: string}, description: Why a rewind in place would be refused now.}
+        notes: {type: array, items: {type: string}, description: "What to know before confirming, such as a backup that is closer to the time."}
     ScaledWorkload:
       type: object
       additionalProperties: false
@@ -83,7 +85,8 @@ components:
         replicas: {type: integer}
         stoppedReplicas: {type: integer, description: What it is scaled to during the rewind.}
     RewindState:
-      enum: [stopping, saving, starting, done, failed]
+      enum: [stopping, saving, rolling-back, starting, pending, done, failed]
+      description: A pending rewind has started its workloads, and ends when a pod mounts the volume.
     Rewind:
       type: object
       additionalProperties: false
@@ -95,3 +98,4 @@ components:
         safetySnapshot: {type: string, description: The name of the snapshot that holds the replaced content.}
         workloads: {type: array, items: {$ref: "#/components/schemas/ScaledWorkload"}}
         failure: {type: string, description: Why the volume was left unchanged.}
+        waitingFor: {type: string, description: Why the rollback makes no progress.}

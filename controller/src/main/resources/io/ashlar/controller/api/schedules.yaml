@@ -36,6 +36,28 @@ paths:
       responses:
         "204": {description: Success.}
         default: {$ref: "#/components/responses/Problem"}
+  /schedules/{name}/expiring:
+    parameters:
+      - {name: name, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: listExpiring
+      summary: The restore points that are deleted when the grace period after an edit ends.
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/RestorePointList"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /schedules/{name}/expire:
+    parameters:
+      - {name: name, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: expireSchedule
+      summary: Ends that grace period now.
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Schedule"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /drills:
     get:
       operationId: listDrills
@@ -56,6 +78,7 @@ components:
         spec: {$ref: "#/components/schemas/ScheduleSpec"}
         lastRunAt: {type: [string, "null"]}
         nextRunAt: {type: [string, "null"]}
+        warning: {type: string, description: "Present during a grace period: what is deleted when, and how to keep it."}
         message: {type: string}
     SchedulePage:
       type: object

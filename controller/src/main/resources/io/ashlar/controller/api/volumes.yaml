@@ -111,7 +111,7 @@ components:
           description: Any mutable parameters, such as ashlar.io/replicas.
         rollbackTo:
           type: string
-          description: "Id or name of a snapshot of the volume. Whoever attaches it next finds what that has; newer snapshots stay.
+          description: "Id or name of a snapshot of the volume. Starts a rollback, which an attachment waits for; newer snapshots stay.
             The volume must not be attached, and nothing else can be changed at the same time."
         promote:
           type: string
@@ -156,7 +156,9 @@ components:
         settings: {$ref: "#/components/schemas/Parameters", description: Current non-default values of all other parameters.}
         warnings: {type: array, items: {type: string}, description: One message for each setting that has no effect.}
         node: {type: string, description: Where it is attached; missing if nowhere.}
-        rollbackTo: {type: string, description: Id of the snapshot whose content it has when it is attached next.}
+        rollbackTo: {type: string, description: Id of the snapshot that an unfinished rollback returns it to.}
+        rollbackState: {type: string, description: "running, or pending if it needs a mount or an operator."}
+        rollbackWaitingFor: {type: string, description: Why the rollback makes no progress.}
         copies: {type: array, items: {$ref: "#/components/schemas/Copy"}}
         copiesToWrite: {type: integer, description: "In-sync copies that writes need."}
         faults: {type: array, items: {$ref: "#/components/schemas/Fault"}}

@@ -144,10 +144,15 @@ final class UndoApiTest {
 
     String safety = rewind("first").text("safetySnapshot");
 
-    assertThat(api.get("/volumes/ledger").text("rollbackTo")).isEqualTo(first);
+    assertThat(api.get("/volumes/ledger").body().has("rollbackTo")).isFalse();
+    assertThat(api.get("/volumes/ledger/rewind-plan?to=0s").text("snapshot")).isEqualTo(first);
+    assertThat(api.get("/volumes/ledger/history").body().findValuesAsText("state"))
+        .containsExactly("ready", "discarded", "discarded", "ready");
     var _ = rewind(safety);
-    assertThat(api.get("/volumes/ledger").text("rollbackTo"))
-        .isEqualTo(api.get("/snapshots/" + safety).text("id"));
+    assertThat(api.get("/volumes/ledger/history?at=0s").body().findValuesAsText("name"))
+        .containsExactly(safety);
+    assertThat(api.get("/volumes/ledger/history?at=1d").status()).isEqualTo(404);
+    assertThat(api.get("/volumes/ledger/history?at=noon").status()).isEqualTo(400);
   }
 
   private static ApiClient.Answer rewind(String to) throws Exception {

@@ -6,6 +6,7 @@ import io.ashlar.controller.state.backup.ScheduleSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -37,7 +38,10 @@ final class RetentionTiersTest {
   }
 
   private static Set<Instant> kept(ScheduleSpec spec, List<Instant> oldestFirst) {
-    return RetentionTiers.kept(spec, oldestFirst.reversed(), Optional::of);
+    Set<Instant> kept = new HashSet<>();
+    new RetentionTiers("s", spec, oldestFirst.getLast())
+        .hold(oldestFirst.reversed(), Optional::of, (run, _) -> kept.add(run));
+    return kept;
   }
 
   private static List<Instant> times(String... texts) {

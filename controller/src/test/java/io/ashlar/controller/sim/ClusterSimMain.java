@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code FIRST_SEED COUNT [drills|clones|classes|network] [trace] [threads=N]}; run by {@code
+ * {@code FIRST_SEED COUNT [mixed|drills|clones|classes|network] [trace] [threads=N]}; run by {@code
  * deploy/dev/cluster-sim}.
  */
 public final class ClusterSimMain {
@@ -77,6 +77,11 @@ public final class ClusterSimMain {
     run(seed);
   }
 
+  static void runMixedSeed(long seed) {
+    captureLog(false);
+    runMixed(seed);
+  }
+
   static World run(long seed) {
     ClusterRun run = new ClusterRun(seed);
     return run(run.world, run::run);
@@ -88,6 +93,9 @@ public final class ClusterSimMain {
   }
 
   private static World run(long seed, List<String> words) {
+    if (words.contains("mixed")) {
+      return runMixed(seed);
+    }
     if (words.contains("network")) {
       return runNetwork(seed);
     }
@@ -101,6 +109,11 @@ public final class ClusterSimMain {
       return runClones(seed);
     }
     return words.contains("drills") ? runDrills(seed) : run(seed);
+  }
+
+  static World runMixed(long seed) {
+    MixedRun run = new MixedRun(seed);
+    return run(run.east.world, run::run);
   }
 
   static World runNetwork(long seed) {

@@ -30,6 +30,7 @@ final class DrillRun {
   private static final long POOL_BYTES = 100L << 30;
   private static final Duration INTERVAL = Duration.ofDays(1);
   private static final int EPISODES = 3;
+  private static final int FAULTS = 6;
   private static final String NAME = "nightly";
 
   private static final RecordCodec<BackupRecord> CODEC = new RecordCodec<>(BackupRecord.class);
@@ -40,6 +41,9 @@ final class DrillRun {
   private final Faults faults;
   private final String mode;
   private final int every;
+
+  /** By turns, so that a few seeds cover the kinds. */
+  private final int firstFault;
 
   /** By volume, the snapshot number of the newest backup that has passed a drill. */
   private final Map<String, Integer> proofs = new HashMap<>();
@@ -55,13 +59,14 @@ final class DrillRun {
     faults = new Faults(world, timeline);
     mode = world.random.nextInt(5) == 0 ? Drill.VERIFY : Drill.RESTORE;
     every = world.random.nextInt(1, 4);
+    firstFault = Math.floorMod(seed, FAULTS);
   }
 
   void run() {
     install();
     timeline.run(INTERVAL.multipliedBy(2));
     for (int episode = 0; episode < EPISODES; episode++) {
-      disturb();
+      disturb(episode == 0 ? firstFault : world.random.nextInt(FAULTS));
       timeline.runUntilCalm();
       requireNoScratch();
     }
@@ -132,14 +137,14 @@ final class DrillRun {
     return records().stream().filter(BackupRecord::drilling).findFirst();
   }
 
-  private void disturb() {
+  private void disturb(int fault) {
     Optional<BackupRecord> drilled = awaitDrill();
     List<ModelNode> holders =
         world.nodes.values().stream()
             .filter(it -> it.replicas.keySet().stream().anyMatch(this::isScratch))
             .toList();
     Runnable ending = () -> {};
-    switch (world.random.nextInt(6)) {
+    switch (fault) {
       case 0 -> {
         timeline.note("drill_node_outages", holders);
         holders.forEach(ModelNode::stop);

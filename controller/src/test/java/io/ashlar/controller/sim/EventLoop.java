@@ -31,6 +31,9 @@ final class EventLoop {
   /** More tasks without the clock advancing are a livelock. */
   int tasksPerRoundMax = 2000;
 
+  /** How far the controllers' wall clock is ahead. */
+  Duration clockError = Duration.ZERO;
+
   /** Sees each task that runs, by name. */
   BiConsumer<String, Runnable> runner = (_, task) -> task.run();
 
@@ -40,6 +43,11 @@ final class EventLoop {
 
   long now() {
     return now;
+  }
+
+  /** The true time, which the nodes have. */
+  long epochMillis() {
+    return EPOCH_MILLIS + now / 1_000_000;
   }
 
   void advance(Duration stride) {
@@ -120,7 +128,7 @@ final class EventLoop {
 
     @Override
     public long epochMillis() {
-      return EPOCH_MILLIS + now / 1_000_000;
+      return EventLoop.this.epochMillis() + clockError.toMillis();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.control.v1.BlockRange;
 import io.ashlar.control.v1.CatalogEntry;
 import io.ashlar.control.v1.ListBlocksReply;
 import io.ashlar.controller.internal.health.Inventory;
@@ -11,6 +12,7 @@ import io.ashlar.controller.nodes.NodeAgents.Resync;
 import io.ashlar.controller.nodes.NodeAgents.Testimony;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.model.Blocks;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
@@ -241,17 +243,21 @@ class ModelAgents implements NodeAgents {
   @Override
   public ListBlocksReply listBlocks(
       NodeId node, VolumeId volume, int snapshot, int base, long fromBlock) throws AgentException {
-    throw refused(node, "model nodes hold no blocks");
+    var _ = reach(node);
+    long blocks = world.truth(volume).content.changedBytes(snapshot, base) / Blocks.BLOCK_BYTES;
+    return blocks == 0
+        ? ListBlocksReply.getDefaultInstance()
+        : ListBlocksReply.newBuilder().addRanges(BlockRange.newBuilder().setBlocks(blocks)).build();
   }
 
   @Override
   public void holdAnswers(CoordinatorRef coordinator, VolumeId volume, long token, Duration longest)
       throws AgentException {
-    throw refused(coordinator.node(), "group snapshots are not modelled");
+    var _ = reach(coordinator.node()); // tokens change only between rounds
   }
 
   @Override
   public boolean releaseAnswers(CoordinatorRef coordinator, VolumeId volume, long token) {
-    return false;
+    return true;
   }
 }

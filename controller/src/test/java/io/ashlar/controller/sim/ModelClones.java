@@ -66,6 +66,10 @@ final class ModelClones extends ModelAgents {
     ModelReplica replica = node.replicas.get(volume);
     replica.volume.writes = 1; // unlike an empty volume, it can be lost
     replica.writes = 1;
+    if (replica.volume.replicas.size() == 1) {
+      replica.volume.content.bytes = base.volume.content.bytes;
+      replica.volume.content.write(base.volume.content.tokenOf(source.get().snapshot().number()));
+    }
     unhydrated.put(replica, new Hydration(base, source.get(), world.loop.now()));
   }
 

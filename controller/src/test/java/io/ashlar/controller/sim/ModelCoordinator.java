@@ -200,11 +200,29 @@ final class ModelCoordinator {
       seal();
     }
     repairCorruption();
+    if (generation.isPresent() && membership.rollback() != 0) {
+      rollBack();
+      return;
+    }
     serving = true;
     if (generation.isPresent() && membership.inSyncNodes() >= copiesToWrite()) {
       write();
     }
     resync();
+  }
+
+  /** The dry run takes one step, and the writes another. */
+  private void rollBack() {
+    if (membership.canCancelRollback()) {
+      propose(membership.withRollbackUnstarted(false));
+    } else {
+      volume.content.rollBack(membership.rollback());
+      propose(membership.withRollback(0));
+    }
+  }
+
+  boolean isServing() {
+    return serving;
   }
 
   private int copiesToWrite() {
@@ -347,6 +365,7 @@ final class ModelCoordinator {
     long newest = membership.snapshots().stream().mapToLong(Snapshot::version).max().orElse(0);
     Snapshot snapshot = new Snapshot(number, Math.max(settled, newest));
     inSyncReplicas().forEach(replica -> replica.snapshots.put(snapshot, 0L));
+    volume.content.snapshot(number);
     reload = true; // in case the response is lost
     return Optional.of(propose(membership.withSnapshot(snapshot)));
   }

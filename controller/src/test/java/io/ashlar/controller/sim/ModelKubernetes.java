@@ -47,6 +47,8 @@ final class ModelKubernetes implements Machines, Workloads, DrainGuards, Events.
   /** The pods of virtual machines. */
   final List<ModelLauncher> launchers = new ArrayList<>();
 
+  final Map<VolumeId, ClaimState> bindings = new TreeMap<>();
+
   private final World world;
 
   ModelKubernetes(World world) {
@@ -221,11 +223,11 @@ final class ModelKubernetes implements Machines, Workloads, DrainGuards, Events.
 
   @Override
   public Map<VolumeId, ClaimState> bound() {
-    return Map.of();
+    return bindings;
   }
 
   @Override
   public Optional<ClaimState> reread(VolumeId volume, ClaimState claim) {
-    return Optional.empty();
+    return Optional.ofNullable(bindings.get(volume));
   }
 }

@@ -1,6 +1,8 @@
 package io.ashlar.controller.sim;
 
 import io.ashlar.backup.Manifest;
+import io.ashlar.control.v1.DecideReply;
+import io.ashlar.control.v1.DecideRequest;
 import io.ashlar.control.v1.JobRef;
 import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.JobStatus;
@@ -20,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -41,10 +44,13 @@ final class ModelMovers implements NodeChannels {
 
   boolean targetDown;
   boolean corrupting;
+  boolean lacksKeys;
+
+  /** The target's share is not mounted, so it looks empty. */
+  boolean unmounted;
 
   private final World world;
-  private final Map<String, Manifest> manifests = new TreeMap<>();
-  private final Map<String, Long> storedBytes = new HashMap<>();
+  private final ModelTarget target;
   private final Map<String, Job> jobs = new TreeMap<>();
 
   /** By scratch volume, the backup that it holds. */
@@ -53,6 +59,11 @@ final class ModelMovers implements NodeChannels {
   private record Job(JobSpec spec, ModelNode node, String bootId, JobStatus.Builder status) {}
 
   ModelMovers(World world) {
+    this(world, new ModelTarget());
+  }
+
+  ModelMovers(World world, ModelTarget target) {
+    this.target = target;
     this.world = world;
   }
 
@@ -81,8 +92,15 @@ final class ModelMovers implements NodeChannels {
         }
         yield List.of(status(job.getId()));
       }
+      case DecideRequest bid ->
+          List.of(
+              DecideReply.newBuilder()
+                  .setDecision(
+                      target.decisions.computeIfAbsent(bid.getSubject(), _ -> bid.getProposal()))
+                  .build());
       case ListManifestsRequest _ ->
-          manifests.values().stream()
+          target.manifests.values().stream()
+              .filter(_ -> !unmounted)
               .<Object>map(
                   it ->
                       ManifestRef.newBuilder()
@@ -94,7 +112,7 @@ final class ModelMovers implements NodeChannels {
           List.of(
               ManifestText.newBuilder()
                   .setJson(
-                      Optional.ofNullable(manifests.get(read.getManifest().getBackupId()))
+                      Optional.ofNullable(target.manifests.get(read.getManifest().getBackupId()))
                           .map(Manifest::toJson)
                           .orElse(""))
                   .build());
@@ -129,8 +147,17 @@ final class ModelMovers implements NodeChannels {
     JobSpec spec = job.spec;
     switch (spec.getWorkCase()) {
       case BACKUP -> backUp(job, Manifest.parse(spec.getBackup().getDraft()));
-      case DELETE -> manifests.remove(spec.getDelete().getBackupId());
-      case VERIFY -> proven.add(Manifest.parse(spec.getVerify().getJson()).id());
+      case DELETE -> target.manifests.remove(spec.getDelete().getBackupId());
+      case VERIFY -> {
+        String backup = Manifest.parse(spec.getVerify().getJson()).id();
+        if (target.damaged.contains(backup)) {
+          return damaged(job);
+        }
+        proven.add(backup);
+      }
+      case ROLL_BACK -> {
+        return rollBack(job);
+      }
       case RESTORE -> {
         return restore(job);
       }
@@ -161,8 +188,10 @@ final class ModelMovers implements NodeChannels {
                 at.requestedBytes(),
                 "FORMATTED",
                 "ext4"));
-    manifests.put(made.id(), made);
-    storedBytes.put(
+    target.manifests.put(made.id(), made);
+    target.tokens.put(
+        made.id(), world.truth(new VolumeId(made.volume().id())).content.tokenOf(at.number()));
+    target.storedBytes.put(
         made.id(),
         world.truth(new VolumeId(made.volume().id())).replicas.stream()
             .mapToLong(it -> it.storedBytes)
@@ -172,6 +201,34 @@ final class ModelMovers implements NodeChannels {
       corrupt.add(made.id());
     }
     job.status.setManifest(made.toJson());
+  }
+
+  private static State damaged(Job job) {
+    job.status.setMessage("a pack is missing");
+    return State.DAMAGED;
+  }
+
+  private State rollBack(Job job) {
+    if (lacksKeys) {
+      job.status.setMessage("no key");
+      return State.FAILED;
+    }
+    VolumeId volume = new VolumeId(job.spec.getRollBack().getVolumeId());
+    OptionalLong generation = OptionalLong.of(job.spec.getRollBack().getGeneration());
+    if (job.status.getTotalBytes() == 0) {
+      job.status.setTotalBytes(1);
+      job.node.coordinators.put(
+          volume, new ModelCoordinator(world, job.node, world.truth(volume), generation));
+    }
+    ModelCoordinator coordinator = job.node.coordinators.get(volume);
+    if (coordinator == null || !coordinator.generation.equals(generation)) {
+      return interrupted(job, "the volume is fenced");
+    }
+    if (!coordinator.isServing()) {
+      return State.RUNNING;
+    }
+    world.exclusively(coordinator::close);
+    return State.DONE;
   }
 
   private State restore(Job job) {
@@ -188,7 +245,10 @@ final class ModelMovers implements NodeChannels {
       return interrupted(job, "the volume is fenced or lost");
     }
     Manifest backup = Manifest.parse(job.spec.getRestore().getManifest());
-    long total = storedBytes.get(backup.id());
+    if (target.damaged.contains(backup.id()) || !target.manifests.containsKey(backup.id())) {
+      return damaged(job);
+    }
+    long total = target.storedBytes.get(backup.id());
     // Like the real one, it reads the indexes first.
     long bytes =
         job.status.getTotalBytes() == 0
@@ -206,6 +266,8 @@ final class ModelMovers implements NodeChannels {
       return State.RUNNING;
     }
     restored.put(volume.value(), backup.id());
+    replica.volume.content.bytes = total;
+    replica.volume.content.write(target.tokens.get(backup.id()));
     return State.DONE;
   }
 }

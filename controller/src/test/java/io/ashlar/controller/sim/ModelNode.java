@@ -198,6 +198,7 @@ final class ModelNode {
               .addAllPools(reports)
               .setStoreAge(storeAge)
               .setInventoryVersion(version)
+              .setClockMillis(world.loop.epochMillis())
               .setNetwork(probePeers())
               .setPeersVersion(peersVersions.getOrDefault(controller, 0L))
               .build();

@@ -8,20 +8,24 @@ import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.ClaimTemplate;
 import io.ashlar.controller.state.internal.Rewind;
+import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.ScaledWorkload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Rewinds on the simulator's ports, with a workload that can be scaled. */
 final class RewindTest {
+  private static final long DAMAGE = 7;
+
   private World world;
   private Timeline timeline;
   private ModelClaim claim;
-  private int target;
+  private ModelMovers movers;
 
   /** False for a pod that never ends. */
   private boolean stops = true;
@@ -65,7 +69,9 @@ final class RewindTest {
   private void install(long seed) {
     world = new World(seed, 2);
     world.controllers.claimObjects = Optional.of(new Scalable());
-    timeline = new Timeline(world, () -> {});
+    movers = new ModelMovers(world);
+    world.controllers.channels = movers;
+    timeline = new Timeline(world, movers::step);
     IntStream.range(0, 3).forEach(_ -> world.addNode("zone", 100L << 30));
     timeline.runUntilCalm();
     claim = new ModelClaim(world, "db", 1L << 30, 1, "soft");
@@ -73,7 +79,7 @@ final class RewindTest {
     world.claims.add(claim);
     timeline.runUntilCalm();
     retry(client -> client.snapshot(claim.volume.id, "good"));
-    target = record().snapshots().named("good", false).orElseThrow().number();
+    claim.volume.content.write(DAMAGE);
     claim.volume.growthBytes += 1 << 20;
     timeline.run(Duration.ofSeconds(5));
   }
@@ -111,7 +117,8 @@ final class RewindTest {
   private void assertRewound() {
     awaitPhase(Rewind.Phase.ENDED);
     assertThat(rewind().failure()).isEmpty();
-    assertThat(record().membership().rollback()).isEqualTo(target);
+    assertThat(record().membership().rollback()).isZero();
+    assertThat(claim.volume.content.token()).isZero();
     assertThat(SnapshotChanges.taken(record(), rewind().safetySnapshot(), false)).isPresent();
     assertThat(claim.wantsPod).isTrue();
   }
@@ -168,12 +175,72 @@ final class RewindTest {
     retry(client -> client.rewind(claim.volume.id, "good"));
     SimStore.Backup backup = world.store.backup();
     assertRewound();
+    claim.volume.content.write(DAMAGE + 1);
     timeline.runUntilCalm();
     world.controllers.killAll();
     world.store.restore(backup);
     world.controllers.startAll();
     timeline.note("restored_stores", "");
     awaitPhase(Rewind.Phase.ENDED);
-    assertThat(rewind().failure()).contains("metadata store was restored");
+    timeline.runUntilCalm();
+    assertThat(record().membership().rollback()).isZero();
+    assertThat(claim.volume.content.token()).isEqualTo(DAMAGE + 1);
+  }
+
+  @Test
+  void itIsPendingWhileOnlyAPodHasTheKey() {
+    install(1);
+    movers.lacksKeys = true;
+    claim.wantsPod = false;
+    timeline.runUntilCalm();
+    retry(client -> client.rewind(claim.volume.id, "good"));
+    awaitPhase(Rewind.Phase.ENDED);
+    assertThat(world.counters).containsKey("RewindPending").doesNotContainKey("Rewound");
+    assertThat(world.controllers.any().client().findingCodes()).contains("RollbackPending");
+    claim.wantsPod = true;
+    timeline.runUntilCalm();
+    assertRewound();
+    assertThat(record().rollbackJob()).isEmpty();
+  }
+
+  @Test
+  void itsRollbackCanBeCancelledBeforeTheFirstWrite() {
+    awaitJob();
+    world
+        .controllers
+        .any()
+        .backups()
+        .services()
+        .volumes()
+        .cancelRollback(claim.volume.id.value(), false, OptionalLong.empty());
+    timeline.runUntilCalm();
+    assertThat(rewind().failure()).contains("cancelled");
+    assertThat(claim.wantsPod).isTrue();
+    assertThat(claim.volume.content.token()).isEqualTo(DAMAGE);
+    assertThat(record().history()).isEmpty();
+  }
+
+  @Test
+  void itCanBeUndoneWhileItRollsBack() {
+    awaitJob();
+    retry(client -> client.rewind(claim.volume.id, rewind().safetySnapshot()));
+    timeline.runUntilCalm();
+    assertThat(rewind().failure()).isEmpty();
+    assertThat(claim.wantsPod).isTrue();
+    assertThat(claim.volume.content.token()).isEqualTo(DAMAGE);
+  }
+
+  @Test
+  void itsJobMovesOnWhenItsNodeIsLost() {
+    awaitJob();
+    world.nodes.get(record().membership().attachment().orElseThrow().node()).stop();
+    assertRewound();
+  }
+
+  private void awaitJob() {
+    install(1);
+    retry(client -> client.rewind(claim.volume.id, "good"));
+    assertThat(timeline.runUntil(Duration.ofMinutes(5), () -> RollbackJob.holds(record())))
+        .isTrue();
   }
 }

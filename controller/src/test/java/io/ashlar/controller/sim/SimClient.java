@@ -114,7 +114,7 @@ public final class SimClient {
   }
 
   void rewind(VolumeId volume, String to) {
-    var _ = services.rewinds().begin(volume.value(), to);
+    var _ = services.rewinds().begin(volume.value(), to, true);
   }
 
   /** Also from the trash. */

@@ -22,13 +22,20 @@ final class Timeline {
   private static final Duration CALM = Duration.ofHours(2);
 
   private final World world;
+  private final List<World> worlds;
   private final Runnable checks;
   private Duration stride = SECOND;
   private long rounds;
   private long busyAtNanos;
 
   Timeline(World world, Runnable checks) {
-    this.world = world;
+    this(List.of(world), checks);
+  }
+
+  /** The clusters advance together, and the first has the counters. */
+  Timeline(List<World> worlds, Runnable checks) {
+    this.worlds = worlds;
+    this.world = worlds.getFirst();
     this.checks = checks;
   }
 
@@ -70,16 +77,20 @@ final class Timeline {
   }
 
   private void round(Duration length) {
-    long before = world.store.changes + world.activity;
-    world.round(length);
+    long before = activity();
+    worlds.forEach(it -> it.round(length));
     checks.run();
     world.count("rounds");
     Violation.require(++rounds < ROUNDS_MAX, "the cluster is busy for ever: %s", world.counters);
-    if (world.store.changes + world.activity != before) {
+    if (activity() != before) {
       busyAtNanos = world.loop.now();
       stride = SECOND;
     } else {
       stride = Collections.min(List.of(stride.multipliedBy(4), STRIDE_MAX));
     }
+  }
+
+  private long activity() {
+    return worlds.stream().mapToLong(it -> it.store.changes + it.activity).sum();
   }
 }

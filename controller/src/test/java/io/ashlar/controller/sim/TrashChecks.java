@@ -2,34 +2,26 @@ package io.ashlar.controller.sim;
 
 import io.ashlar.controller.SimController;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
- * A volume stays in the trash until it expires, unless it is the oldest that a filling pool can
- * gain space from. Until then {@link SafetyChecks} protect its replicas like any others.
+ * A volume stays in the trash until it expires, since no application here fills a pool. Until then
+ * {@link SafetyChecks} protect its replicas like any others.
  */
 final class TrashChecks {
-  /** A controller acts on the pool reports of the last few rounds. */
-  private static final int REPORT_ROUNDS = 3;
 
   private final World world;
   private final Map<VolumeId, Deleted> deleted = new LinkedHashMap<>();
-  private final Map<NodeId, Long> fillingInRound = new HashMap<>();
 
   /** Purged claims whose users have yet to delete the snapshots. */
   private final List<ModelClaim> purged = new ArrayList<>();
-
-  private long round;
 
   private static final class Deleted {
     final ModelClaim claim;
@@ -37,11 +29,6 @@ final class TrashChecks {
 
     /** When the request was seen to have succeeded; the maximum before. */
     long confirmedNanos = Long.MAX_VALUE;
-
-    /** The nodes that have had something to gain from it since {@link #steadySince}. */
-    Set<NodeId> holders = Set.of();
-
-    long steadySince;
 
     Deleted(ModelClaim claim, long firstRequestNanos) {
       this.claim = claim;
@@ -96,7 +83,7 @@ final class TrashChecks {
   }
 
   void checkRound() {
-    round++;
+
     checkPurges();
     for (ModelClaim claim : purged) {
       if (!world.claims.contains(claim)) {
@@ -107,74 +94,22 @@ final class TrashChecks {
     for (Deleted each : deleted.values()) {
       Optional<VolumeRecord> record = world.record(each.claim.name).filter(VolumeRecord::trashed);
       record.ifPresent(_ -> each.confirmedNanos = Math.min(each.confirmedNanos, world.loop.now()));
-      Set<NodeId> holders = record.map(it -> holders(it, each.claim.volume)).orElse(Set.of());
-      if (!holders.equals(each.holders)) {
-        each.holders = holders;
-        each.steadySince = round;
-      }
     }
-  }
-
-  private static Set<NodeId> holders(VolumeRecord record, Truth volume) {
-    return volume.replicas.stream()
-        .filter(
-            it ->
-                it.node.up
-                    && it.bytes() > 0
-                    && record.snapshots().all().isEmpty()
-                    && record.membership().memberOn(it.node.id).isPresent())
-        .map(it -> it.node.id)
-        .collect(Collectors.toSet());
   }
 
   /** Also called before a replica is deleted. */
   void checkPurges() {
-    world.nodes.values().stream()
-        .filter(it -> isFuller(it, 0.795))
-        .forEach(it -> fillingInRound.put(it.id, round));
+
     for (Deleted each : List.copyOf(deleted.values())) {
       Optional<VolumeRecord> record = world.record(each.claim.name);
       if (record.filter(it -> it.visible() || it.trashed()).isEmpty()) {
         boolean expired =
             world.loop.since(each.firstRequestNanos).compareTo(each.claim.keepDeleted) >= 0;
-        if (!expired) {
-          requireNeeded(each, record);
-        }
-        world.count(expired ? "trash_expired" : "trash_purged_early");
+        Violation.require(expired, "%s is purged early: %s", each.claim.name, world.nodes.values());
+        world.count("trash_expired");
         purge(each.claim);
       }
     }
-  }
-
-  private void requireNeeded(Deleted victim, Optional<VolumeRecord> record) {
-    List<NodeId> filling =
-        victim.claim.volume.replicas.stream()
-            .map(it -> it.node.id)
-            .filter(it -> fillingInRound.getOrDefault(it, Long.MIN_VALUE) >= round - REPORT_ROUNDS)
-            .toList();
-    Violation.require(
-        !filling.isEmpty() && record.filter(VolumeRecord::exists).isEmpty(),
-        "%s is purged early, though no filling pool gains space: %s",
-        victim.claim.name,
-        world.nodes.values());
-    Violation.require(
-        filling.stream().anyMatch(node -> !holdsOlder(node, victim)),
-        "%s is purged before an older volume in the same pool",
-        victim.claim.name);
-  }
-
-  private boolean holdsOlder(NodeId node, Deleted victim) {
-    return deleted.values().stream()
-        .anyMatch(
-            it ->
-                it.confirmedNanos < victim.firstRequestNanos
-                    && it.holders.contains(node)
-                    && it.steadySince < round - REPORT_ROUNDS
-                    && world.record(it.claim.name).filter(VolumeRecord::trashed).isPresent());
-  }
-
-  private static boolean isFuller(ModelNode node, double share) {
-    return node.usedBytes() > share * node.capacityBytes;
   }
 
   /** Those that the status reports as damaged. */
@@ -186,7 +121,7 @@ final class TrashChecks {
         .toList();
   }
 
-  /** Once faults have ended: the trash is repaired, and gives way. */
+  /** Once faults have ended: the trash is repaired, and expires. */
   void checkCalm(SimController controller) {
     List<ModelClaim> damaged = damaged(controller);
     for (ModelClaim claim : claims()) {
@@ -195,12 +130,7 @@ final class TrashChecks {
           world.loop.since(each.confirmedNanos).compareTo(claim.keepDeleted.plusHours(2)) < 0,
           "%s does not expire",
           claim.name);
-      Violation.require(
-          world.nodes.values().stream()
-              .noneMatch(it -> each.holders.contains(it.id) && isFuller(it, 0.805)),
-          "%s stays in the trash of a filling pool: %s",
-          claim.name,
-          world.nodes.values());
+
       List<ModelReplica> good = claim.volume.good().toList();
       Violation.require(
           !good.isEmpty() || damaged.contains(claim),

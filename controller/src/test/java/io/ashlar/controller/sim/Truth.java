@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 /** What really happened to a volume, whatever the records say. */
 final class Truth {
   final VolumeId id;
+  final ModelContent content = new ModelContent();
 
   /** Counts acknowledged writes; a replica has all data if its count is the same. */
   long writes;

@@ -1,6 +1,7 @@
 package io.ashlar.controller.backup.internal;
 
 import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.Cron;
 import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.TargetRecord;
 import java.time.Duration;
@@ -10,6 +11,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -19,12 +22,14 @@ import java.util.stream.Stream;
  * @param target empty if it was deleted
  * @param backups of the source volume in that target
  * @param usable whether a backup and the rest of its group are complete and undamaged
+ * @param replacement the newest backup of a volume that has taken over the source's claim
  */
 public record Standby(
     Restore restore,
     Optional<TargetRecord> target,
     List<BackupRecord> backups,
-    Predicate<BackupRecord> usable) {
+    Predicate<BackupRecord> usable,
+    Supplier<Optional<BackupRecord>> replacement) {
   /** Two missed runs, and one interval for the upload and for applying it. */
   private static final int INTERVALS_ALLOWED = 3;
 
@@ -57,6 +62,16 @@ public record Standby(
                     .formatted(it.manifest().name(), it.problem()));
   }
 
+  /** The new volume may be empty or have another key, so the standby does not follow it unasked. */
+  public Optional<String> sourceReplaced() {
+    return replacement
+        .get()
+        .map(
+            it ->
+                "its source's claim has moved to another volume; create a new standby from backup "
+                    + it.id());
+  }
+
   /** It holds no backup, and there is none to apply. */
   public boolean hasNothingToHold() {
     return restore.applied().isEmpty() && restore.applying().isEmpty() && next().isEmpty();
@@ -79,7 +94,7 @@ public record Standby(
       return skipped()
           .or(() -> Optional.of("it holds no backup, and the target has no usable one"));
     }
-    return skipped();
+    return sourceReplaced().or(this::skipped);
   }
 
   /** For how long its data has been older than {@link #ageMax}; zero until it holds a backup. */
@@ -113,6 +128,45 @@ public record Standby(
   private Duration ageMax() {
     List<BackupRecord> scheduled =
         backups.stream().filter(it -> !it.manifest().schedule().isEmpty()).toList();
+    return scheduled.stream()
+        .collect(Collectors.groupingBy(it -> it.manifest().schedule()))
+        .values()
+        .stream()
+        .flatMap(it -> newest(it.stream()).stream())
+        // Of several schedules the most frequent counts, unless it had stopped before the newest
+        // backup.
+        .filter(
+            it ->
+                it.createdMillis()
+                        + INTERVALS_ALLOWED * 1000 * it.manifest().intervalSeconds().orElse(0L)
+                    >= newest(scheduled.stream()).orElseThrow().createdMillis())
+        .flatMap(it -> it.manifest().intervalSeconds().stream())
+        .min(Long::compare)
+        .map(Duration::ofSeconds)
+        .or(() -> longestGap(scheduled))
+        .map(
+            interval ->
+                interval
+                    .multipliedBy(INTERVALS_ALLOWED)
+                    .plusSeconds(target.map(it -> it.spec().pollSeconds()).orElse(0))
+                    .plus(SLACK))
+        .orElse(DEFAULT_AGE_MAX);
+  }
+
+  /** For {@link io.ashlar.backup.Manifest#intervalSeconds}. */
+  public static long intervalSeconds(Cron times, long nowMillis) {
+    long longest = 0;
+    long from = nowMillis;
+    for (int run = 0; run < INTERVALS_ALLOWED; run++) {
+      long next = times.nextMillis(from);
+      longest = Math.max(longest, next - from);
+      from = next;
+    }
+    return Math.ceilDiv(longest, 1000);
+  }
+
+  /** For backups up to 0.3.0, which do not state their interval. */
+  private static Optional<Duration> longestGap(List<BackupRecord> scheduled) {
     String schedule = newest(scheduled.stream()).map(it -> it.manifest().schedule()).orElse("");
     long[] times =
         scheduled.stream()
@@ -122,13 +176,6 @@ public record Standby(
             .toArray();
     return IntStream.range(1, times.length)
         .mapToObj(i -> Duration.ofMillis(times[i] - times[i - 1]))
-        .max(Comparator.naturalOrder())
-        .map(
-            interval ->
-                interval
-                    .multipliedBy(INTERVALS_ALLOWED)
-                    .plusSeconds(target.map(it -> it.spec().pollSeconds()).orElse(0))
-                    .plus(SLACK))
-        .orElse(DEFAULT_AGE_MAX);
+        .max(Comparator.naturalOrder());
   }
 }

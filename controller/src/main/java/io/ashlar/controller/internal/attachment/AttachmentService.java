@@ -17,6 +17,7 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.CoordinatorRef;
@@ -75,6 +76,14 @@ public final class AttachmentService {
     Versioned<VolumeRecord> volume = records.require(request.volumeId());
     NodeStatus node = requireNode(request.nodeId());
     requireSameAccessType(volume.value(), request.use());
+    if (RollbackJob.isRunning(volume.value())) {
+      var _ =
+          reconciliation.awaitWhile(
+              volume.key(),
+              "the rollback of volume " + request.volumeId(),
+              deadline,
+              it -> RollbackJob.isRunning(it) && RollbackJob.blockingReason(it).isEmpty());
+    }
     if (request.use().block() && request.use().multiNode()) {
       return multi.attach(request, node, deadline);
     }
@@ -114,6 +123,7 @@ public final class AttachmentService {
     VolumeRecord record = volume.value();
     RestoreChanges.requireFinished(record);
     RecoveredRollback.requireDecided(record);
+    RollbackJob.requireReleased(record);
     if (record.operations().fencing().isPresent()) {
       return Optional.empty();
     }

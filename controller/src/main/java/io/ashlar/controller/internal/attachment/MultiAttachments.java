@@ -11,6 +11,7 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
@@ -68,6 +69,7 @@ final class MultiAttachments {
     Membership now = record.membership();
     RestoreChanges.requireFinished(record);
     RecoveredRollback.requireDecided(record);
+    RollbackJob.requireReleased(record);
     VolumeRecord next =
         record.withMembership(
             MultiAttachRules.added(now, node.id(), node.record().bootId(), readOnly));

@@ -13,6 +13,7 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.store.Records.Versioned;
 import java.time.Duration;
 import java.util.Optional;
@@ -55,6 +56,7 @@ public final class SharedAttachments {
     }
     RestoreChanges.requireFinished(record);
     RecoveredRollback.requireDecided(record);
+    RollbackJob.requireReleased(record);
     Optional<Publication> known = Share.of(record).client(client.node());
     if (known.isPresent()) {
       if (!known.get().equals(client)) {
@@ -95,6 +97,7 @@ public final class SharedAttachments {
   private static boolean isStopping(VolumeRecord record) {
     return record.share().isEmpty()
         && RestoreChanges.unfinished(record).isEmpty()
+        && !RollbackJob.holds(record)
         && record.membership().attachment().isPresent();
   }
 

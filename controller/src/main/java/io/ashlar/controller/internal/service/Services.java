@@ -2,6 +2,7 @@ package io.ashlar.controller.internal.service;
 
 import io.ashlar.controller.internal.attachment.AttachmentService;
 import io.ashlar.controller.internal.attachment.SharedAttachments;
+import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.node.NodeOperations;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Reconciliation;
@@ -42,15 +43,16 @@ public record Services(
       VolumeWatch watch,
       ClaimSource claims,
       WrappingKeys keys,
-      TrashPolicy trash) {
-    /** With no trash and no orchestrator. */
+      TrashPolicy trash,
+      Histories.Backups backups) {
+    /** With no trash, no backups and no orchestrator. */
     public Ports(
         Cluster cluster,
         Attention attention,
         VolumeWatch watch,
         ClaimSource claims,
         WrappingKeys keys) {
-      this(cluster, attention, watch, claims, keys, TrashPolicy.OFF);
+      this(cluster, attention, watch, claims, keys, TrashPolicy.OFF, Histories.Backups.NONE);
     }
   }
 
@@ -83,7 +85,12 @@ public record Services(
         new AttachmentService(cluster, records, reconciliation, shared),
         new NodeOperations(cluster),
         new TrashService(cluster, records, volumes, snapshots, ports.trash().claims()),
-        new RewindService(cluster, records, volumes, ports.trash().claims()),
+        new RewindService(
+            cluster,
+            records,
+            volumes,
+            new Histories(cluster, ports.backups()),
+            ports.trash().claims()),
         callWait);
   }
 
@@ -111,5 +118,9 @@ public record Services(
 
   public Cluster cluster() {
     return ports.cluster();
+  }
+
+  public Histories histories() {
+    return new Histories(cluster(), ports.backups());
   }
 }

@@ -15,6 +15,7 @@ import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.SnapshotTerms;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
@@ -90,13 +91,32 @@ public final class SnapshotService {
   /**
    * The hidden snapshot that a clone of a volume starts from. It is the same on every call, and is
    * deleted once the clone no longer needs it.
+   *
+   * @param evenInTrash for the claim that the volume belonged to
    */
-  public SnapshotContent createForClone(String volumeId, String cloneName, Deadline deadline) {
-    Versioned<VolumeRecord> written =
-        request(records.require(volumeId).value(), cloneName, true, deadline);
+  public SnapshotContent createForClone(
+      String volumeId, String cloneName, boolean evenInTrash, Deadline deadline) {
+    VolumeRecord volume =
+        Optional.of(volumeId)
+            .filter(_ -> evenInTrash)
+            .flatMap(records::find)
+            .filter(it -> it.value().trashed())
+            .orElseGet(() -> records.require(volumeId))
+            .value();
+    Versioned<VolumeRecord> written = request(volume, cloneName, true, deadline);
     TakenSnapshot taken = await(written, cloneName, true, deadline);
     return findContent(new SnapshotIds(volumeId, taken.snapshot().number()))
         .orElseThrow(() -> notFound(taken.id()));
+  }
+
+  /** Gives up the snapshot that was taken for a clone that is refused. Any other stays. */
+  public void abandonClone(SnapshotContent source) {
+    if (source.info().hidden()) {
+      records
+          .update(
+              source.volume().id().value(), it -> SnapshotChanges.going(it, source.info().number()))
+          .ifPresent(it -> reconciliation.request(it.key()));
+    }
   }
 
   private Versioned<VolumeRecord> request(
@@ -105,14 +125,15 @@ public final class SnapshotService {
       SnapshotSync.run(cluster, List.of(volume), deadline);
     }
     String volumeId = volume.id().value();
+    Predicate<VolumeRecord> usable = it -> it.visible() || (it.trashed() && volume.trashed());
     return records
-        .update(volumeId, record -> requested(record, name, hidden))
-        .filter(now -> now.value().visible())
+        .update(volumeId, record -> usable.test(record) ? requested(record, name, hidden) : record)
+        .filter(now -> usable.test(now.value()))
         .orElseThrow(() -> VolumeRecords.notFound(volumeId));
   }
 
   private VolumeRecord requested(VolumeRecord record, String name, boolean hidden) {
-    if (!record.visible() || record.snapshots().named(name, hidden).isPresent()) {
+    if (record.snapshots().named(name, hidden).isPresent()) {
       return record;
     }
     requirePossible(record);
@@ -131,6 +152,9 @@ public final class SnapshotService {
   public static void requirePossible(VolumeRecord record) {
     RestoreChanges.requireConsistent(record);
     if (record.membership().rollback() != 0) {
+      if (RollbackJob.isRunning(record)) {
+        throw RollbackJob.inProgress(record);
+      }
       throw new RefusedException(
           Kind.WRONG_STATE,
           "volume %s has a pending rollback, which runs at its next attachment: attach it first",

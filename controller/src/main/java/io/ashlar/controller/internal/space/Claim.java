@@ -18,7 +18,7 @@ record Claim(
     boolean measured) {
   /** By priority. Work of one kind is admitted regardless of later kinds, which then yield. */
   enum Kind {
-    /** A resync, or the filling of a clone. */
+    /** A resync, a rollback, or the filling of a clone. */
     COPY,
     /** A restore whose remaining size is known. */
     RESTORE,

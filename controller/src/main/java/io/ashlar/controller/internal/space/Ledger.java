@@ -139,6 +139,7 @@ public final class Ledger {
         if (footprint.isPresent() && member.state() != ReplicaState.FAILED) {
           copyClaim(volume, member, footprint.get()).ifPresent(pool.claims::add);
           fillClaim(volume, member, footprint.get(), restoring).ifPresent(pool.claims::add);
+          rollbackClaim(volume, member, footprint.get()).ifPresent(pool.claims::add);
           pool.committedBytes += committedBytes(volume, footprint.get());
         }
       }
@@ -231,6 +232,16 @@ public final class Ledger {
     return member.inSync() && pending == 0
         ? Optional.empty()
         : Optional.of(new Claim(Claim.Kind.COPY, volume, member, pending, heldBytes, measured));
+  }
+
+  private static Optional<Claim> rollbackClaim(
+      VolumeRecord volume, Member member, Footprint footprint) {
+    return volume
+        .rollbackJob()
+        .filter(_ -> member.inSync() && volume.visible() && volume.membership().rollback() != 0)
+        .map(it -> it.finalBytes() - footprint.bytes())
+        .filter(it -> it > 0)
+        .map(it -> new Claim(Claim.Kind.COPY, volume, member, it, 0, false));
   }
 
   /** A restore or an import writes while its volume is attached. */

@@ -1,8 +1,9 @@
 package io.ashlar.controller.internal.space;
 
+import io.ashlar.controller.internal.history.DeletionGate;
+import io.ashlar.controller.internal.history.RestorePoint;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.orchestrator.Events;
-import io.ashlar.controller.placement.PoolUsage;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.VolumeKeys;
@@ -21,8 +22,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Purges the volumes in the trash that have expired, and the oldest ones of a filling pool. That
- * begins below the level at which live replicas move away. One thread of the leader.
+ * Purges the volumes in the trash that have expired, and the oldest ones of a pool in which writes
+ * are about to fail. One thread of the leader.
  */
 public final class TrashCollector {
   /** After this time a pool's report no longer counts a deleted replica. */
@@ -31,6 +32,7 @@ public final class TrashCollector {
   private final Cluster cluster;
   private final Events events;
   private final ReplicaSizes sizes;
+  private final WritePressure pressure;
 
   /** When each volume that is being deleted was last seen with its replicas. */
   private final Map<Freed, Long> freedAtNanos = new HashMap<>();
@@ -42,16 +44,28 @@ public final class TrashCollector {
     this.cluster = cluster;
     this.events = events;
     this.sizes = ReplicaSizes.observedBy(cluster.nodes());
+    this.pressure = new WritePressure(cluster, sizes);
   }
 
   public void step() {
     long nanos = cluster.platform().nanos();
     freedAtNanos.replaceAll((it, at) -> isBeingDeleted(it) ? nanos : at);
     freedAtNanos.values().removeIf(at -> nanos - at > REPORT_DELAY_MAX.toNanos());
+    pressure.forgetOldSamples();
+    List<Versioned<VolumeRecord>> purgeable = purgeable();
+    if (purgeable.isEmpty()) {
+      return;
+    }
+    long nowMillis = cluster.platform().epochMillis(); // before the gate checks the clock
+    DeletionGate gate = new DeletionGate(cluster);
     List<Versioned<VolumeRecord>> kept = new ArrayList<>();
-    for (Versioned<VolumeRecord> volume : purgeable()) {
-      if (cluster.platform().epochMillis() < volume.value().trash().orElseThrow().expiresMillis()) {
-        kept.add(volume);
+    for (Versioned<VolumeRecord> volume : purgeable) {
+      RestorePoint point = RestorePoint.of(volume.value());
+      if (nowMillis < volume.value().trash().orElseThrow().expiresMillis()
+          || !gate.mayExpire(point)) {
+        if (gate.mayYield(point)) {
+          kept.add(volume);
+        }
       } else if (purge(volume)) {
         events.volume(
             volume.value().id(),
@@ -87,7 +101,7 @@ public final class TrashCollector {
 
   private void relieve(NodeId node, PoolState pool, List<Versioned<VolumeRecord>> oldestFirst) {
     for (Iterator<Versioned<VolumeRecord>> each = oldestFirst.iterator();
-        each.hasNext() && isFilling(node, pool); ) {
+        each.hasNext() && isShort(node, pool); ) {
       Versioned<VolumeRecord> volume = each.next();
       long bytes =
           volume.value().membership().members().stream()
@@ -104,7 +118,7 @@ public final class TrashCollector {
             Events.warning(
                 "TrashPurged",
                 "Volume %s was purged from the trash early to free %s, because the pool of node %s"
-                    + " is %d%% full.",
+                    + " is %d%% full and writes were about to fail.",
                 TrashEntry.displayName(volume.value()),
                 ByteText.of(bytes),
                 new PoolId(node, pool.name()),
@@ -113,13 +127,13 @@ public final class TrashCollector {
     }
   }
 
-  private boolean isFilling(NodeId node, PoolState pool) {
+  private boolean isShort(NodeId node, PoolState pool) {
     long freed =
         freedAtNanos.keySet().stream()
             .filter(it -> PoolId.of(it.member()).equals(new PoolId(node, pool.name())))
             .mapToLong(Freed::bytes)
             .sum();
-    return PoolUsage.FILLING.isReached(pool, -freed);
+    return pressure.shortfall(new PoolId(node, pool.name()), pool) > freed;
   }
 
   /** Snapshots outlive their volume and keep its replicas, so purging it would free nothing. */

@@ -24,6 +24,11 @@ public enum FindingCode {
       "The authority has under 90 days left, or another certificate under 14.",
       "Replace the authority or the API's certificate. For a daemon's, check its clock and log.",
       "troubleshooting.md#a-certificate-expires"),
+  CLAIM_FORKED(
+      "A claim's restore-from target has backups of it that its volume does not descend from.",
+      "Create the claim again and choose them, or keep its data with `ashlar volume"
+          + " acknowledge-fork`.",
+      "history.md#choose-at-a-fork"),
   COMPUTE_NODE_CUT_OFF(
       "A node without disks cannot reach the storage network.",
       "Connect it if its pods are to use volumes.",
@@ -85,6 +90,10 @@ public enum FindingCode {
       "Two drills were due since the last one that passed.",
       "Drill less often, or verify instead of restoring.",
       "troubleshooting.md#a-drill-fails-or-is-overdue"),
+  EXPIRY_PAUSED(
+      "Nothing expires, because clocks disagree or the disks hold volumes without a record.",
+      "Correct the clocks, or recover or discard those volumes.",
+      "history.md#when-expiry-pauses"),
   FEATURE_LEVEL_HELD(
       "An upgrade is not final, so newer features are refused.",
       "`ashlar cluster get` shows what it waits for.",
@@ -198,10 +207,22 @@ public enum FindingCode {
       "A resync has made no progress for five minutes.",
       "Check the target node's disks, space, log and network.",
       "troubleshooting.md#a-volume-is-degraded-or-blocked"),
+  RETENTION_REDUCED(
+      "A schedule deletes older restore points when its grace period ends.",
+      "Raise its retention again, or confirm with `ashlar schedule expire`.",
+      "history.md#undo-an-edit-of-a-schedule"),
+  ROLLBACK_PENDING(
+      "A rollback waits for a pod's key, for space, for a replica or for a decision.",
+      "Read the cause in `ashlar volume get`, and remove it.",
+      "snapshots.md#roll-a-volume-back"),
   SCHEDULE_FAILED(
       "A schedule's last run had a problem.",
       "Fix the cause that `ashlar schedule list` gives.",
       "troubleshooting.md#backups-are-overdue"),
+  SPLIT_BRAIN(
+      "A volume and its promoted standby in another cluster both take writes.",
+      "Stop one application, and run `ashlar volume acknowledge-fork` on the volume that stays.",
+      "switchover.md#after-a-disaster"),
   STANDBY_OLD(
       "A standby is older than its source's backup interval explains.",
       "Check the source's schedule and the target.",

@@ -84,7 +84,7 @@ public final class StatusService {
     Severity worst = worst(findings);
     return new Status(
         health(worst),
-        summary(worst, volumes),
+        summary(findings, volumes),
         count(volumes),
         new Status.Nodes(nodes.size(), nodes.stream().filter(NodeStatus::reachable).count()),
         capacity(nodes, records),
@@ -108,11 +108,13 @@ public final class StatusService {
     List<Finding> findings = new ArrayList<>(VolumeFindings.forTenant(volumes));
     FillingFindings.ofFileSystems(filling.get().stream().filter(visible).toList(), name)
         .ifPresent(findings::add);
+    backups.ifPresent(
+        it -> findings.addAll(new HistoryFindings(cluster, it, records, name).ofVolumes()));
     findings.sort(Comparator.comparing(Finding::severity));
     Severity worst = worst(findings);
     return new Status(
         health(worst),
-        volumes.isEmpty() ? "There are no volumes yet." : summary(worst, volumes),
+        volumes.isEmpty() ? "There are no volumes yet." : summary(findings, volumes),
         count(volumes),
         new Status.Nodes(0, 0),
         new Status.Capacity(0, 0, 0, List.of()),
@@ -176,6 +178,7 @@ public final class StatusService {
         PowerLossFindings.of(
             new PowerLossService(cluster, stats).waits(), name, Instant.ofEpochMilli(now)));
     backups.ifPresent(it -> all.addAll(BackupFindings.of(it, records, now)));
+    backups.ifPresent(it -> all.addAll(new HistoryFindings(cluster, it, records, name).all()));
     RecoveredSnapshotFindings.of(records, name, samples.values()).ifPresent(all::add);
     nodes.forEach(
         node -> all.addAll(Findings.ofNode(node, !cluster.volumesOn(node.id()).isEmpty())));
@@ -209,11 +212,14 @@ public final class StatusService {
         .anyMatch(it -> it.value().membership().memberOn(node).isPresent());
   }
 
-  private String summary(Severity worst, List<VolumeFindings.Volume> volumes) {
+  private String summary(List<Finding> findings, List<VolumeFindings.Volume> volumes) {
     if (volumes.stream().anyMatch(it -> it.health().has(VolumeFault.Kind.DATA_LOST))) {
       return "Data was lost.";
     }
-    if (worst == Severity.CRITICAL) {
+    if (findings.stream().anyMatch(it -> it.kind() == FindingCode.SPLIT_BRAIN)) {
+      return "Two clusters write to the same data.";
+    }
+    if (worst(findings) == Severity.CRITICAL) {
       return "Some data cannot be read or written.";
     }
     if (!cluster.nodes().isLivenessKnown()

@@ -7,6 +7,7 @@ import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.model.VolumeId;
@@ -100,7 +101,14 @@ public final class ClaimLabelSync {
   /** Labels of unknown age may be older than the volume's values, so they are only recorded. */
   private void adopt(Versioned<VolumeRecord> volume, ClaimState claim) {
     VolumeRecord record = volume.value();
-    if (!write(volume, record.spec().withClaim(claim, Map.of()))) {
+    VolumeRecord left =
+        cluster.volumes().allowsLevel(VolumeHistory.LEVEL)
+            ? VolumeHistory.leavingClaim(record)
+            : record;
+    if (cluster
+        .volumes()
+        .swap(volume, left.withSpec(record.spec().withClaim(claim, Map.of())))
+        .isEmpty()) {
       return;
     }
     Map<String, String> differing = LabelEdits.changes(record, Map.of(), claim.labels());

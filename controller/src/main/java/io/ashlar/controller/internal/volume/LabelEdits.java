@@ -30,6 +30,7 @@ final class LabelEdits {
     Map<String, String> current = Parameters.ofVolume(volume);
     Stream.of(VolumeParameter.values()).forEach(it -> changes.remove(it.key(), it.in(current)));
     changes.remove(VolumeParameter.RESTORE_FROM.key()); // it matters only before the volume exists
+    changes.remove(VolumeParameter.RESTORE_POINT.key());
     return changes;
   }
 

@@ -59,12 +59,17 @@ final class NewVolumeSettings {
             labels);
   }
 
-  /** The backup target that fills the volume, unless the request has a source of its own. */
-  Optional<String> restoreTarget() {
-    String key = VolumeParameter.RESTORE_FROM.key();
-    return Optional.ofNullable(labels.getOrDefault(key, parameters.get(key)))
-        .filter(it -> !it.equals(VolumeParameter.RESTORE_FROM.defaultValue()))
-        .filter(_ -> request.source() instanceof VolumeRequest.Empty);
+  /** What fills the volume, unless the request has a source of its own. */
+  Optional<RestoreFrom> restoreTarget() {
+    return chosen(VolumeParameter.RESTORE_FROM)
+        .filter(_ -> request.source() instanceof VolumeRequest.Empty)
+        .map(it -> new RestoreFrom(it, chosen(VolumeParameter.RESTORE_POINT)));
+  }
+
+  private Optional<String> chosen(VolumeParameter parameter) {
+    return Optional.ofNullable(
+            labels.getOrDefault(parameter.key(), parameters.get(parameter.key())))
+        .filter(it -> !it.equals(parameter.defaultValue()));
   }
 
   /** Empty if nothing asks for it or against it. */

@@ -49,6 +49,7 @@ public final class ParameterLocks {
   static List<VolumeParameter> lockedIn(Map<String, String> values) {
     List<String> names = List.of(LOCKED.in(values).split(",", -1));
     return VolumeParameter.with(Support.MUTABLE, Support.IMMUTABLE).stream()
+        .filter(it -> it != VolumeParameter.RESTORE_POINT) // a pending claim has no other way out
         .filter(it -> names.contains("all") || names.contains(it.text()))
         .toList();
   }

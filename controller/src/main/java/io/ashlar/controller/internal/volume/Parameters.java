@@ -7,6 +7,7 @@ import static io.ashlar.model.VolumeParameter.FAILURE_TOLERANCE;
 import static io.ashlar.model.VolumeParameter.HINT_PRIMARY;
 import static io.ashlar.model.VolumeParameter.REPLICAS;
 import static io.ashlar.model.VolumeParameter.RESTORE_FROM;
+import static io.ashlar.model.VolumeParameter.RESTORE_POINT;
 
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.state.VolumeRecord;
@@ -124,7 +125,14 @@ record Parameters(
 
   private static Map<String, String> settingsIn(Map<String, String> values) {
     Map<String, String> settings = new TreeMap<>(values);
-    Stream.of(REPLICAS, FAILURE_MODE, FAILURE_TOLERANCE, COMPRESSION, ENCRYPTION, RESTORE_FROM)
+    Stream.of(
+            REPLICAS,
+            FAILURE_MODE,
+            FAILURE_TOLERANCE,
+            COMPRESSION,
+            ENCRYPTION,
+            RESTORE_FROM,
+            RESTORE_POINT)
         .forEach(it -> settings.remove(it.key()));
     Stream.of(VolumeParameter.values()).forEach(it -> settings.remove(it.key(), it.defaultValue()));
     return settings;

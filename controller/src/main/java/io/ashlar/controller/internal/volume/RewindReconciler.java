@@ -12,6 +12,7 @@ import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.internal.Rewind;
+import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.ScaledWorkload;
 import io.ashlar.controller.store.Records.Versioned;
 import java.time.Duration;
@@ -24,7 +25,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Carries out rewinds: stops the workloads, takes the safety snapshot, requests the rollback, and
+ * Carries out rewinds: stops the workloads, takes the safety snapshot, waits for the rollback, and
  * starts the workloads. Each step is recorded first, so that any leader can continue. The safety
  * snapshot follows the stop, so that it has every write. Steps of one volume never overlap.
  */
@@ -32,6 +33,7 @@ public final class RewindReconciler {
   /** A rewind that has not reached its rollback by then starts the workloads again. */
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
+  private static final Duration LISTING_TIME = Duration.ofMinutes(5);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final DateTimeFormatter STAMP =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -118,7 +120,7 @@ public final class RewindReconciler {
   /** The content that a pending rollback replaces was saved, or given up, when it was requested. */
   private VolumeRecord saving(VolumeRecord record, Rewind rewind) {
     long generation = record.membership().generation();
-    if (record.membership().rollback() != 0) {
+    if (record.membership().rollback() != 0 || rewind.unsaved().isPresent()) {
       return record.withRewind(rewind.saving("", generation));
     }
     SnapshotService.requirePossible(record);
@@ -138,7 +140,7 @@ public final class RewindReconciler {
     VolumeRecord record = volume.value();
     boolean saved =
         rewind.safetySnapshot().isEmpty()
-            ? record.membership().rollback() != 0
+            ? record.membership().rollback() != 0 || rewind.unsaved().isPresent()
             : record.snapshots().named(rewind.safetySnapshot(), false).isPresent();
     if (!saved
         || RollbackTransitions.isInUse(record)
@@ -148,6 +150,11 @@ public final class RewindReconciler {
     }
     if (SnapshotChanges.next(record).isPresent()) {
       return Step.after(POLL_INTERVAL, "the safety snapshot is not taken");
+    }
+    if (record.snapshots().deletionUntold()
+        || record.snapshots().all().stream()
+            .anyMatch(it -> it.isGoing() && !cluster.isNeeded(record, it.number()))) {
+      return Step.after(POLL_INTERVAL, "deleted snapshots are not released");
     }
     VolumeSnapshot target =
         record
@@ -159,25 +166,37 @@ public final class RewindReconciler {
                         RefusedException.Kind.NOT_FOUND,
                         "snapshot '%s' no longer exists",
                         rewind.snapshotName()));
-    return write(
-        volume,
-        RollbackTransitions.request(record, target, true)
-            .withRewind(rewind.in(Rewind.Phase.STARTING)));
+    new Rollbacks(cluster)
+        .request(
+            record,
+            target,
+            LISTING_TIME,
+            change ->
+                cluster
+                    .volumes()
+                    .swap(
+                        volume, change.apply(record).withRewind(rewind.in(Rewind.Phase.STARTING))));
+    return Step.AGAIN;
   }
 
   private Step start(Versioned<VolumeRecord> volume, Rewind rewind) {
+    if (RollbackJob.isRunning(volume.value())) {
+      return Step.after(POLL_INTERVAL, "the rollback is in progress");
+    }
     rewind.workloads().forEach(it -> claims.orElseThrow().start(it));
     VolumeRecord record = volume.value();
     if (cluster
         .volumes()
         .swap(volume, record.withRewind(rewind.in(Rewind.Phase.ENDED)))
         .isPresent()) {
+      boolean pending = record.membership().rollback() != 0;
       events.volume(
           record.id(),
           rewind.failure().isEmpty()
               ? Events.normal(
-                  "Rewound",
-                  "The volume was rewound to snapshot %s.%s",
+                  pending ? "RewindPending" : "Rewound",
+                  "The volume %s to snapshot %s.%s",
+                  pending ? "is not yet rewound" : "was rewound",
                   rewind.snapshotName(),
                   rewind.safetySnapshot().isEmpty()
                       ? ""
@@ -188,8 +207,17 @@ public final class RewindReconciler {
     return Step.AGAIN;
   }
 
+  /** The safety snapshot would hold the space that another attempt needs. */
   private Step fail(Versioned<VolumeRecord> volume, Rewind rewind, String reason) {
-    return write(volume, volume.value().withRewind(rewind.failed(reason)));
+    VolumeRecord record = volume.value();
+    return write(
+        volume,
+        record
+            .snapshots()
+            .named(rewind.safetySnapshot(), false)
+            .map(it -> SnapshotChanges.going(record, it.number()))
+            .orElse(record)
+            .withRewind(rewind.failed(reason)));
   }
 
   private Step write(Versioned<VolumeRecord> volume, VolumeRecord next) {

@@ -1,11 +1,13 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.Sha256;
@@ -26,16 +28,19 @@ public final class RewindService {
   private final Cluster cluster;
   private final VolumeRecords records;
   private final VolumeService volumes;
+  private final Histories histories;
   private final Optional<ClaimObjects> claims;
 
   public RewindService(
       Cluster cluster,
       VolumeRecords records,
       VolumeService volumes,
+      Histories histories,
       Optional<ClaimObjects> claims) {
     this.cluster = cluster;
     this.records = records;
     this.volumes = volumes;
+    this.histories = histories;
     this.claims = claims;
   }
 
@@ -43,9 +48,13 @@ public final class RewindService {
    * What a rewind would do.
    *
    * @param obstacles why it cannot be done in place now
+   * @param notes what the user should know before confirming
    */
   public record Plan(
-      TakenSnapshot target, List<ScaledWorkload> workloads, List<String> obstacles) {}
+      TakenSnapshot target,
+      List<ScaledWorkload> workloads,
+      List<String> obstacles,
+      List<String> notes) {}
 
   /**
    * A new volume with the content of a snapshot.
@@ -58,8 +67,9 @@ public final class RewindService {
    * @param to a snapshot of the volume, or a time
    */
   public Plan plan(String volumeId, String to) {
-    TakenSnapshot target = target(volumeId, to);
-    VolumeRecord volume = target.volume();
+    VolumeRecord volume = records.require(volumeId).value();
+    RewindPoints.Found found = find(volume, to);
+    TakenSnapshot target = found.snapshot();
     RestoreChanges.requireFinished(volume);
     ClaimObjects.Users users = claims.map(it -> it.usersOf(volume)).orElse(ClaimObjects.Users.NONE);
     List<String> obstacles = new ArrayList<>(users.obstacles());
@@ -71,18 +81,33 @@ public final class RewindService {
               ? "it is attached, but no pod uses it: wait until it is detached, or detach it"
               : "it is attached: unmount or detach it first");
     }
-    return new Plan(target, users.workloads(), obstacles);
+    if (!target.volume().id().equals(volume.id())) {
+      obstacles.add(
+          "snapshot '%s' belongs to an earlier volume of the claim, so it can only be copied"
+              .formatted(target.snapshot().name()));
+    }
+    return new Plan(
+        target,
+        users.workloads(),
+        obstacles,
+        found.closer().map(RewindPoints::advice).stream().toList());
   }
 
-  private TakenSnapshot target(String volumeId, String to) {
-    VolumeRecord volume = records.require(volumeId).value();
-    return new TakenSnapshot(
-        volume,
-        RewindPoints.resolve(volume, to, Instant.ofEpochMilli(cluster.platform().epochMillis())));
+  private RewindPoints.Found find(VolumeRecord volume, String to) {
+    return RewindPoints.resolve(
+        histories
+            .around(volume)
+            .within(volume.spec().claim().map(ClaimState::namespace).orElse("")),
+        volume.id().value(),
+        to,
+        Instant.ofEpochMilli(cluster.platform().epochMillis()));
   }
 
-  /** Returns at once. Joins an unfinished rewind to the same snapshot. */
-  public VolumeRecord begin(String volumeId, String to) {
+  /**
+   * Returns at once. Joins an unfinished rewind to the same snapshot, and replaces one to another
+   * that is rolling back.
+   */
+  public VolumeRecord begin(String volumeId, String to, boolean safetySnapshot) {
     if (!cluster.volumes().allowsLevel(Rewind.LEVEL)) {
       throw new RefusedException(
           Kind.WRONG_STATE,
@@ -95,14 +120,19 @@ public final class RewindService {
       throw new RefusedException(Kind.WRONG_STATE, "%s", String.join("; ", plan.obstacles()));
     }
     return records
-        .update(volumeId, volume -> begun(volume, plan.target().snapshot()))
+        .update(volumeId, volume -> begun(volume, plan.target().snapshot(), safetySnapshot))
         .orElseThrow(() -> VolumeRecords.notFound(volumeId))
         .value();
   }
 
-  private VolumeRecord begun(VolumeRecord volume, VolumeSnapshot target) {
+  private VolumeRecord begun(VolumeRecord volume, VolumeSnapshot target, boolean safetySnapshot) {
     Optional<Rewind> other = Rewind.unfinished(volume);
-    if (other.isPresent()) {
+    if (other
+        .filter(
+            it ->
+                it.precedesRollback()
+                    || (it.snapshot() == target.number() && it.failure().isEmpty()))
+        .isPresent()) {
       if (other.get().snapshot() != target.number()) {
         throw new RefusedException(
             Kind.WRONG_STATE,
@@ -116,7 +146,9 @@ public final class RewindService {
       throw new RefusedException(
           Kind.NOT_FOUND, "snapshot '%s' or its volume was deleted meanwhile", target.name());
     }
-    return volume.withRewind(Rewind.to(target, cluster.platform().epochMillis()));
+    return volume.withRewind(
+        Rewind.to(target, safetySnapshot, cluster.platform().epochMillis())
+            .withWorkloads(other.map(Rewind::workloads).orElse(List.of())));
   }
 
   /**
@@ -128,8 +160,8 @@ public final class RewindService {
    */
   public Copy copy(
       String volumeId, String to, String name, Map<String, String> secrets, Deadline deadline) {
-    TakenSnapshot target = target(volumeId, to);
-    VolumeRecord source = target.volume();
+    VolumeRecord source = records.require(volumeId).value();
+    TakenSnapshot target = find(source, to).snapshot();
     Optional<ClaimTemplate> claim =
         claims.flatMap(it -> it.templateOf(source)).map(it -> renamed(it, name));
     if (claim.isEmpty() && name.contains("/")) {
@@ -155,7 +187,7 @@ public final class RewindService {
             secrets,
             new VolumeRequest.FromSnapshot(target.id()),
             VolumeRequest.Topology.ANY);
-    VolumeRecord copy = volumes.create(request, Optional.of(source), deadline);
+    VolumeRecord copy = volumes.create(request, Optional.of(target.volume()), deadline);
     claim.ifPresent(it -> claims.orElseThrow().bind(it, copy));
     return new Copy(copy, claim);
   }

@@ -8,7 +8,10 @@ import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.RollbackJob;
+import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.model.MembershipRules;
+import java.util.Optional;
 
 /** The record changes that request and cancel a rollback. */
 final class RollbackTransitions {
@@ -38,7 +41,7 @@ final class RollbackTransitions {
     boolean intact = record.membership().rollback() == 0 || record.membership().canCancelRollback();
     // The record takes the snapshot's format state, which a cancellation could not restore.
     boolean sameFormat = record.format() == to.format() && record.fsType().equals(to.fsType());
-    VolumeRecord next = record.rollingBack(to);
+    VolumeRecord next = RollbackJob.released(record).rollingBack(to);
     return next.withMembership(
         next.membership().withRollbackUnstarted(tracksStart && intact && sameFormat));
   }
@@ -69,14 +72,36 @@ final class RollbackTransitions {
                 + " use --force to accept a mix of old and new blocks");
       }
     }
+    VolumeRecord released = RollbackJob.released(record);
     return record
-        .withMembership(MembershipRules.rollbackCancelled(record.membership()))
+        .rewind()
+        .filter(
+            it ->
+                !it.precedesRollback()
+                    && it.failure().isEmpty()
+                    && it.snapshot() == record.membership().rollback())
+        .map(
+            it ->
+                released.withRewind(
+                    it.failed(
+                            record.membership().canCancelRollback()
+                                ? "its rollback was cancelled"
+                                : "its rollback was cancelled by force, and may have left a mix of"
+                                    + " old and new blocks")
+                        .in(it.phase())))
+        .orElse(released)
+        .withRollbackJob(Optional.empty())
+        .withHistory(
+            record.membership().canCancelRollback()
+                ? VolumeHistory.withoutPending(record)
+                : VolumeHistory.of(record))
+        .withMembership(MembershipRules.rollbackCancelled(released.membership()))
         .withSnapshots(record.snapshots().withRollbackInDoubt(false));
   }
 
   static boolean isInUse(VolumeRecord record) {
     return record.share().isPresent()
-        || record.membership().inUse()
+        || (record.membership().inUse() && !RollbackJob.holds(record))
         || record.operations().fencing().isPresent();
   }
 

@@ -27,7 +27,7 @@ public record TrashPolicy(Duration keepDeleted, Optional<ClaimObjects> claims) {
     if (keep.isZero()
         || !volume.visible()
         || RestoreChanges.isScratch(volume)
-        || RestoreChanges.active(volume).filter(it -> !it.demoted()).isPresent()) {
+        || RestoreChanges.active(volume).filter(it -> !it.wasPrimary()).isPresent()) {
       return Optional.empty();
     }
     if (!cluster.volumes().allowsLevel(TrashEntry.LEVEL)) {
@@ -38,7 +38,7 @@ public record TrashPolicy(Duration keepDeleted, Optional<ClaimObjects> claims) {
           volume.id(),
           TrashEntry.LEVEL);
     }
-    long now = cluster.platform().epochMillis();
+    long now = cluster.nodes().time().latestMillis();
     return Optional.of(
         new TrashEntry(
             now, now + keep.toMillis(), false, claims.flatMap(it -> it.templateOf(volume))));

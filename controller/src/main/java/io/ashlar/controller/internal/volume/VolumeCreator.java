@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.backup.internal.Lineage;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Reconciliation;
@@ -17,11 +18,11 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.Operations.Deleting;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
-import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Member;
@@ -86,7 +87,7 @@ final class VolumeCreator {
     }
   }
 
-  Optional<String> restoreTarget(VolumeRequest request) {
+  Optional<RestoreFrom> restoreTarget(VolumeRequest request) {
     return new NewVolumeSettings(claims, request, validate(request), Optional.empty(), Map.of())
         .restoreTarget();
   }
@@ -119,6 +120,18 @@ final class VolumeCreator {
           VolumeParameter.RESTORE_FROM.key());
     }
     Optional<SnapshotContent> source = source(request, deadline);
+    try {
+      return begin(key, wanted, settings, source);
+    } catch (RefusedException refused) {
+      // The next request must get the data of its own time.
+      source.filter(_ -> cluster.volumes().get(key).isEmpty()).ifPresent(snapshots::abandonClone);
+      throw refused;
+    }
+  }
+
+  private Optional<VolumeRecord> begin(
+      String key, Validated wanted, NewVolumeSettings settings, Optional<SnapshotContent> source) {
+    VolumeRequest request = wanted.request;
     long sizeBytes =
         source
             .map(it -> Sizes.forClone(request.size(), request.uses(), it.info()))
@@ -150,7 +163,8 @@ final class VolumeCreator {
       case FromSnapshot(String id) -> Optional.of(snapshots.requireContent(id));
       case FromVolume(String id) -> {
         Checks.requireVolumeId(id);
-        yield Optional.of(snapshots.createForClone(id, request.name(), deadline));
+        yield Optional.of(
+            snapshots.createForClone(id, request.name(), request.lineage().isPresent(), deadline));
       }
     };
   }
@@ -234,7 +248,17 @@ final class VolumeCreator {
           spec.copies(),
           plan.reasons());
     }
-    return cluster.volumes().create(key, record).map(Versioned::value);
+    return cluster
+        .volumes()
+        .create(
+            key,
+            wanted
+                .request
+                .lineage()
+                .filter(_ -> cluster.volumes().allowsLevel(Lineage.LEVEL))
+                .map(it -> VolumeHistory.withLineage(record, it))
+                .orElse(record))
+        .map(Versioned::value);
   }
 
   private static void requireMatch(VolumeRecord existing, Validated wanted) {
@@ -269,7 +293,7 @@ final class VolumeCreator {
     if (!request.size().contains(old.sizeBytes())) {
       throw differs(name, "its size, " + old.sizeBytes() + " bytes");
     }
-    if (!sourceOf(existing).equals(request.source())
+    if (!VolumeRequest.Source.of(existing).equals(request.source())
         || !old.restore()
             .map(it -> it.source().id())
             .equals(wanted.seed.map(it -> it.restore().source().id()))) {
@@ -281,17 +305,6 @@ final class VolumeCreator {
     if (!new HashSet<>(old.uses()).equals(new HashSet<>(request.uses()))) {
       throw differs(name, "its capabilities, " + old.uses());
     }
-  }
-
-  private static VolumeRequest.Source sourceOf(VolumeRecord volume) {
-    return volume
-        .source()
-        .<VolumeRequest.Source>map(
-            it ->
-                it.direct()
-                    ? new FromVolume(it.volume().value())
-                    : new FromSnapshot(SnapshotIds.of(it.volume(), it.snapshot())))
-        .orElseGet(Empty::new);
   }
 
   private static RefusedException differs(String name, String what) {

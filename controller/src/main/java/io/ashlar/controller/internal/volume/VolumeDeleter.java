@@ -14,6 +14,7 @@ import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.Rewind;
+import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.controller.store.Records.Versioned;
 import java.util.Optional;
@@ -91,7 +92,7 @@ final class VolumeDeleter {
   }
 
   private VolumeRecord deleting(VolumeRecord current) {
-    VolumeRecord record = RestoreChanges.released(current);
+    VolumeRecord record = RollbackJob.released(RestoreChanges.released(current));
     if (record.deleted()) {
       return record;
     }

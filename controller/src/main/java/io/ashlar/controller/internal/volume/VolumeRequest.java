@@ -1,8 +1,12 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.backup.internal.Lineage;
+import io.ashlar.controller.state.SnapshotIds;
+import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeUse;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -11,6 +15,7 @@ import java.util.TreeMap;
  * @param parameters as in a StorageClass, with the provisioner's claim metadata if there is a claim
  * @param mutableParameters as in a VolumeAttributesClass; they override {@code parameters}
  * @param secrets may supply the wrapping key; never stored
+ * @param lineage present if the volume continues a claim, whose last volume may be in the trash
  */
 public record VolumeRequest(
     String name,
@@ -20,14 +25,48 @@ public record VolumeRequest(
     Map<String, String> mutableParameters,
     Map<String, String> secrets,
     Source source,
-    Topology topology) {
+    Topology topology,
+    Optional<Lineage> lineage) {
   /** Added by {@code --extra-create-metadata} of external-provisioner. */
   private static final String CLAIM_NAME = "csi.storage.k8s.io/pvc/name";
 
   private static final String CLAIM_NAMESPACE = "csi.storage.k8s.io/pvc/namespace";
 
+  public VolumeRequest(
+      String name,
+      SizeRange size,
+      List<VolumeUse> uses,
+      Map<String, String> parameters,
+      Map<String, String> mutableParameters,
+      Map<String, String> secrets,
+      Source source,
+      Topology topology) {
+    this(
+        name,
+        size,
+        uses,
+        parameters,
+        mutableParameters,
+        secrets,
+        source,
+        topology,
+        Optional.empty());
+  }
+
   /** The initial content. */
-  public sealed interface Source {}
+  public sealed interface Source {
+    /** That of an existing volume. */
+    static Source of(VolumeRecord volume) {
+      return volume
+          .source()
+          .<Source>map(
+              it ->
+                  it.direct()
+                      ? new FromVolume(it.volume().value())
+                      : new FromSnapshot(SnapshotIds.of(it.volume(), it.snapshot())))
+          .orElseGet(Empty::new);
+    }
+  }
 
   /** All zeros. */
   public record Empty() implements Source {}
@@ -55,17 +94,30 @@ public record VolumeRequest(
 
   public VolumeRequest withSize(SizeRange next) {
     return new VolumeRequest(
-        name, next, uses, parameters, mutableParameters, secrets, source, topology);
+        name, next, uses, parameters, mutableParameters, secrets, source, topology, lineage);
   }
 
   public VolumeRequest withSource(Source next) {
     return new VolumeRequest(
-        name, size, uses, parameters, mutableParameters, secrets, next, topology);
+        name, size, uses, parameters, mutableParameters, secrets, next, topology, lineage);
+  }
+
+  public VolumeRequest withLineage(Lineage next) {
+    return new VolumeRequest(
+        name,
+        size,
+        uses,
+        parameters,
+        mutableParameters,
+        secrets,
+        source,
+        topology,
+        Optional.of(next));
   }
 
   public VolumeRequest withTopology(Topology next) {
     return new VolumeRequest(
-        name, size, uses, parameters, mutableParameters, secrets, source, next);
+        name, size, uses, parameters, mutableParameters, secrets, source, next, lineage);
   }
 
   /** With these in addition to its own. */
@@ -73,7 +125,7 @@ public record VolumeRequest(
     Map<String, String> all = new TreeMap<>(secrets);
     all.putAll(more);
     return new VolumeRequest(
-        name, size, uses, parameters, mutableParameters, all, source, topology);
+        name, size, uses, parameters, mutableParameters, all, source, topology, lineage);
   }
 
   /** Empty without a claim. */

@@ -9,9 +9,10 @@ import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.keys.WrappingKeys;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.recovery.CatalogPublisher;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -22,6 +23,9 @@ import java.util.OptionalLong;
  * record has changed since.
  */
 public final class VolumeService {
+  /** Below the time that the API gives a request. */
+  private static final Duration LISTING_TIME = Duration.ofSeconds(5);
+
   private final Cluster cluster;
   private final VolumeRecords records;
   private final SharedAttachments shared;
@@ -61,7 +65,7 @@ public final class VolumeService {
   }
 
   /** The backup target in which a new claim has to be looked up first. Reads the claim. */
-  public Optional<String> restoreTarget(VolumeRequest request) {
+  public Optional<RestoreFrom> restoreTarget(VolumeRequest request) {
     return request.claimName().isEmpty() ? Optional.empty() : creator.restoreTarget(request);
   }
 
@@ -114,20 +118,18 @@ public final class VolumeService {
   }
 
   /**
-   * Schedules a detached volume's rollback, which runs at its next attachment. Newer snapshots
-   * remain.
+   * Starts a detached volume's rollback, if the pools have space for it. Newer snapshots remain.
    */
   public void rollBack(String volumeId, TakenSnapshot to, OptionalLong atRevision) {
     if (!to.volume().id().value().equals(volumeId)) {
       throw Checks.invalid("snapshot %s belongs to volume %s", to.id(), to.volume().id());
     }
-    var _ = records.require(volumeId);
-    boolean tracksStart = cluster.volumes().allowsLevel(Membership.CANCEL_ROLLBACK_LEVEL);
-    var _ =
-        records.update(
-            volumeId,
-            atRevision,
-            record -> RollbackTransitions.request(record, to.snapshot(), tracksStart));
+    new Rollbacks(cluster)
+        .request(
+            records.require(volumeId).value(),
+            to.snapshot(),
+            LISTING_TIME,
+            change -> records.update(volumeId, atRevision, change));
   }
 
   /**
@@ -137,8 +139,9 @@ public final class VolumeService {
    */
   public void cancelRollback(String volumeId, boolean force, OptionalLong atRevision) {
     var _ = records.require(volumeId);
-    var _ =
-        records.update(volumeId, atRevision, record -> RollbackTransitions.cancel(record, force));
+    records
+        .update(volumeId, atRevision, record -> RollbackTransitions.cancel(record, force))
+        .ifPresent(it -> CatalogPublisher.publishNow(cluster, it));
   }
 
   /**

@@ -39,7 +39,10 @@ public record Attempt(
   }
 
   public boolean isDue(long nowMillis) {
-    return started() || nowMillis >= notBeforeMillis;
+    // A time beyond any delay is from a clock that was ahead.
+    return started()
+        || nowMillis >= notBeforeMillis
+        || notBeforeMillis - nowMillis > 2 * STUCK_DELAY.toMillis();
   }
 
   public Attempt on(NodeId next, String nextJob) {

@@ -3,8 +3,10 @@ package io.ashlar.controller.state.backup;
 import static java.util.Objects.requireNonNullElse;
 
 import io.ashlar.backup.Manifest;
+import io.ashlar.backup.internal.Lineage;
 import io.ashlar.controller.state.Indexed;
 import io.ashlar.controller.state.backup.internal.Drill;
+import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.model.StoredAs;
 import java.util.Optional;
 import java.util.Set;
@@ -182,7 +184,19 @@ public record BackupRecord(
 
   @Override
   public Set<String> indexTerms() {
-    return Stream.of(volumeId(), manifest.group(), manifest.sameAs())
+    return Stream.of(
+            volumeId(),
+            manifest.group(),
+            manifest.sameAs(),
+            manifest.volume().claim().isEmpty()
+                ? ""
+                : VolumeHistory.claimTerm(
+                    manifest.volume().namespace() + "/" + manifest.volume().claim()),
+            manifest
+                .lineage()
+                .filter(Lineage::promoted)
+                .map(it -> VolumeHistory.successorTerm(it.predecessor()))
+                .orElse(""))
         .filter(it -> !it.isEmpty())
         .collect(Collectors.toUnmodifiableSet());
   }

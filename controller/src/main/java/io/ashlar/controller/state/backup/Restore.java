@@ -85,6 +85,11 @@ public record Restore(
     return phase == Phase.DEMOTING || phase == Phase.DEMOTED || phase == Phase.RESUMING;
   }
 
+  /** Was demoted, so it may hold snapshots and writes that no backup has. */
+  public boolean wasPrimary() {
+    return demoted() || source.id().startsWith("demoted-");
+  }
+
   /** A scratch volume that holds the whole backup. */
   public boolean checking() {
     return phase == Phase.DRILL && applying.isEmpty();

@@ -84,6 +84,13 @@ public final class RestoreChanges {
             Attempt.NONE));
   }
 
+  /** Keeps a restore active after a recovery that raised the generation and found no later use. */
+  public static VolumeRecord resumed(VolumeRecord volume) {
+    VolumeRecord detached = volume.membership().inUse() ? volume.detached() : volume;
+    return with(
+        detached, of(volume).attachedAs(detached.membership().generation() - 1).with(Attempt.NONE));
+  }
+
   /** Guards publishing and rollback. */
   public static void requireFinished(VolumeRecord volume) {
     obstacle(volume)

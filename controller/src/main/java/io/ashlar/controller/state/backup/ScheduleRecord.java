@@ -2,6 +2,7 @@ package io.ashlar.controller.state.backup;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.ashlar.controller.state.backup.internal.RetentionState;
 import io.ashlar.model.StoredAs;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -22,20 +23,37 @@ public record ScheduleRecord(
     @StoredAs("sinceMillis") Long sinceMillis,
     @StoredAs(value = "lastRun", since = 2) String lastRun,
     @StoredAs(value = "message", since = 2) String message,
-    @StoredAs(value = "deletedMillis", since = 3) Map<String, Long> deletedMillis) {
+    @StoredAs(value = "deletedMillis", since = 3) Map<String, Long> deletedMillis,
+    @StoredAs(value = "retention", since = RetentionState.LEVEL)
+        Optional<RetentionState> retention) {
   public ScheduleRecord {
     lastRun = requireNonNullElse(lastRun, "");
     message = requireNonNullElse(message, "");
     sinceMillis = requireNonNullElse(sinceMillis, 0L);
     deletedMillis = new TreeMap<>(requireNonNullElse(deletedMillis, Map.<String, Long>of()));
+    retention = requireNonNullElse(retention, Optional.empty());
+  }
+
+  public ScheduleRecord(
+      ScheduleSpec spec,
+      Long sinceMillis,
+      String lastRun,
+      String message,
+      Map<String, Long> deletedMillis) {
+    this(spec, sinceMillis, lastRun, message, deletedMillis, Optional.empty());
   }
 
   public ScheduleRecord(ScheduleSpec spec, Long sinceMillis, String lastRun, String message) {
     this(spec, sinceMillis, lastRun, message, Map.of());
   }
 
+  public ScheduleRecord withRetention(RetentionState next) {
+    return new ScheduleRecord(
+        spec, sinceMillis, lastRun, message, deletedMillis, Optional.of(next));
+  }
+
   public ScheduleRecord withDeleted(Map<String, Long> next) {
-    return new ScheduleRecord(spec, sinceMillis, lastRun, message, next);
+    return new ScheduleRecord(spec, sinceMillis, lastRun, message, next, retention);
   }
 
   public static ScheduleRecord of(ScheduleSpec spec) {
@@ -43,15 +61,15 @@ public record ScheduleRecord(
   }
 
   public ScheduleRecord with(ScheduleSpec next) {
-    return new ScheduleRecord(next, sinceMillis, lastRun, "", deletedMillis);
+    return new ScheduleRecord(next, sinceMillis, lastRun, "", deletedMillis, retention);
   }
 
   public ScheduleRecord withMessage(String next) {
-    return new ScheduleRecord(spec, sinceMillis, lastRun, next, deletedMillis);
+    return new ScheduleRecord(spec, sinceMillis, lastRun, next, deletedMillis, retention);
   }
 
   public ScheduleRecord countingFrom(long millis) {
-    return new ScheduleRecord(spec, millis, lastRun, "", deletedMillis);
+    return new ScheduleRecord(spec, millis, lastRun, "", deletedMillis, retention);
   }
 
   public ScheduleRecord ran(long nowMillis) {
@@ -60,7 +78,8 @@ public record ScheduleRecord(
         nowMillis,
         Instant.ofEpochMilli(nowMillis).truncatedTo(ChronoUnit.SECONDS).toString(),
         message,
-        deletedMillis);
+        deletedMillis,
+        retention);
   }
 
   /** Empty while it is new, invalid or suspended. */

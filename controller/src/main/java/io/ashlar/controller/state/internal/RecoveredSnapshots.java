@@ -4,6 +4,7 @@ import io.ashlar.controller.state.SnapshotBook;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.model.Snapshot;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +51,12 @@ public final class RecoveredSnapshots {
                           .membership()
                           .snapshot(number)
                           .equals(volume.membership().snapshot(number)))
-              .filter(it -> !it.hidden() && !it.name().startsWith(BackupRecord.SNAPSHOT_PREFIX));
+              .filter(
+                  it ->
+                      !it.hidden()
+                          && (!it.name().startsWith(BackupRecord.SNAPSHOT_PREFIX)
+                              || RestoreChanges.fallbackName(volume)
+                                  .equals(Optional.of(it.name()))));
       if (original.isPresent() && book.named(original.get().name(), false).isEmpty()) {
         book = book.with(number, _ -> original.get());
       }

@@ -4,6 +4,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.model.StoredAs;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param generation of the attachments when the safety snapshot was requested
  * @param workloads recorded before they are scaled down
  * @param failure why the volume was left unchanged, or empty
+ * @param unsaved present if the user wants no safety snapshot
  */
 public record Rewind(
     @StoredAs("phase") Phase phase,
@@ -23,13 +25,14 @@ public record Rewind(
     @StoredAs("safetySnapshot") String safetySnapshot,
     @StoredAs("generation") long generation,
     @StoredAs("workloads") List<ScaledWorkload> workloads,
-    @StoredAs("failure") String failure) {
+    @StoredAs("failure") String failure,
+    @StoredAs(value = "unsaved", since = RollbackJob.LEVEL) Optional<Boolean> unsaved) {
   public static final int LEVEL = 3;
 
   /** The index term of the volumes with an unfinished rewind. */
   public static final String TERM = "rewind/";
 
-  /** In this order; a failure skips to {@code STARTING}. */
+  /** In this order; a failure skips to {@code STARTING}, which first waits for the rollback. */
   public enum Phase {
     STOPPING,
     SAVING,
@@ -39,11 +42,20 @@ public record Rewind(
 
   public Rewind {
     workloads = List.copyOf(workloads);
+    unsaved = Objects.requireNonNullElse(unsaved, Optional.empty());
   }
 
-  public static Rewind to(VolumeSnapshot target, long nowMillis) {
+  public static Rewind to(VolumeSnapshot target, boolean safetySnapshot, long nowMillis) {
     return new Rewind(
-        Phase.STOPPING, nowMillis, target.number(), target.name(), "", 0, List.of(), "");
+        Phase.STOPPING,
+        nowMillis,
+        target.number(),
+        target.name(),
+        "",
+        0,
+        List.of(),
+        "",
+        safetySnapshot ? Optional.empty() : Optional.of(true));
   }
 
   public static Optional<Rewind> unfinished(VolumeRecord volume) {
@@ -82,12 +94,21 @@ public record Rewind(
         safetySnapshot,
         generation,
         workloads,
-        failure);
+        failure,
+        unsaved);
   }
 
   public Rewind withWorkloads(List<ScaledWorkload> next) {
     return new Rewind(
-        phase, requestedMillis, snapshot, snapshotName, safetySnapshot, generation, next, failure);
+        phase,
+        requestedMillis,
+        snapshot,
+        snapshotName,
+        safetySnapshot,
+        generation,
+        next,
+        failure,
+        unsaved);
   }
 
   public Rewind saving(String name, long atGeneration) {
@@ -99,11 +120,20 @@ public record Rewind(
         name,
         atGeneration,
         workloads,
-        failure);
+        failure,
+        unsaved);
   }
 
   public Rewind failed(String reason) {
     return new Rewind(
-        Phase.STARTING, requestedMillis, snapshot, snapshotName, "", generation, workloads, reason);
+        Phase.STARTING,
+        requestedMillis,
+        snapshot,
+        snapshotName,
+        "",
+        generation,
+        workloads,
+        reason,
+        unsaved);
   }
 }

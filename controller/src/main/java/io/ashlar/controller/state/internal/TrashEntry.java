@@ -27,6 +27,10 @@ public record TrashEntry(
       Comparator.<VolumeRecord>comparingLong(it -> it.trash().orElseThrow().deletedMillis())
           .thenComparing(it -> it.id().value());
 
+  public TrashEntry expiringAt(long millis) {
+    return new TrashEntry(deletedMillis, millis, held, claim);
+  }
+
   public TrashEntry withHold() {
     return new TrashEntry(deletedMillis, expiresMillis, true, claim);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.state.backup.Attempt;
 import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.Cron;
 import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.TargetRecord;
 import io.ashlar.controller.state.backup.TargetSpec;
@@ -53,7 +54,8 @@ final class StandbyTest {
             Attempt.NONE),
         Optional.of(target),
         backups,
-        BackupRecord::good);
+        BackupRecord::good,
+        Optional::empty);
   }
 
   @ParameterizedTest
@@ -91,5 +93,26 @@ final class StandbyTest {
         .contains("its target 't' is unavailable: denied");
     assertThat(standby(Optional.empty(), TARGET, List.of()).obstacle().orElseThrow())
         .contains("holds no backup");
+  }
+
+  @Test
+  void tiersDoNotRaiseTheAllowedAge() {
+    List<BackupRecord> backups =
+        Stream.of(1, 721, 745)
+            .map(
+                hour ->
+                    BackupRecord.discovered(
+                        "t",
+                        backup(hour, "hourly")
+                            .manifest()
+                            .withHistory(
+                                Optional.empty(),
+                                Optional.of(
+                                    Standby.intervalSeconds(
+                                        Cron.parse("@hourly", "UTC"), millis(hour))))))
+            .toList();
+    Standby standby = standby(Optional.of(backups.getLast()), TARGET, backups);
+    assertThat(standby.lateness(millis(748))).isEmpty();
+    assertThat(standby.lateness(millis(749))).isPresent();
   }
 }

@@ -5,6 +5,7 @@ import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.api.internal.http.Resource.Route;
 import io.ashlar.controller.backup.Schedules;
 import io.ashlar.controller.backup.internal.DrillState;
+import io.ashlar.controller.internal.history.HeldPoint;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
@@ -14,21 +15,37 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** {@code /schedules}. */
 public record SchedulesResource(Schedules schedules) implements Resource {
   private record Page(List<ScheduleJson> items, String next) {}
 
   private record ScheduleJson(
-      String name, ScheduleSpec spec, String lastRunAt, String nextRunAt, String message) {
-    static ScheduleJson of(Versioned<ScheduleRecord> stored) {
+      String name,
+      ScheduleSpec spec,
+      String lastRunAt,
+      String nextRunAt,
+      String message,
+      Optional<String> warning) {
+    static ScheduleJson of(Versioned<ScheduleRecord> stored, List<HeldPoint> expiring) {
       ScheduleRecord value = stored.value();
       return new ScheduleJson(
           stored.key(),
           value.spec(),
           value.lastRun().isEmpty() ? null : value.lastRun(),
           value.dueMillis().map(BackupJson::time).orElse(null),
-          value.message());
+          value.message(),
+          expiring.stream()
+              .findFirst()
+              .map(
+                  first ->
+                      "Restore points that it no longer keeps, and deletes after %s: %d. %s"
+                          .formatted(
+                              BackupJson.time(first.holds().getFirst().untilMillis().orElseThrow()),
+                              expiring.size(),
+                              value.retention().orElseThrow().remedy())));
     }
   }
 
@@ -78,15 +95,22 @@ public record SchedulesResource(Schedules schedules) implements Resource {
         new Route(HandlerType.GET, "/schedules/{name}", "the schedule was not read", this::get),
         new Route(HandlerType.PUT, "/schedules/{name}", "the schedule was not saved", this::put),
         new Route(
+            HandlerType.GET,
+            "/schedules/{name}/expiring",
+            "the restore points were not listed",
+            this::expiring),
+        new Route(
+            HandlerType.POST,
+            "/schedules/{name}/expire",
+            "the grace period was not ended",
+            exchange -> respond(exchange, schedules.endGrace(exchange.pathParam("name")))),
+        new Route(
             HandlerType.DELETE, "/schedules/{name}", "the schedule was not deleted", this::delete));
   }
 
   private void list(Context exchange) {
     Json.respond(
-        exchange,
-        200,
-        Json.TYPE,
-        new Page(schedules.list().stream().map(ScheduleJson::of).toList(), ""));
+        exchange, 200, Json.TYPE, new Page(schedules.list().stream().map(this::json).toList(), ""));
   }
 
   private void drills(Context exchange) {
@@ -101,6 +125,18 @@ public record SchedulesResource(Schedules schedules) implements Resource {
     respond(exchange, schedules.get(exchange.pathParam("name")));
   }
 
+  private void expiring(Context exchange) {
+    Json.respond(
+        exchange,
+        200,
+        Json.TYPE,
+        Map.of(
+            "items",
+            schedules.expiring(schedules.get(exchange.pathParam("name"))).stream()
+                .map(it -> PointJson.of(it, false, false))
+                .toList()));
+  }
+
   private void put(Context exchange) {
     respond(
         exchange,
@@ -112,7 +148,11 @@ public record SchedulesResource(Schedules schedules) implements Resource {
     exchange.status(204);
   }
 
-  private static void respond(Context exchange, Versioned<ScheduleRecord> stored) {
-    Json.respond(exchange, 200, Json.TYPE, ScheduleJson.of(stored));
+  private ScheduleJson json(Versioned<ScheduleRecord> stored) {
+    return ScheduleJson.of(stored, schedules.expiring(stored));
+  }
+
+  private void respond(Context exchange, Versioned<ScheduleRecord> stored) {
+    Json.respond(exchange, 200, Json.TYPE, json(stored));
   }
 }

@@ -79,6 +79,8 @@ final class ChangeSentences {
               "PUT /schedules/{name}",
               "Saved schedule {name}, which runs at {cron}[ and keeps {keep}][,"
                   + " suspended{?suspend}]"),
+          entry("POST /schedules/{name}/expire", "Ended the grace period of schedule {name}"),
+          entry("POST /volumes/{volume}/acknowledge-fork", "Chose the volume over its forks"),
           entry("DELETE /schedules/{name}", "Removed schedule {name}"),
           entry(
               "POST /recovery",

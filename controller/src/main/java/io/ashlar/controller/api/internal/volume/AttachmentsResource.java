@@ -15,6 +15,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSummary;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.model.NodeId;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
@@ -90,6 +91,7 @@ public final class AttachmentsResource implements Resource {
     VolumeRecord volume = unclaimed(exchange);
     NodeId node = new NodeId(exchange.pathParam("node"));
     RestoreChanges.requireFinished(volume); // a restore job owns its attachment
+    RollbackJob.requireReleased(volume);
     boolean inUse =
         volume.shared()
             ? Share.of(volume).client(node).isPresent()

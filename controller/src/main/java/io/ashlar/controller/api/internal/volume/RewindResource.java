@@ -13,6 +13,7 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.internal.Rewind;
+import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.ScaledWorkload;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
@@ -29,7 +30,8 @@ public record RewindResource(ApiServices context) implements Resource {
       String snapshotName,
       String created,
       List<ScaledWorkload> workloads,
-      List<String> obstacles) {}
+      List<String> obstacles,
+      List<String> notes) {}
 
   private record RewindJson(
       String state,
@@ -37,9 +39,10 @@ public record RewindResource(ApiServices context) implements Resource {
       String snapshotName,
       Optional<String> safetySnapshot,
       List<ScaledWorkload> workloads,
-      Optional<String> failure) {}
+      Optional<String> failure,
+      Optional<String> waitingFor) {}
 
-  private record NewRewind(String to) {}
+  private record NewRewind(String to, Boolean safetySnapshot) {}
 
   private record NewCopy(String to, String name) {}
 
@@ -90,7 +93,8 @@ public record RewindResource(ApiServices context) implements Resource {
             target.name(),
             Instant.ofEpochMilli(target.createdMillis()).toString(),
             plan.workloads(),
-            plan.obstacles()));
+            plan.obstacles(),
+            plan.notes()));
   }
 
   private void get(Context exchange) {
@@ -98,8 +102,14 @@ public record RewindResource(ApiServices context) implements Resource {
   }
 
   private void begin(Context exchange) {
-    String to = required("to", Json.read(exchange, NewRewind.class).to());
-    VolumeRecord volume = context.services().rewinds().begin(volume(exchange).id().value(), to);
+    NewRewind wanted = Json.read(exchange, NewRewind.class);
+    String to = required("to", wanted.to());
+    VolumeRecord volume =
+        context
+            .services()
+            .rewinds()
+            .begin(
+                volume(exchange).id().value(), to, !Boolean.FALSE.equals(wanted.safetySnapshot()));
     AuditLog.noteName(exchange, "to", volume.rewind().orElseThrow().snapshotName());
     respond(exchange, volume);
   }
@@ -150,12 +160,14 @@ public record RewindResource(ApiServices context) implements Resource {
                         RefusedException.Kind.NOT_FOUND,
                         "volume '%s' has never been rewound",
                         volume.spec().name()));
+    boolean unfinished =
+        rewind.failure().isEmpty() && volume.membership().rollback() == rewind.snapshot();
     String state =
         switch (rewind.phase()) {
           case STOPPING -> "stopping";
           case SAVING -> "saving";
-          case STARTING -> "starting";
-          case ENDED -> rewind.failure().isEmpty() ? "done" : "failed";
+          case STARTING -> unfinished ? "rolling-back" : "starting";
+          case ENDED -> unfinished ? "pending" : rewind.failure().isEmpty() ? "done" : "failed";
         };
     Json.respond(
         exchange,
@@ -167,6 +179,7 @@ public record RewindResource(ApiServices context) implements Resource {
             rewind.snapshotName(),
             Optional.of(rewind.safetySnapshot()).filter(it -> !it.isEmpty()),
             rewind.workloads(),
-            Optional.of(rewind.failure()).filter(it -> !it.isEmpty())));
+            Optional.of(rewind.failure()).filter(it -> !it.isEmpty()),
+            RollbackJob.blockingReason(volume).filter(_ -> unfinished)));
   }
 }

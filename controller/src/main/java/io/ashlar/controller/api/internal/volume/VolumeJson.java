@@ -14,6 +14,7 @@ import io.ashlar.controller.state.VolumeSummary;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.DataLoss;
+import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -50,6 +51,8 @@ public record VolumeJson(
     List<String> warnings,
     String node,
     String rollbackTo,
+    String rollbackState,
+    String rollbackWaitingFor,
     List<Copy> copies,
     int copiesToWrite,
     List<Fault> faults,
@@ -132,6 +135,10 @@ public record VolumeJson(
         record.membership().rollback() == 0
             ? null
             : SnapshotIds.of(record.id(), record.membership().rollback()),
+        RollbackJob.isRunning(record)
+            ? "running"
+            : record.membership().rollback() == 0 ? null : "pending",
+        RollbackJob.blockingReason(record).orElse(null),
         record.replicas().stream()
             .map(member -> copy(record, member, details, health, resyncs))
             .toList(),

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The names that snapshots get back from the recovery catalog after a metadata restore. */
-final class SavedSnapshotsTest {
+final class SavedRecordsTest {
   private static final VolumeRecord OLD =
       VolumeRecord.wanted(
               VolumeKeys.newId("pvc", 7),
@@ -65,7 +65,7 @@ final class SavedSnapshotsTest {
             .build();
     VolumeRecord recovered =
         RecordRecovered.of(old, new Known(actual.membership(), true), List.of(), 3, 1000);
-    return new SavedSnapshots(_ -> List.of(entry))
+    return new SavedRecords(_ -> List.of(entry))
         .named(recovered).snapshots().all().stream().map(VolumeSnapshot::name).toList();
   }
 

@@ -1,0 +1,180 @@
+package io.ashlar.controller.internal.history;
+
+import io.ashlar.backup.internal.Lineage;
+import io.ashlar.controller.state.internal.VolumeHistory;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The volumes that have held a claim's data, in any cluster, with their restore points. Pure.
+ *
+ * @param cluster the id of this one
+ */
+public record ClaimHistory(String cluster, List<Branch> branches) {
+  /** As a time. */
+  public static final long NOW = Long.MAX_VALUE;
+
+  public Optional<Branch> branch(String volume) {
+    return branches.stream().filter(it -> it.volume().equals(volume)).findFirst();
+  }
+
+  public boolean isOwn(Branch branch) {
+    return branch.lineage().cluster().equals(cluster);
+  }
+
+  /** Without the volumes and backups of other namespaces, which a tenant must not learn of. */
+  public ClaimHistory within(String namespace) {
+    return new ClaimHistory(
+        cluster,
+        branches.stream()
+            .filter(
+                it ->
+                    it.record()
+                        .flatMap(volume -> volume.spec().claim())
+                        .map(claim -> claim.namespace().equals(namespace))
+                        .orElse(true))
+            .map(
+                it ->
+                    new Branch(
+                        it.volume(),
+                        it.lineage(),
+                        it.record(),
+                        it.points().stream()
+                            .filter(
+                                point ->
+                                    point
+                                        .backup()
+                                        .map(
+                                            backup ->
+                                                backup
+                                                    .manifest()
+                                                    .volume()
+                                                    .namespace()
+                                                    .equals(namespace))
+                                        .orElse(true))
+                            .toList()))
+            .filter(it -> it.record().isPresent() || it.hasData())
+            .toList());
+  }
+
+  /** The branches whose data no other replaces, this cluster's first. Several are a fork. */
+  public List<Branch> heads() {
+    List<Branch> all =
+        branches.stream()
+            .filter(Branch::hasData)
+            .sorted(Comparator.comparing(it -> !isOwn(it)))
+            .toList();
+    List<Branch> heads =
+        all.stream().filter(it -> all.stream().noneMatch(other -> replaces(other, it))).toList();
+    return heads.isEmpty() ? all : heads;
+  }
+
+  /** Whether a user has to say which data the claim continues with. */
+  public boolean isForked() {
+    List<Branch> heads = heads();
+    return heads.size() > 1
+        || heads.stream().anyMatch(it -> !isOwn(it) && it.lineage().forkedFrom().equals(cluster));
+  }
+
+  /**
+   * A restore in another cluster may be a rehearsal, so it replaces its source only in the view of
+   * that cluster, or after a switchover.
+   */
+  private boolean replaces(Branch later, Branch earlier) {
+    Lineage one = later.lineage();
+    Lineage other = earlier.lineage();
+    boolean sameCluster =
+        one.cluster().equals(other.cluster())
+            || (other.cluster().isEmpty()
+                && one.supersededUpTo(earlier.volume()) == Lineage.EVERYTHING);
+    if (one.sequence() == 0 && other.sequence() == 0) {
+      // Backups up to 0.3.0 have only their times.
+      return (sameCluster || other.cluster().isEmpty())
+          && later.points().getLast().millis() > earlier.points().getLast().millis();
+    }
+    return later.covers(earlier)
+        && ((sameCluster || earlier.isHandedOver())
+            ? one.sequence() > other.sequence()
+            : isOwn(later));
+  }
+
+  /**
+   * The claim's data at a time: the newest wanted point from which its content then descended.
+   *
+   * @param head the branch that holds the claim now
+   */
+  public Optional<RestorePoint> at(Branch head, long millis, Predicate<RestorePoint> wanted) {
+    Lineage lineage = head.lineage();
+    Optional<Branch.State> own = head.at(millis, wanted);
+    if (own.filter(it -> it.sinceMillis() >= lineage.sinceMillis()).isPresent()) {
+      return own.map(Branch.State::point);
+    }
+    if (millis >= lineage.sinceMillis()
+        && lineage.forkPoint() > 0
+        && (own.isEmpty() || lineage.promoted())) {
+      return branch(lineage.predecessor())
+          .flatMap(it -> it.upTo(lineage.forkPoint(), wanted))
+          .or(() -> own.map(Branch.State::point));
+    }
+    // Under its former claim, the volume may have been a migration's incomplete copy.
+    int foreignUpTo =
+        head.record()
+            .flatMap(it -> VolumeHistory.of(it).formerClaim())
+            .map(VolumeHistory.FormerClaim::lastSnapshot)
+            .orElse(0);
+    Stream<Branch.State> earlier =
+        branches.stream()
+            .filter(it -> lineage.knows(it.volume()))
+            .filter(
+                it ->
+                    it.lineage().cluster().equals(lineage.cluster())
+                        || it.volume().equals(lineage.predecessor()))
+            .flatMap(it -> it.at(Math.min(millis, lineage.sinceMillis()), wanted).stream());
+    return Stream.concat(own.filter(it -> it.point().number() > foreignUpTo).stream(), earlier)
+        .max(Comparator.comparingLong(Branch.State::sinceMillis))
+        .or(() -> own)
+        .map(Branch.State::point);
+  }
+
+  /**
+   * The volumes of other clusters that take writes beside this one, though one was the other's
+   * standby.
+   */
+  public List<Branch> rivalsOf(Branch writer) {
+    return branches.stream()
+        .filter(it -> !isOwn(it) && it.hasData() && !it.isHandedOver() && !writer.covers(it))
+        .filter(
+            it ->
+                it.wasPromotedFrom(writer)
+                    || writer.wasPromotedFrom(it)
+                    || (it.lineage().promoted()
+                        && writer.lineage().promoted()
+                        && it.lineage().predecessor().equals(writer.lineage().predecessor())))
+        .toList();
+  }
+
+  /** The lineage of a volume that replaces these branches, as far as they are known now. */
+  public Lineage superseding(Lineage lineage, List<Branch> replaced) {
+    Lineage next = lineage;
+    for (Branch it : replaced) {
+      next =
+          next.superseding(
+              it.volume(), it.lineage().sequence(), isOwn(it) ? Lineage.EVERYTHING : it.tip());
+    }
+    return next;
+  }
+
+  /** The same lineage, for a volume that begins with a snapshot of a branch. */
+  public Lineage continuing(Lineage lineage, Branch source, int snapshot, boolean asStandby) {
+    return lineage.from(
+        source.volume(),
+        snapshot == Lineage.EVERYTHING ? 0 : snapshot,
+        asStandby,
+        isOwn(source)
+            ? source.lineage().forkedFrom()
+            : source.isHandedOver() ? "" : source.lineage().cluster());
+  }
+}

@@ -1,0 +1,92 @@
+package io.ashlar.controller.internal.history;
+
+import io.ashlar.backup.internal.Lineage;
+import io.ashlar.controller.orchestrator.Claims;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.ClaimState;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.VolumeHistory;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.VolumeId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Records that a volume has taken a claim over from this cluster's earlier volumes: after a
+ * migration, a restore from the trash, or because the claim was created again. One thread.
+ */
+public final class LineageRecorder {
+  private static final Predicate<VolumeRecord> CLAIMED =
+      it ->
+          it.visible() && it.spec().claim().isPresent() && RestoreChanges.unfinished(it).isEmpty();
+
+  /** Bounds the work of a new leader, and the writes after an upgrade. */
+  private static final int VOLUMES_PER_STEP = 200;
+
+  private final Cluster cluster;
+  private final Histories histories;
+  private final Optional<Claims> claims;
+
+  /** The bindings that need no change. */
+  private Map<VolumeId, ClaimState> recorded = Map.of();
+
+  public LineageRecorder(Cluster cluster, Histories histories, Optional<Claims> claims) {
+    this.cluster = cluster;
+    this.histories = histories;
+    this.claims = claims;
+  }
+
+  public void step(boolean leads) {
+    List<Versioned<VolumeRecord>> claimed =
+        leads ? cluster.volumes().cached().where(CLAIMED) : List.of();
+    Map<VolumeId, ClaimState> next = new HashMap<>();
+    if (!claimed.isEmpty() && histories.recordsLineage()) {
+      Optional<Map<VolumeId, ClaimState>> bound = claims.map(Claims::bound);
+      int budget = VOLUMES_PER_STEP;
+      for (Versioned<VolumeRecord> volume : claimed) {
+        VolumeId id = volume.value().id();
+        ClaimState claim = volume.value().spec().claim().orElseThrow();
+        boolean holds =
+            bound.map(it -> it.containsKey(id) && it.get(id).isSameClaim(claim)).orElse(true);
+        if (holds
+            && cluster.isSure(volume.value())
+            && (claim.equals(recorded.get(id)) || (budget-- > 0 && record(volume)))) {
+          next.put(id, claim);
+        }
+      }
+    }
+    recorded = next;
+  }
+
+  /** False after a lost race. */
+  private boolean record(Versioned<VolumeRecord> stored) {
+    VolumeRecord volume = stored.value();
+    String id = volume.id().value();
+    ClaimHistory history = histories.ofClaim(Histories.claimOf(volume));
+    Lineage lineage = histories.lineageOf(volume);
+    // Backups that restore-from could not see are for the user to give up.
+    boolean searched = lineage.sequence() > 0 && Forks.restoreTarget(volume).isPresent();
+    List<Branch> earlier =
+        history.branches().stream()
+            .filter(it -> history.isOwn(it) && it.hasData() && !it.volume().equals(id))
+            .filter(
+                it ->
+                    lineage.supersededUpTo(it.volume()) != Lineage.EVERYTHING
+                        || lineage.sequence() <= it.lineage().sequence())
+            .filter(it -> !searched || it.record().isPresent() || it.lineage().knows(id))
+            .filter(it -> claims.isPresent() || it.record().filter(VolumeRecord::visible).isEmpty())
+            .toList();
+    if (earlier.isEmpty()) {
+      return true;
+    }
+    Lineage next = history.superseding(lineage, earlier).since(cluster.platform().epochMillis());
+    return claims
+            .map(it -> it.reread(volume.id(), volume.spec().claim().orElseThrow()).isPresent())
+            .orElse(true)
+        && cluster.volumes().swap(stored, VolumeHistory.withLineage(volume, next)).isPresent();
+  }
+}

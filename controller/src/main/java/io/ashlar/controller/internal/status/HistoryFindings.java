@@ -1,0 +1,145 @@
+package io.ashlar.controller.internal.status;
+
+import io.ashlar.controller.backup.BackupContext;
+import io.ashlar.controller.backup.Schedules;
+import io.ashlar.controller.internal.history.Branch;
+import io.ashlar.controller.internal.history.DeletionGate;
+import io.ashlar.controller.internal.history.Forks;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.RecoveredRollback;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.ScheduleRecord;
+import io.ashlar.controller.state.internal.RollbackJob;
+import io.ashlar.controller.store.Records.Versioned;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Forks, unfinished rollbacks, and deletions that are paused or announced. From the caches. */
+record HistoryFindings(
+    Cluster cluster,
+    BackupContext context,
+    List<VolumeRecord> volumes,
+    Function<VolumeRecord, String> name) {
+
+  List<Finding> all() {
+    List<Versioned<ScheduleRecord>> schedules =
+        context.catalog().isLoaded() ? new Schedules(context).list() : List.of();
+    List<Finding> all = new ArrayList<>(ofVolumes());
+    schedules.forEach(it -> reduced(it).ifPresent(all::add));
+    DeletionGate.pauseReason(cluster)
+        .filter(_ -> !schedules.isEmpty() || volumes.stream().anyMatch(VolumeRecord::trashed))
+        .ifPresent(
+            it ->
+                all.add(
+                    new Finding(
+                        Finding.Severity.WARNING,
+                        FindingCode.EXPIRY_PAUSED,
+                        "Snapshots, backups and the trash do not expire: %s.".formatted(it),
+                        "Correct the clocks, or recover or discard the volumes without a record."
+                            + " Expiry then resumes.",
+                        "")));
+    return all;
+  }
+
+  /** These name only the given volumes, so a tenant may see them. */
+  List<Finding> ofVolumes() {
+    Forks forks = new Forks(context.histories());
+    return Stream.of(
+            finding(
+                Finding.Severity.CRITICAL,
+                FindingCode.SPLIT_BRAIN,
+                "Volumes that also take writes in another cluster",
+                it -> forks.rivalsOf(it).stream().findFirst().map(HistoryFindings::describe),
+                "Stop the application in one cluster, save what you need of its writes, and delete"
+                    + " its volume. Run 'ashlar volume acknowledge-fork' on the volume that stays.",
+                "history"),
+            finding(
+                Finding.Severity.WARNING,
+                FindingCode.CLAIM_FORKED,
+                "Claims with backups that their volume does not descend from",
+                it -> forks.unknownTo(it).stream().findFirst().map(HistoryFindings::describe),
+                "The claim started without these backups, or another cluster makes them. To get"
+                    + " their data, create the claim again and choose it. To keep the present data,"
+                    + " run 'ashlar volume acknowledge-fork'.",
+                "history"),
+            finding(
+                Finding.Severity.WARNING,
+                FindingCode.ROLLBACK_PENDING,
+                "Volumes whose rollback is not finished",
+                it ->
+                    RollbackJob.blockingReason(it)
+                        .filter(
+                            _ ->
+                                it.visible()
+                                    && (it.rollbackJob().isPresent()
+                                        || RecoveredRollback.isInDoubt(it))),
+                "Remove the cause, or start the volume's pod if only that has the key. Until then"
+                    + " it gets no snapshots or backups.",
+                "get"))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static String describe(Branch other) {
+    return "the other volume's last backup is from %s%s"
+        .formatted(
+            Instant.ofEpochSecond(other.points().getLast().millis() / 1000),
+            other.lineage().cluster().isEmpty() ? "" : ", in cluster " + other.lineage().cluster());
+  }
+
+  private Optional<Finding> finding(
+      Finding.Severity severity,
+      FindingCode code,
+      String what,
+      Function<VolumeRecord, Optional<String>> problem,
+      String remedy,
+      String verb) {
+    SequencedMap<Finding.Subject, String> found = new LinkedHashMap<>();
+    volumes.forEach(
+        volume ->
+            problem
+                .apply(volume)
+                .ifPresent(
+                    it ->
+                        found.put(
+                            new Finding.Subject(volume.id().value(), name.apply(volume)), it)));
+    return Optional.ofNullable(found.firstEntry())
+        .map(
+            first ->
+                new Finding(
+                    severity,
+                    code,
+                    "%s: %d. %s: %s."
+                        .formatted(what, found.size(), first.getKey().name(), first.getValue()),
+                    remedy,
+                    "ashlar volume %s %s".formatted(verb, first.getKey().id()),
+                    List.copyOf(found.keySet()),
+                    found.size()));
+  }
+
+  private Optional<Finding> reduced(Versioned<ScheduleRecord> schedule) {
+    int count = new Schedules(context).expiring(schedule).size();
+    long now = cluster.platform().epochMillis();
+    return schedule
+        .value()
+        .retention()
+        .filter(_ -> count > 0)
+        .map(
+            it ->
+                new Finding(
+                    Finding.Severity.WARNING,
+                    FindingCode.RETENTION_REDUCED,
+                    "Restore points that schedule %s no longer keeps, and deletes after %s: %d."
+                        .formatted(
+                            schedule.key(), Instant.ofEpochSecond(it.endMillis(now) / 1000), count),
+                    "%s To delete them now, run 'ashlar schedule expire %s'."
+                        .formatted(it.remedy(), schedule.key()),
+                    "ashlar schedule expiring " + schedule.key()));
+  }
+}

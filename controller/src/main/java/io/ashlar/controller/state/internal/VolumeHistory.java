@@ -1,0 +1,103 @@
+package io.ashlar.controller.state.internal;
+
+import io.ashlar.backup.internal.Lineage;
+import io.ashlar.controller.state.ClaimState;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.StoredAs;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a volume's snapshots alone do not say about its past.
+ *
+ * @param lineage empty if it has replaced no other volume
+ * @param reversions its last rollbacks, oldest first
+ */
+public record VolumeHistory(
+    @StoredAs("lineage") Optional<Lineage> lineage,
+    @StoredAs("reversions") List<Reversion> reversions,
+    @StoredAs("formerClaim") Optional<FormerClaim> formerClaim) {
+  public static final int LEVEL = Lineage.LEVEL;
+  public static final VolumeHistory NONE =
+      new VolumeHistory(Optional.empty(), List.of(), Optional.empty());
+  private static final int REVERSIONS_MAX = 32;
+
+  /**
+   * A rollback to {@code snapshot}, which discarded what the later ones up to {@code lastSnapshot}
+   * hold.
+   */
+  public record Reversion(
+      @StoredAs(value = "atMillis", identity = true) long atMillis,
+      @StoredAs("snapshot") int snapshot,
+      @StoredAs("lastSnapshot") int lastSnapshot) {}
+
+  /**
+   * The claim that the snapshots up to {@code lastSnapshot} were taken of, as before a migration.
+   */
+  public record FormerClaim(
+      @StoredAs("claim") String claim, @StoredAs("lastSnapshot") int lastSnapshot) {}
+
+  public VolumeHistory {
+    reversions = List.copyOf(reversions);
+  }
+
+  public static VolumeHistory of(VolumeRecord volume) {
+    return volume.history().orElse(NONE);
+  }
+
+  /** The index term of the volumes and backups of {@code NAMESPACE/NAME}. */
+  public static String claimTerm(String claim) {
+    return "claim/" + claim;
+  }
+
+  /** The index term of the backups of a volume's promoted standbys. */
+  public static String successorTerm(String volume) {
+    return "successor/" + volume;
+  }
+
+  public static Set<String> claimTerms(VolumeRecord volume) {
+    return Stream.concat(
+            volume.spec().claim().map(ClaimState::qualifiedName).stream(),
+            of(volume).formerClaim.map(FormerClaim::claim).stream())
+        .map(VolumeHistory::claimTerm)
+        .collect(Collectors.toSet());
+  }
+
+  public static VolumeRecord withLineage(VolumeRecord volume, Lineage next) {
+    return volume.withHistory(
+        new VolumeHistory(Optional.of(next), of(volume).reversions, of(volume).formerClaim));
+  }
+
+  /** Before the volume is recorded under another claim. */
+  public static VolumeRecord leavingClaim(VolumeRecord volume) {
+    return volume.withHistory(
+        new VolumeHistory(
+            of(volume).lineage,
+            of(volume).reversions,
+            volume
+                .spec()
+                .claim()
+                .map(it -> new FormerClaim(it.qualifiedName(), volume.snapshots().lastNumber()))));
+  }
+
+  /** Without the volume's pending rollback, which is cancelled or replaced. */
+  public static VolumeHistory withoutPending(VolumeRecord volume) {
+    VolumeHistory history = of(volume);
+    List<Reversion> all = history.reversions;
+    return !all.isEmpty() && all.getLast().snapshot == volume.membership().rollback()
+        ? new VolumeHistory(history.lineage, all.subList(0, all.size() - 1), history.formerClaim)
+        : history;
+  }
+
+  public VolumeHistory with(Reversion next) {
+    return new VolumeHistory(
+        lineage,
+        Stream.concat(reversions.stream(), Stream.of(next))
+            .skip(Math.max(0, reversions.size() + 1 - REVERSIONS_MAX))
+            .toList(),
+        formerClaim);
+  }
+}
