@@ -19,6 +19,7 @@ record SeededDetector(Workload workload, long seed) implements Detector {
     SNAPSHOTS("StoreMain", "oneWithSnapshots", 10),
     CIPHER("CipherRun", "run", 10),
     EXPAND("AutoExpandRun", "runSeed", 50),
+    MIXED("ClusterSimMain", "runMixedSeed", 10),
     CLUSTER("ClusterSimMain", "runSeed", 5);
 
     private final String className;
