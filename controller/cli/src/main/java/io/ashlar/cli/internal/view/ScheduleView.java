@@ -25,7 +25,7 @@ public final class ScheduleView extends FieldsView<Schedule> {
         kept(spec),
         schedule.lastRunAt().orElse(""),
         schedule.nextRunAt().orElse(""),
-        schedule.message());
+        schedule.message().isEmpty() ? schedule.warning().orElse("") : schedule.message());
   }
 
   @Override

@@ -60,6 +60,13 @@ public final class VolumeView implements View<Volume> {
             .orElse("no node"));
     volume.share().ifPresent(share -> addShare(share, lines));
     volume.rollbackTo().ifPresent(snapshot -> lines.add("Goes back to", snapshot));
+    volume
+        .rollbackState()
+        .ifPresent(
+            state ->
+                lines.add(
+                    "Rollback",
+                    state + volume.rollbackWaitingFor().map(it -> ": " + it).orElse("")));
     addSettings(volume, lines);
     String label = "Copies";
     for (Copy replica : volume.copies()) {

@@ -8,7 +8,9 @@ import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Schedule;
 import io.ashlar.cli.internal.client.generated.SchedulePage;
 import io.ashlar.cli.internal.client.generated.ScheduleSpec;
+import io.ashlar.cli.internal.command.Confirmation;
 import io.ashlar.cli.internal.command.NamedResource;
+import io.ashlar.cli.internal.view.HistoryView;
 import io.ashlar.cli.internal.view.ScheduleView;
 import io.ashlar.cli.internal.view.View;
 import java.util.ArrayList;
@@ -27,6 +29,8 @@ import picocli.CommandLine.Option;
       NamedResource.Listing.class,
       NamedResource.Get.class,
       ScheduleCommands.Put.class,
+      ScheduleCommands.Expiring.class,
+      ScheduleCommands.Expire.class,
       ScheduleCommands.Delete.class
     })
 public final class ScheduleCommands extends NamedResource<Schedule> {
@@ -58,10 +62,45 @@ public final class ScheduleCommands extends NamedResource<Schedule> {
   static final class Delete extends Removal {}
 
   @Command(
+      name = "expiring",
+      mixinStandardHelpOptions = true,
+      description =
+          "Lists the snapshots or backups that are deleted when the grace period after an edit"
+              + " ends.")
+  static final class Expiring extends ObjectVerb {
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      printList(api.call(Operations.listExpiring(name)), new HistoryView());
+    }
+  }
+
+  @Command(
+      name = "expire",
+      mixinStandardHelpOptions = true,
+      description =
+          "Ends the grace period after an edit, and deletes what the schedule no longer keeps.")
+  static final class Expire extends ObjectVerb {
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    private boolean yes;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      if (!yes) {
+        Confirmation.ask(
+            "Delete %d restore points of schedule %s now?"
+                .formatted(api.call(Operations.listExpiring(name)).items().size(), name),
+            "nothing was deleted");
+      }
+      print(api.call(Operations.expireSchedule(name)), VIEW);
+    }
+  }
+
+  @Command(
       name = "set",
       mixinStandardHelpOptions = true,
       description = {
         "Creates or replaces a schedule.",
+        "What the new rules no longer keep is deleted after 24 hours.",
         "Example: ashlar schedule set nightly --cron '30 2 * * *' --namespace shop --target offsite"
             + " --keep 14"
       })

@@ -8,6 +8,7 @@ import io.ashlar.cli.internal.client.generated.ImagePage;
 import io.ashlar.cli.internal.client.generated.ImageRead;
 import io.ashlar.cli.internal.client.generated.NewSnapshot;
 import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.client.generated.RestorePoint;
 import io.ashlar.cli.internal.client.generated.Snapshot;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.ProgressLine;
@@ -47,6 +48,12 @@ final class VolumeExport extends Verb {
   private String snapshot;
 
   @Option(
+      names = "--at",
+      paramLabel = "WHEN",
+      description = "Export the claim's data of this age or time, such as '2h ago'.")
+  private String at;
+
+  @Option(
       names = "--key-secret",
       paramLabel = "NAME",
       description =
@@ -60,7 +67,11 @@ final class VolumeExport extends Verb {
       throw new Failure(
           ExitCodes.FAILED, file + " is not a new file", "Name a file that does not exist.");
     }
-    Snapshot source = snapshot == null ? temporary(api) : existing(api);
+    if (snapshot != null && at != null) {
+      throw new Failure(
+          ExitCodes.INVALID_USAGE, "--snapshot and --at exclude each other", "Give one of them.");
+    }
+    Snapshot source = at != null ? earlier(api) : snapshot == null ? temporary(api) : existing(api);
     try {
       save(api, source);
     } catch (IOException failed) {
@@ -69,7 +80,7 @@ final class VolumeExport extends Verb {
           "cannot write " + file + ": " + failed,
           "Check the directory and its free space.");
     } finally {
-      if (snapshot == null) {
+      if (snapshot == null && at == null) {
         api.send(Operations.deleteSnapshot(source.id()));
       }
     }
@@ -80,6 +91,20 @@ final class VolumeExport extends Verb {
     NewSnapshot request =
         NewSnapshot.builder().name("export-" + UUID.randomUUID()).volume(volume).build();
     return api.call(Operations.createSnapshot(request));
+  }
+
+  private Snapshot earlier(Api api) throws Failure, InterruptedException {
+    RestorePoint point = api.call(Operations.getHistory(volume).at(at)).points().getFirst();
+    if (!point.kind().equals("snapshot")) {
+      throw new Failure(
+          ExitCodes.FAILED,
+          "the data of that time is in no snapshot, but in %s (%s)"
+              .formatted(point.id(), point.kind()),
+          point.kind().equals("backup")
+              ? "Use 'backup export'."
+              : "Restore it with 'trash restore' first.");
+    }
+    return api.call(Operations.getSnapshot(point.id()));
   }
 
   private Snapshot existing(Api api) throws Failure, InterruptedException {

@@ -18,6 +18,7 @@ import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.Terminal;
 import io.ashlar.cli.internal.view.TrashView;
 import io.ashlar.cli.internal.view.VolumeView;
+import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -61,6 +62,11 @@ public final class VolumeRewind extends Verb {
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
+  @Option(
+      names = "--no-safety-snapshot",
+      description = "Discard the present content for good. This needs less space.")
+  private boolean unsaved;
+
   /**
    * Gives {@code --as} to the new claim. Impersonation, which has it elsewhere, is {@code
    * --as-user}.
@@ -80,6 +86,10 @@ public final class VolumeRewind extends Verb {
     Volume found = api.call(Operations.getVolume(volume));
     RewindPlan plan = api.call(Operations.planRewind(found.id()).to(to));
     String point = "snapshot %s of %s".formatted(plan.snapshotName(), plan.created());
+    plan.notes().stream()
+        .flatMap(List::stream)
+        .forEach(it -> notes().println(Terminal.printable("Note: " + it + ".")));
+    notes().flush();
     if (copy != null) {
       BoundVolume made =
           api.call(
@@ -98,7 +108,13 @@ public final class VolumeRewind extends Verb {
     }
     if (!yes) {
       Confirmation.ask(
-          Terminal.printable(scaling(plan) + "Rewind " + name + " to " + point + "?"),
+          Terminal.printable(
+              scaling(plan)
+                  + "Rewind "
+                  + name
+                  + " to "
+                  + point
+                  + (unsaved ? ", and discard its present content for good?" : "?")),
           "volume " + name + " was not changed");
     }
     Rewind ended =
@@ -107,17 +123,24 @@ public final class VolumeRewind extends Verb {
             found.id(),
             api.call(
                 Operations.rewindVolume(
-                    found.id(), NewRewind.builder().to(plan.snapshot()).build())));
+                    found.id(),
+                    NewRewind.builder()
+                        .to(plan.snapshot())
+                        .safetySnapshot(unsaved ? Boolean.FALSE : null)
+                        .build())));
     if (ended.failure().isPresent()) {
       throw new Failure(
           ExitCodes.FAILED,
           "volume %s was not rewound: %s".formatted(name, ended.failure().get()),
-          "Its content is unchanged, and its workloads are scaled up again. Resolve this, then try"
-              + " again.");
+          "Its workloads are scaled up again. Resolve this, then try again.");
     }
     print(
         ended,
-        Terminal.printable("Volume %s is rewound to %s.".formatted(name, point))
+        Terminal.printable(
+                ended.state().is(RewindState.PENDING)
+                    ? "The rewind of volume %s to %s is pending: %s."
+                        .formatted(name, point, ended.waitingFor().orElse("it has not ended"))
+                    : "Volume %s is rewound to %s.".formatted(name, point))
             + "\n"
             + ended
                 .safetySnapshot()
@@ -141,7 +164,9 @@ public final class VolumeRewind extends Verb {
       throws Failure, InterruptedException {
     String shown = "";
     Rewind now = begun;
-    while (!now.state().is(RewindState.DONE) && !now.state().is(RewindState.FAILED)) {
+    while (!now.state().is(RewindState.DONE)
+        && !now.state().is(RewindState.PENDING)
+        && !now.state().is(RewindState.FAILED)) {
       String step = step(now);
       if (!step.isEmpty() && !step.equals(shown)) {
         shown = step;
@@ -156,7 +181,11 @@ public final class VolumeRewind extends Verb {
 
   private static String step(Rewind rewind) {
     if (rewind.state().is(RewindState.SAVING)) {
-      return "Taking the safety snapshot";
+      return rewind.safetySnapshot().isPresent() ? "Taking the safety snapshot" : "";
+    }
+    if (rewind.state().is(RewindState.ROLLING_BACK)) {
+      return Terminal.printable(
+          "Rolling back" + rewind.waitingFor().map(it -> ": " + it).orElse(""));
     }
     String workloads =
         rewind.workloads().stream()

@@ -6,6 +6,7 @@ import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Volume;
 import io.ashlar.cli.internal.client.generated.VolumeChange;
 import io.ashlar.cli.internal.command.Confirmation;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -16,8 +17,8 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = {
       "Reverts a detached volume to one of its snapshots.",
-      "Later writes are lost, unless a newer snapshot holds them. The rollback runs at the next"
-          + " attach.",
+      "Later writes are lost, unless a newer snapshot holds them. The rollback continues if the"
+          + " command is interrupted.",
       "Example: ashlar volume rollback data before-upgrade"
     })
 final class VolumeRollback extends VolumeVerb {
@@ -35,6 +36,13 @@ final class VolumeRollback extends VolumeVerb {
           "volume " + volume + " was not changed");
     }
     VolumeChange change = VolumeChange.builder().rollbackTo(snapshot).build();
-    return api.call(Operations.changeVolume(volume, change));
+    Volume now = api.call(Operations.changeVolume(volume, change));
+    while (now.rollbackState().equals(Optional.of("running"))) {
+      api.awaitNextPoll(
+          "the rollback is still running"
+              + now.rollbackWaitingFor().map(it -> ": " + it).orElse(""));
+      now = api.call(Operations.getVolume(now.id()));
+    }
+    return now;
   }
 }
