@@ -156,6 +156,7 @@ export async function serveFakeApi(page: Page, size: number): Promise<void> {
       withoutNode: [],
     },
     ...Object.fromEntries(volumes.map((each) => [`/volumes/${each.id}`, each])),
+    ...Object.fromEntries(volumes.map(({ id }) => [`/volumes/${id}/history`, { forked: false, points: [] }])),
   };
   await page.route("**", (route) => {
     const { pathname, searchParams } = new URL(route.request().url());

@@ -98,6 +98,35 @@ test("the timeline has a volume's snapshots, backups and drills, and restores to
   await expect(rows).toHaveText([/Drill: restore.*Passed/]);
 });
 
+test("the timeline shows what holds each point, and the claim's earlier volumes", async ({ page }) => {
+  await serveFakeApi(page, 5);
+  const until = "2030-01-02T12:00:00Z";
+  const points = [
+    {
+      id: "snap-1",
+      kind: "snapshot",
+      volume: "vol-pvc-1",
+      state: "discarded",
+      holds: [{ reason: "daily", by: "recent", until }],
+    },
+    {
+      id: "vol-old",
+      kind: "trash",
+      name: "pvc-old",
+      volume: "vol-old",
+      time: "2020-01-01T00:00:00Z",
+      holds: [{ reason: "trash", until }],
+    },
+  ];
+  await page.route("**/history", (route) => route.fulfill({ json: { forked: true, points } }));
+  await page.goto("/#/volumes/vol-pvc-1");
+  const timeline = region(page, "Timeline");
+  await expect(timeline).toContainText("The history has forked");
+  await expect(timeline.getByRole("row", { name: "A rewind has undone" })).toContainText("Daily (recent)until");
+  await expect(timeline.locator("tbody tr").last()).toContainText("Volume in the trash");
+  await screenshot(page, "timeline-holds");
+});
+
 test("a shared volume shows its server and clients", async ({ page }) => {
   await serveFakeApi(page, 1);
   const share = { clients: ["worker-1", "worker-2"], serving: true };

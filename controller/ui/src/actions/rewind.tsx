@@ -12,17 +12,20 @@ import { Field, Select } from "./Fields";
 
 type Plan = Schemas["RewindPlan"];
 
-async function rewind(volume: Volume, plan: Plan): Promise<string> {
+async function rewind(volume: Volume, plan: Plan, safetySnapshot: boolean): Promise<string> {
   const url = path`/volumes/${volume.id}/rewind`;
-  await change("POST", url, { to: plan.snapshot } satisfies Schemas["NewRewind"]);
-  const { failure } = await until<Schemas["Rewind"]>(url, ({ state }) => state === "done" || state === "failed");
+  await change("POST", url, { to: plan.snapshot, safetySnapshot } satisfies Schemas["NewRewind"]);
+  const { state, failure, waitingFor } = await until<Schemas["Rewind"]>(url, (now) =>
+    ["done", "failed", "pending"].includes(now.state),
+  );
+  if (state === "pending") return `The rewind of ${displayName(volume)} is pending: ${waitingFor}`;
   if (!failure) return `Rewound ${displayName(volume)} to ${plan.snapshotName}`;
   throw new ApiError({
     status: 409,
     code: "wrong-state",
     title: "The volume was not rewound",
     detail: failure,
-    remedy: "Its content is unchanged, and its workloads are scaled up again",
+    remedy: "Its workloads are scaled up again",
   });
 }
 
@@ -35,7 +38,7 @@ async function copy(volume: Volume, plan: Plan, name: string): Promise<string> {
   return `Created ${name} from ${plan.snapshotName}`;
 }
 
-function Effects({ plan }: { plan: Plan }) {
+function Effects({ plan, saved }: { plan: Plan; saved: boolean }) {
   return (
     <>
       {plan.workloads.map(({ reference, replicas, stoppedReplicas }) => (
@@ -50,21 +53,34 @@ function Effects({ plan }: { plan: Plan }) {
           <p>{sentence(obstacle)}</p>
         </Notice>
       ))}
-      <p>A safety snapshot keeps the current content, so you can undo this.</p>
+      {saved ? (
+        <p>A safety snapshot keeps the current content, so you can undo this.</p>
+      ) : (
+        <Notice tone="critical" title="The current content is lost for good" />
+      )}
     </>
   );
 }
 
 /** The controller does the work, and finishes it if the page is closed. */
-export function Rewind({ volume, initial = "10m ago" }: { volume: Volume; initial?: string }) {
+export function Rewind({
+  volume,
+  initial = "10m ago",
+  initialMode = "replace",
+}: {
+  volume: Volume;
+  initial?: string;
+  initialMode?: string;
+}) {
   const [to, setTo] = useState(initial);
-  const [mode, setMode] = useState("replace");
+  const [mode, setMode] = useState(initialMode);
   const { data: plan, error } = useRewindPlan(volume.id, to);
-  const inPlace = mode === "replace";
+  const inPlace = mode !== "copy";
+  const saved = mode === "replace";
   const kind = volume.claim ? "claim" : "volume";
   const run = async (field: Reader) => {
     if (!plan) throw new Error("No snapshot is selected");
-    return inPlace ? rewind(volume, plan) : copy(volume, plan, field("name").trim());
+    return inPlace ? rewind(volume, plan, saved) : copy(volume, plan, field("name").trim());
   };
   return (
     <ActionDialog
@@ -90,15 +106,22 @@ export function Rewind({ volume, initial = "10m ago" }: { volume: Volume; initia
           )}
         </small>
       </label>
+      {plan?.notes?.map((note) => (
+        <Notice key={note} tone="warning" title={sentence(note)} />
+      ))}
       <Select
         name="mode"
         label="Result"
         value={mode}
-        options={{ replace: "Replace the volume's content", copy: `Make a new ${kind}` }}
+        options={{
+          replace: "Replace the volume's content",
+          discard: "Replace it without a safety snapshot, in less space",
+          copy: `Make a new ${kind}`,
+        }}
         onChange={setMode}
       />
       {inPlace ? (
-        plan && <Effects plan={plan} />
+        plan && <Effects plan={plan} saved={saved} />
       ) : (
         <Field name="name" label={`Name of the new ${kind}`} value={suggestName(volume, "earlier")} required />
       )}

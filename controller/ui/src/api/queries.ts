@@ -81,6 +81,7 @@ export const useNodes = () =>
 export const useVolumes = () => useList<Volume>("/volumes", { limit: "1000" });
 export const useVolume = (id: string) => useObject<Volume>(path`/volumes/${id}`);
 export const useSnapshots = (volume?: string) => useList<Snapshot>("/snapshots", ofVolume(volume));
+export const useHistory = (id: string) => useObject<Schemas["History"]>(path`/volumes/${id}/history`);
 export const useBackups = () => useList<Backup>("/backups");
 export const useBackupTargets = () => useList<Schemas["BackupTarget"]>("/backup-targets");
 export const useSchedules = () => useList<Schemas["Schedule"]>("/schedules");

@@ -2,22 +2,46 @@ import { ActionButton } from "../actions/ActionDialog";
 import { RestoreBackup } from "../actions/backups";
 import { Rewind } from "../actions/rewind";
 import { CloneSnapshot, DeleteSnapshot } from "../actions/snapshots";
-import { useBackups, useSnapshots } from "../api/queries";
+import { useBackups, useHistory, useSnapshots } from "../api/queries";
 import type { Volume } from "../api/types";
 import { backupCondition, drillCondition } from "../model/backups";
 import { bytes, capitalize, dateTime } from "../model/format";
-import { type Moment, timeline } from "../model/timeline";
+import { type Moment, type Point, timeline } from "../model/timeline";
 import { useParam } from "../state/location";
 import { Age } from "./Age";
 import { Badge } from "./Badge";
 import { Choices } from "./Filters";
 import { Loaded } from "./Loaded";
+import { Notice } from "./Notice";
 import { Card, Empty } from "./Page";
 import { type Column, Table } from "./Table";
 
 const KINDS = { "": "All", snapshot: "Snapshots", backup: "Backups", drill: "Drills" };
 
+function Holds({ point }: { point: Point }) {
+  return (
+    <>
+      {point.holds.length === 0 && "Expiring"}
+      {point.holds.map(({ reason, by, until }) => (
+        <div key={`${reason} ${by}`}>
+          {capitalize(reason.replace("-", " "))}
+          {by && ` (${by})`}
+          {until && <small>until {dateTime(until)}</small>}
+        </div>
+      ))}
+    </>
+  );
+}
+
 function What({ moment }: { moment: Moment }) {
+  if (moment.kind === "earlier") {
+    return (
+      <span class="name">
+        {moment.point.name}
+        <small>{moment.point.kind === "trash" ? "Volume in the trash" : "Snapshot"}</small>
+      </span>
+    );
+  }
   if (moment.kind === "snapshot") {
     const { name, reclaimableBytes } = moment.snapshot;
     return (
@@ -53,6 +77,13 @@ function Actions({ volume, moment }: { volume: Volume; moment: Moment }) {
       </div>
     );
   }
+  if (moment.kind === "earlier" && moment.point.kind === "snapshot") {
+    return (
+      <ActionButton selfService opens={<Rewind volume={volume} initial={moment.point.id} initialMode="copy" />}>
+        Copy
+      </ActionButton>
+    );
+  }
   return moment.kind === "backup" && moment.backup.state === "ready" ? (
     <ActionButton selfService opens={<RestoreBackup backup={moment.backup} />}>
       Restore
@@ -70,14 +101,22 @@ const columns = (volume: Volume): Column<Moment>[] => [
       </>
     ),
   },
-  { title: "What", cell: (moment) => <What moment={moment} /> },
+  {
+    title: "What",
+    cell: (moment) => (
+      <>
+        <What moment={moment} />
+        {moment.point && moment.point.volume !== volume.id && <small>Of another volume: {moment.point.volume}</small>}
+        {moment.point?.state === "discarded" && <small>A rewind has undone its writes</small>}
+      </>
+    ),
+  },
+  { title: "Held by", class: "optional", cell: ({ point }) => point && <Holds point={point} /> },
   {
     title: "State",
     class: "optional",
     cell: (moment) =>
-      moment.kind !== "snapshot" && (
-        <Badge {...(moment.kind === "backup" ? backupCondition : drillCondition)(moment.backup)} />
-      ),
+      "backup" in moment && <Badge {...(moment.kind === "backup" ? backupCondition : drillCondition)(moment.backup)} />,
   },
   { title: "Actions", class: "end", cell: (moment) => <Actions volume={volume} moment={moment} /> },
 ];
@@ -100,6 +139,7 @@ function Moments({ volume, moments }: { volume: Volume; moments: Moment[] }) {
 export function Timeline({ volume }: { volume: Volume }) {
   const snapshots = useSnapshots(volume.id);
   const backups = useBackups();
+  const history = useHistory(volume.id).data;
   return (
     <Card
       title="Timeline"
@@ -109,10 +149,15 @@ export function Timeline({ volume }: { volume: Volume }) {
         </ActionButton>
       }
     >
+      {history?.forked && (
+        <Notice tone="warning" title="The history has forked">
+          <p>Another volume also continues this data. Check which one a backup is of before you restore it.</p>
+        </Notice>
+      )}
       <Loaded query={snapshots}>
         {(taken) => (
           <Loaded query={backups}>
-            {(made) => <Moments volume={volume} moments={timeline(volume.id, taken, made)} />}
+            {(made) => <Moments volume={volume} moments={timeline(volume.id, taken, made, history?.points ?? [])} />}
           </Loaded>
         )}
       </Loaded>

@@ -91,7 +91,10 @@ function VolumePage({ volume }: { volume: Volume }) {
         <Notice key={warning} tone="warning" title={capitalize(warning)} />
       ))}
       {volume.rollbackTo && (
-        <Notice tone="warning" title={`Rolls back to snapshot ${volume.rollbackTo} when it is next attached`} />
+        <Notice
+          tone="warning"
+          title={`Rolls back to snapshot ${volume.rollbackTo}${volume.rollbackWaitingFor ? `: ${volume.rollbackWaitingFor}` : ""}`}
+        />
       )}
       <ReplicaMap volume={volume} />
       {volume.node && <IoCharts volume={volume.id} />}
