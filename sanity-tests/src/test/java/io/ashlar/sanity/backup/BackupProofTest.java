@@ -254,6 +254,8 @@ final class BackupProofTest extends BlockScenario {
         });
     // While runs follow each other this closely, one is always unfinished or about to expire.
     site.ashlar(schedule, "@yearly", zone);
+    assertThat(names("/backups?volume=tiered")).containsAll(before);
+    site.ashlar("schedule expire tiered --yes");
     await("only the newest of each day is left", () -> names("/backups?volume=tiered").size() == 2);
     site.unschedule("tiered");
     assertThat(names("/backups?volume=tiered").getFirst()).isEqualTo(before.getLast());
