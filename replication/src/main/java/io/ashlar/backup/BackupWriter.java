@@ -26,20 +26,20 @@ public final class BackupWriter {
   /** Four times what a full section needs. Bounds the requests of a restore. */
   private static final int SECTION_PACKS_MAX = 1024;
 
-  private final VolumeObjects objects;
+  private final Repository repository; private final VolumeObjects objects;
   private final Manifest draft;
   private final SnapshotSource source;
   private final Meter meter;
   private final AtomicLong storedBytes = new AtomicLong();
 
-  private record Parent(Manifest manifest, RootIndex root) {}
+  private record Parent(Manifest manifest, RootIndex root, CheckRecord checks) {}
 
   /**
    * @param draft the manifest without its content
    */
   public BackupWriter(Repository repository, Manifest draft, SnapshotSource source, Meter meter) {
     this.objects = repository.of(draft.volume().id());
-    this.draft = draft;
+    this.repository = repository; this.draft = draft;
     this.source = source;
     this.meter = meter;
   }
@@ -80,7 +80,7 @@ public final class BackupWriter {
                 .find(parent.id())
                 .flatMap(
                     _ -> objects.tryRead(objects.roots(), parent.content().root(), RootIndex.class))
-                .map(root -> new Parent(parent, root)));
+                .map(root -> new Parent(parent, root, repository.checks(objects, root.sections().size()))));
   }
 
   /** What cannot be inherited is uploaded again. */
@@ -106,19 +106,18 @@ public final class BackupWriter {
   }
 
   private Manifest.Content writeTree(Optional<Parent> parent) {
-    Optional<Snapshot> base = parent.map(it -> snapshot(it.manifest()));
+    ChangeList changes = new ChangeList(source, parent.map(it -> snapshot(it.manifest())));
     SortedMap<Integer, String> sections = new TreeMap<>();
     try (PackPipeline pipeline = new PackPipeline()) {
       Set<Integer> damaged = new TreeSet<>();
-      parent.ifPresent(it -> inherit(pipeline, it.root(), sections, damaged));
+      parent.ifPresent(it -> inherit(pipeline, it, sections, damaged));
       damaged.forEach(section -> meter.expect(live(section).blocks().cardinality()));
-      forEachChange(base, damaged, changed -> meter.expect(changed.blocks().cardinality()));
+      changes.forEach( damaged, changed -> meter.expect(changed.blocks().cardinality()));
       for (int section : damaged) {
         sections.put(
             section, writeIndex(objects.section(section), rewrite(pipeline, live(section))));
       }
-      forEachChange(
-          base,
+      changes.forEach(
           damaged,
           changed -> {
             SectionIndex index =
@@ -127,7 +126,8 @@ public final class BackupWriter {
             sections.put(changed.number(), writeIndex(objects.section(changed.number()), index));
           });
     }
-    List<String> ancestors =
+    repository.written(draft, sections.size(), parent.map(Parent::checks).orElseGet(() -> repository.checks(objects, sections.size())));
+List<String> ancestors =
         parent.stream()
             .flatMap(
                 it -> Stream.concat(Stream.of(it.manifest().id()), it.root().ancestors().stream()))
@@ -140,17 +140,17 @@ public final class BackupWriter {
 
   /** Sorts the parent's sections into intact and damaged ones. */
   private void inherit(
-      PackPipeline pipeline, RootIndex parent, Map<Integer, String> intact, Set<Integer> damaged) {
-    parent
-        .sections()
-        .forEach(
-            (section, name) ->
-                pipeline.submit(
-                    buffers -> unlessDamaged(() -> Optional.of(checked(section, name, buffers))),
-                    index ->
-                        index.ifPresentOrElse(
-                            it -> intact.put(section, it), () -> damaged.add(section))));
-    pipeline.drain();
+      PackPipeline pipeline, Parent parent, Map<Integer, String> intact, Set<Integer> damaged) {
+CheckRecord checks = parent.checks();
+checks.refresh();
+for (Map.Entry<Integer, String> each : parent.root().sections().entrySet()) {
+int section = each.getKey();
+String name = each.getValue();
+if (!checks.isDue(section) && checks.confirm(CheckRecord.Fact.INHERITABLE, section, Set.of(name))) { intact.put(section, name); } else {
+pipeline.submit(buffers -> unlessDamaged(() -> Optional.of(checked(section, name, buffers))), index -> index.ifPresentOrElse(it -> intact.put(section, it), () -> damaged.add(section)));
+}
+}
+pipeline.drain();
   }
 
   /** Returns the index to inherit: a new one if that spares the next backup a download. */
@@ -162,14 +162,7 @@ public final class BackupWriter {
         .orElse(name);
   }
 
-  private void forEachChange(
-      Optional<Snapshot> base, Set<Integer> except, Consumer<Section> action) {
-    for (Optional<Section> next = source.next(0, base);
-        next.isPresent();
-        next = source.next(next.get().number() + 1, base)) {
-      next.filter(it -> !except.contains(it.number())).ifPresent(action);
-    }
-  }
+  
 
   private String writeIndex(String folder, Object index) {
     byte[] json = Documents.encode(index);

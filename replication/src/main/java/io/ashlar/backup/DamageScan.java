@@ -22,12 +22,12 @@ import java.util.function.Supplier;
  */
 final class DamageScan {
   private final VolumeObjects objects;
-  private final Meter meter;
+  private final CheckRecord checks; private final Meter meter;
   private final SortedMap<String, String> damage = new TreeMap<>();
 
   private record Tree(String backup, String root) {}
 
-  DamageScan(VolumeObjects objects, Meter meter) {
+  DamageScan(VolumeObjects objects, CheckRecord checks, Meter meter) { this.checks = checks;
     this.objects = objects;
     this.meter = meter;
   }
@@ -44,26 +44,29 @@ final class DamageScan {
             .ifPresent(it -> trees.add(new Tree(backup, it.content().root())));
       }
     }
-    Instant since = previousScan(manifests);
+    Instant since = checks.checkedUntil(previousScan(manifests)); checks.refresh();
     try (PackPipeline pipeline = new PackPipeline()) {
       new IndexWalk<>(trees, this::root, IndexWalk.NAMES_MAX)
           .forEach(
               _ -> true,
               (section, users) ->
-                  pipeline.submit(
-                      buffers ->
-                          damagedIndexes(
-                              new SectionCheck(objects, section, since, buffers.stored(), meter),
-                              users.keySet()),
-                      found -> found.forEach((index, why) -> note(trees, users.get(index), why))));
-      pipeline.drain();
+                  { if (!isUnchanged(section, users.keySet())) {
+pipeline.submit(buffers -> damagedIndexes(new SectionCheck(objects, section, since, buffers.stored(), meter), users.keySet()),
+found -> found.forEach((index, why) -> note(trees, users.get(index), why))); } });
+pipeline.drain();
     }
     // Last, because a pruner writes the tombstone before it removes anything.
     damage.keySet().removeIf(objects::isDeleted);
     return damage;
   }
 
-  /** Each backup ends with a scan, so one followed the second newest manifest. */
+  private boolean isUnchanged(int section, Set<String> indexes) {
+if (checks.isDue(section) || !checks.confirm(CheckRecord.Fact.INTACT, section, indexes)) { return false; }
+checks.confirm(CheckRecord.Fact.NO_GARBAGE, section, indexes); // for the pruner
+return true;
+}
+
+/** Each backup ends with a scan, so one followed the second newest manifest. */
   private static Instant previousScan(Collection<Listed> manifests) {
     return manifests.stream()
         .map(Listed::modified)
@@ -90,10 +93,12 @@ final class DamageScan {
     users.stream().forEach(tree -> damage.putIfAbsent(trees.get(tree).backup(), why));
   }
 
-  private static Map<String, String> damagedIndexes(SectionCheck section, Set<String> indexes) {
+  private Map<String, String> damagedIndexes(SectionCheck section, Set<String> indexes) {
     Map<String, String> found = damagedIndexes(section, indexes, true);
     // An index that passed or was skipped may list a pack that failed under another one.
-    return section.foundDamagedPack() ? damagedIndexes(section, indexes, false) : found;
+    if (section.foundDamagedPack()) { found = damagedIndexes(section, indexes, false); }
+section.record(checks, indexes, found.isEmpty());
+return found;
   }
 
   /** An index lists the packs of those that it extends, which therefore need not be read. */

@@ -13,10 +13,12 @@ final class ObjectNames {
   private ObjectNames() {}
 
   static String of(String backup, ByteBuffer content) {
-    try {
+    return backup + "." + HexFormat.of().formatHex(sha256(content)); }
+
+static byte[] sha256(ByteBuffer content) { try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       digest.update(content.duplicate());
-      return backup + "." + HexFormat.of().formatHex(digest.digest());
+      return digest.digest();
     } catch (NoSuchAlgorithmException impossible) {
       throw new IllegalStateException("every JDK has SHA-256", impossible);
     }

@@ -23,10 +23,9 @@ final class PackPipeline implements AutoCloseable {
   private static final int PACK_BYTES_MAX = Pack.bytesFor(Pack.BLOCKS_MAX);
 
   private final Arena arena = Arena.ofShared();
-  private final ExecutorService workers =
-      Executors.newFixedThreadPool(DEPTH, Thread.ofPlatform().name("backup-io").daemon().factory());
+  private final Workers workers = new Workers("backup-io", DEPTH);
   private final Deque<Buffers> free = new ArrayDeque<>();
-  private final Deque<Runnable> pending = new ArrayDeque<>();
+  
 
   /** One pack, before and after compression. */
   record Buffers(ByteBuffer raw, ByteBuffer stored) {
@@ -49,32 +48,25 @@ final class PackPipeline implements AutoCloseable {
    * @param then runs on the caller's thread, in a later call, while the buffers are still valid
    */
   <T> void submit(Function<Buffers, T> work, Consumer<T> then) {
-    if (pending.size() == DEPTH) {
-      pending.remove().run();
-    }
+    workers.awaitCapacity();
     Buffers buffers =
         free.isEmpty()
             ? new Buffers(
                 arena.allocate(PACK_BYTES_MAX).asByteBuffer(),
                 arena.allocate(Zstd.compressBound(PACK_BYTES_MAX)).asByteBuffer())
             : free.pop();
-    Future<T> result = workers.submit(() -> work.apply(buffers));
-    pending.add(
-        () -> {
-          then.accept(BackupException.await(result));
+    workers.submit(() -> work.apply(buffers), result -> { then.accept(result);
           free.push(buffers);
         });
   }
 
   void drain() {
-    while (!pending.isEmpty()) {
-      pending.remove().run();
-    }
+    workers.drain();
   }
 
   @Override
   public void close() {
-    workers.shutdownNow();
+    
     workers.close(); // waits: native code may still be using the buffers
     arena.close();
   }

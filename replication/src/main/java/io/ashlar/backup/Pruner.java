@@ -1,5 +1,7 @@
 package io.ashlar.backup;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.TreeMap;
 import static io.ashlar.model.Invariants.require;
 
 import java.nio.ByteBuffer;
@@ -24,18 +26,20 @@ import java.util.stream.Collectors;
  * <p>Invariant: an object is removed only if its writer has a tombstone and no manifest or pin of a
  * backup without a tombstone reaches it.
  *
- * <p>It holds the names of one {@link IndexWalk} window and of one section's packs.
+ * <p>It holds the names of one {@link IndexWalk} window and of a few sections' packs.
  */
 public final class Pruner {
   /** How long a tombstone keeps fencing a stale writer. */
   private static final Duration TOMBSTONE_LIFE = Duration.ofDays(30);
 
-  private final VolumeObjects objects;
+  private static final int SECTIONS_AT_ONCE = 16;
+
+private final VolumeObjects objects;
   private final Map<String, Instant> tombstones;
   private final int namesMax;
 
   /** Deleted backups with objects that others still use. */
-  private final Set<String> stillShared = new HashSet<>();
+  private final Set<String> stillShared = ConcurrentHashMap.newKeySet();
 
   /**
    * A live root index.
@@ -117,36 +121,31 @@ public final class Pruner {
   }
 
   private void sweep(List<Tree> trees) {
-    Set<Integer> sections = sectionsToSweep();
-    new IndexWalk<>(
-            trees,
-            tree -> read(objects.roots(), tree.root(), RootIndex.class, List.of(tree)),
-            namesMax)
-        .forEach(
-            sections::contains,
-            (section, users) -> {
-              sweep(objects.section(section), mark(objects.section(section), users, trees));
-              sections.remove(section);
-            });
-    sections.forEach(unused -> sweep(objects.section(unused), Set.of()));
+    CheckRecord checks = CheckRecord.load(objects, survivors(objects.checks()));
+List<String> deleted = tombstones.keySet().stream().sorted().toList();
+Map<Integer, BitSet> sections = sectionsToSweep(checks, deleted);
+IndexWalk<Tree> walk = new IndexWalk<>(trees, tree -> read(objects.roots(), tree.root(), RootIndex.class, List.of(tree)), namesMax);
+try (Workers workers = new Workers("prune-io", SECTIONS_AT_ONCE)) {
+walk.forEach(sections::containsKey, (section, users) -> {
+BitSet writers = sections.remove(section);
+String folder = objects.section(section);
+if (checks.confirm(CheckRecord.Fact.NO_GARBAGE, section, users.keySet())) { writers.stream().forEach(writer -> stillShared.add(deleted.get(writer))); }
+else { workers.run(() -> sweep(folder, mark(folder, users, trees))); }
+});
+sections.keySet().forEach(unused -> workers.run(() -> sweep(objects.section(unused), Set.of())));
+workers.drain();
+}
     sweep(objects.roots(), trees.stream().map(Tree::root).collect(Collectors.toSet()));
   }
 
-  /** Those with an object of a deleted backup. */
-  private Set<Integer> sectionsToSweep() {
-    Set<Integer> sections = new TreeSet<>();
-    objects
-        .store()
-        .list(
-            objects.data(),
-            object -> {
-              String folder = object.key().substring(objects.data().length()).split("/", 2)[0];
-              if (tombstones.containsKey(ObjectNames.writer(object.name()))
-                  && folder.matches("[0-9]{1,9}")) {
-                sections.add(Integer.valueOf(folder));
-              }
-            });
-    return sections;
+  /** Those with an object of a deleted backup, each with those backups' positions in the list. */
+private static Map<Integer, BitSet> sectionsToSweep(CheckRecord checks, List<String> deleted) {
+Map<Integer, BitSet> sections = new TreeMap<>();
+checks.list((object, section) -> {
+int writer = Collections.binarySearch(deleted, ObjectNames.writer(object.name()));
+if (writer >= 0) { sections.computeIfAbsent(section, _ -> new BitSet()).set(writer); }
+});
+return sections;
   }
 
   private Set<String> mark(String folder, Map<String, BitSet> indexes, List<Tree> trees) {

@@ -1,5 +1,7 @@
 package io.ashlar.backup;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.ashlar.backup.ObjectStore.Listed;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -17,7 +19,13 @@ final class SectionCheck {
   private final Instant since;
   private final ByteBuffer buffer;
   private final Meter meter;
-  private final Map<String, Listed> listing;
+  private final Map<String, Listed> listing = new HashMap<>();
+private long fingerprint;
+
+/** The indexes that passed without relying on a download or an earlier check. */
+private final Set<String> beyondDoubt = new HashSet<>();
+
+private final Set<String> used = new HashSet<>();
 
   /** The sizes of the packs that were downloaded and found intact. */
   private final Map<String, Long> intact = new HashMap<>();
@@ -34,7 +42,7 @@ final class SectionCheck {
     this.since = since;
     this.buffer = buffer;
     this.meter = meter;
-    this.listing = objects.listing(folder);
+    objects.store().list(folder, object -> { listing.put(object.name(), object); fingerprint += CheckRecord.fingerprint(object); });
   }
 
   /** Returns the index, or fails as DAMAGED if it or one of its packs is missing or corrupt. */
@@ -44,7 +52,7 @@ final class SectionCheck {
     for (SectionIndex.Entry pack : index.packs()) {
       if (!intact.containsKey(pack.object())
           && !damaged.containsKey(pack.object())
-          && isDoubtful(pack, indexed)) {
+          && isDoubtful(pack, indexed, since)) {
         download(pack.object());
       }
     }
@@ -53,16 +61,26 @@ final class SectionCheck {
         throw BackupException.damaged("%s", damaged.get(pack.object()));
       }
     }
-    return index;
-  }
+    index.packs().forEach(pack -> used.add(pack.object()));
+if (listing.containsKey(name) && index.packs().stream().noneMatch(pack -> isDoubtful(pack, indexed, Instant.MIN))) { beyondDoubt.add(name); }
+return index; }
+
+/** Notes the results, given all of the section's indexes in use. */
+void record(CheckRecord into, Set<String> indexes, boolean allIntact) {
+beyondDoubt.forEach(name -> into.add(CheckRecord.Fact.INHERITABLE, fingerprint, Set.of(name)));
+if (allIntact) {
+into.add(CheckRecord.Fact.INTACT, fingerprint, indexes);
+if (listing.keySet().stream().allMatch(it -> used.contains(it) || indexes.contains(it))) { into.add(CheckRecord.Fact.NO_GARBAGE, fingerprint, indexes); }
+}
+}
 
   /** Objects are immutable, and a pack is written before its index. */
-  private boolean isDoubtful(SectionIndex.Entry pack, Instant indexed) {
+  private boolean isDoubtful(SectionIndex.Entry pack, Instant indexed, Instant checked) {
     Listed listed = listing.get(pack.object());
     return listed == null
         || !listed.mayHaveSize(pack.bytes())
         || objects.suspects().contains(folder + pack.object())
-        || (listed.modified().isAfter(indexed) && !listed.modified().isBefore(since));
+        || (listed.modified().isAfter(indexed) && !listed.modified().isBefore(checked));
   }
 
   private void download(String pack) {

@@ -31,7 +31,9 @@ record VolumeObjects(ObjectStore store, VolumeId volume, Set<String> suspects) {
     return "pins/" + volume + "/";
   }
 
-  String tombstones() {
+  String checks() { return "checks/" + volume + "/"; }
+
+String tombstones() {
     return "deleted/" + volume + "/";
   }
 

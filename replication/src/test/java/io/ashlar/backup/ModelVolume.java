@@ -38,7 +38,7 @@ final class ModelVolume implements VolumeSink {
 
   final TreeMap<Long, Long> versions = new TreeMap<>();
   private final List<Map<Long, Long>> snapshots = new ArrayList<>();
-  private final Compression compression;
+  long sizeBytes = 4L << 30; private final Compression compression;
   private final boolean encrypted;
   private long lastVersion = Version.of(1, 0);
 
@@ -87,7 +87,7 @@ final class ModelVolume implements VolumeSink {
             encrypted ? KEY.check() : "",
             List.of(new Manifest.Origin(ID, Integer.MAX_VALUE))),
         new Manifest.Point(
-            snapshots.size(), lastVersion, 0, 4L << 30, 4L << 30, "NEVER_FORMATTED", ""),
+            snapshots.size(), lastVersion, 0, sizeBytes, sizeBytes, "NEVER_FORMATTED", ""),
         Manifest.Content.NONE);
   }
 
