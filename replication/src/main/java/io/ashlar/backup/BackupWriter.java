@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -26,7 +25,8 @@ public final class BackupWriter {
   /** Four times what a full section needs. Bounds the requests of a restore. */
   private static final int SECTION_PACKS_MAX = 1024;
 
-  private final Repository repository; private final VolumeObjects objects;
+  private final Repository repository;
+  private final VolumeObjects objects;
   private final Manifest draft;
   private final SnapshotSource source;
   private final Meter meter;
@@ -39,7 +39,8 @@ public final class BackupWriter {
    */
   public BackupWriter(Repository repository, Manifest draft, SnapshotSource source, Meter meter) {
     this.objects = repository.of(draft.volume().id());
-    this.repository = repository; this.draft = draft;
+    this.repository = repository;
+    this.draft = draft;
     this.source = source;
     this.meter = meter;
   }
@@ -80,7 +81,10 @@ public final class BackupWriter {
                 .find(parent.id())
                 .flatMap(
                     _ -> objects.tryRead(objects.roots(), parent.content().root(), RootIndex.class))
-                .map(root -> new Parent(parent, root, repository.checks(objects, root.sections().size()))));
+                .map(
+                    root ->
+                        new Parent(
+                            parent, root, repository.checks(objects, root.sections().size()))));
   }
 
   /** What cannot be inherited is uploaded again. */
@@ -112,7 +116,7 @@ public final class BackupWriter {
       Set<Integer> damaged = new TreeSet<>();
       parent.ifPresent(it -> inherit(pipeline, it, sections, damaged));
       damaged.forEach(section -> meter.expect(live(section).blocks().cardinality()));
-      changes.forEach( damaged, changed -> meter.expect(changed.blocks().cardinality()));
+      changes.forEach(damaged, changed -> meter.expect(changed.blocks().cardinality()));
       for (int section : damaged) {
         sections.put(
             section, writeIndex(objects.section(section), rewrite(pipeline, live(section))));
@@ -126,8 +130,11 @@ public final class BackupWriter {
             sections.put(changed.number(), writeIndex(objects.section(changed.number()), index));
           });
     }
-    repository.written(draft, sections.size(), parent.map(Parent::checks).orElseGet(() -> repository.checks(objects, sections.size())));
-List<String> ancestors =
+    repository.written(
+        draft,
+        sections.size(),
+        parent.map(Parent::checks).orElseGet(() -> repository.checks(objects, sections.size())));
+    List<String> ancestors =
         parent.stream()
             .flatMap(
                 it -> Stream.concat(Stream.of(it.manifest().id()), it.root().ancestors().stream()))
@@ -141,16 +148,22 @@ List<String> ancestors =
   /** Sorts the parent's sections into intact and damaged ones. */
   private void inherit(
       PackPipeline pipeline, Parent parent, Map<Integer, String> intact, Set<Integer> damaged) {
-CheckRecord checks = parent.checks();
-checks.refresh();
-for (Map.Entry<Integer, String> each : parent.root().sections().entrySet()) {
-int section = each.getKey();
-String name = each.getValue();
-if (!checks.isDue(section) && checks.confirm(CheckRecord.Fact.INHERITABLE, section, Set.of(name))) { intact.put(section, name); } else {
-pipeline.submit(buffers -> unlessDamaged(() -> Optional.of(checked(section, name, buffers))), index -> index.ifPresentOrElse(it -> intact.put(section, it), () -> damaged.add(section)));
-}
-}
-pipeline.drain();
+    CheckRecord checks = parent.checks();
+    checks.refresh();
+    for (Map.Entry<Integer, String> each : parent.root().sections().entrySet()) {
+      int section = each.getKey();
+      String name = each.getValue();
+      if (!checks.isDue(section)
+          && checks.confirm(CheckRecord.Fact.INHERITABLE, section, Set.of(name))) {
+        intact.put(section, name);
+      } else {
+        pipeline.submit(
+            buffers -> unlessDamaged(() -> Optional.of(checked(section, name, buffers))),
+            index ->
+                index.ifPresentOrElse(it -> intact.put(section, it), () -> damaged.add(section)));
+      }
+    }
+    pipeline.drain();
   }
 
   /** Returns the index to inherit: a new one if that spares the next backup a download. */
@@ -161,8 +174,6 @@ pipeline.drain();
         .map(index -> writeIndex(objects.section(section), index))
         .orElse(name);
   }
-
-  
 
   private String writeIndex(String folder, Object index) {
     byte[] json = Documents.encode(index);

@@ -1,14 +1,14 @@
 package io.ashlar.backup;
 
+import io.ashlar.backup.SnapshotSource.Section;
+import io.ashlar.model.Snapshot;
+import java.util.BitSet;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.BitSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import io.ashlar.model.Snapshot;
-import io.ashlar.backup.SnapshotSource.Section;
+import java.util.stream.IntStream;
 
 /**
  * The sections in which a snapshot differs from its base. A backup needs them twice, for its size
@@ -27,12 +27,24 @@ final class ChangeList {
   private int keptEnd;
   private int bounds;
 
-  ChangeList(SnapshotSource source, Optional<Snapshot> base) { this.source = source; this.base = base; }
+  ChangeList(SnapshotSource source, Optional<Snapshot> base) {
+    this.source = source;
+    this.base = base;
+  }
 
   void forEach(Set<Integer> except, Consumer<Section> action) {
-    kept.forEach((number, runs) -> { if (!except.contains(number)) { action.accept(expand(number, runs)); } });
-    for (Optional<Section> next = source.next(keptEnd, base); next.isPresent(); next = source.next(next.get().number() + 1, base)) {
-      if (bounds < BOUNDS_MAX) { keep(next.get()); }
+    kept.forEach(
+        (number, runs) -> {
+          if (!except.contains(number)) {
+            action.accept(expand(number, runs));
+          }
+        });
+    for (Optional<Section> next = source.next(keptEnd, base);
+        next.isPresent();
+        next = source.next(next.get().number() + 1, base)) {
+      if (bounds < BOUNDS_MAX) {
+        keep(next.get());
+      }
       next.filter(it -> !except.contains(it.number())).ifPresent(action);
     }
   }
@@ -40,7 +52,9 @@ final class ChangeList {
   private void keep(Section section) {
     IntStream.Builder runs = IntStream.builder();
     int end;
-    for (int from = section.blocks().nextSetBit(0); from >= 0; from = section.blocks().nextSetBit(end)) {
+    for (int from = section.blocks().nextSetBit(0);
+        from >= 0;
+        from = section.blocks().nextSetBit(end)) {
       end = section.blocks().nextClearBit(from);
       runs.add(from).add(end);
       bounds += 2;
@@ -52,7 +66,9 @@ final class ChangeList {
 
   private static Section expand(int number, int[] runs) {
     BitSet blocks = new BitSet();
-    for (int i = 0; i < runs.length; i += 2) { blocks.set(runs[i], runs[i + 1]); }
+    for (int i = 0; i < runs.length; i += 2) {
+      blocks.set(runs[i], runs[i + 1]);
+    }
     return new Section(number, blocks);
   }
 }

@@ -1,20 +1,21 @@
 package io.ashlar.backup;
 
-import java.util.function.ObjIntConsumer;
-import java.util.Arrays;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Collection;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.Optional;
-import java.util.List;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ashlar.backup.ObjectStore.Listed;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.TreeSet;
-import java.util.Set;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.ashlar.backup.ObjectStore.Listed;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ObjIntConsumer;
 
 /**
  * The results of a backup's damage scan, which spare later jobs the sections that have not changed:
@@ -77,9 +78,14 @@ final class CheckRecord {
   static CheckRecord load(VolumeObjects objects, Collection<String> names) {
     Optional<Stored> stored;
     try {
-      stored = names.stream().findFirst().flatMap(name -> objects.tryRead(objects.checks(), name, Stored.class));
+      stored =
+          names.stream()
+              .findFirst()
+              .flatMap(name -> objects.tryRead(objects.checks(), name, Stored.class));
     } catch (BackupException failed) {
-      if (failed.kind() == BackupException.Kind.TRANSIENT) { throw failed; }
+      if (failed.kind() == BackupException.Kind.TRANSIENT) {
+        throw failed;
+      }
       stored = Optional.empty();
     }
     return new CheckRecord(objects, Set.copyOf(names), stored.orElse(new Stored(0, 0, List.of())));
@@ -87,7 +93,8 @@ final class CheckRecord {
 
   /** Lists all of the volume's data, unless that was just done or could confirm nothing. */
   void refresh() {
-    if (known.length > 0 && (fingerprints.isEmpty() || System.nanoTime() - listedNanos > LISTING_LIFE.toNanos())) {
+    if (known.length > 0
+        && (fingerprints.isEmpty() || System.nanoTime() - listedNanos > LISTING_LIFE.toNanos())) {
       list((_, _) -> {});
     }
   }
@@ -95,15 +102,19 @@ final class CheckRecord {
   /** Lists the objects of all sections, a thousand for each request. */
   void list(ObjIntConsumer<Listed> visitor) {
     fingerprints.clear();
-    objects.store().list(objects.data(), object -> {
-      String folder = object.key().substring(objects.data().length()).split("/", 2)[0];
-      if (folder.matches("[0-9]{1,9}")) {
-        int section = Integer.parseInt(folder);
-        fingerprints.merge(section, fingerprint(object), Long::sum);
-        listedMillis.accumulateAndGet(object.modified().toEpochMilli(), Math::max);
-        visitor.accept(object, section);
-      }
-    });
+    objects
+        .store()
+        .list(
+            objects.data(),
+            object -> {
+              String folder = object.key().substring(objects.data().length()).split("/", 2)[0];
+              if (folder.matches("[0-9]{1,9}")) {
+                int section = Integer.parseInt(folder);
+                fingerprints.merge(section, fingerprint(object), Long::sum);
+                listedMillis.accumulateAndGet(object.modified().toEpochMilli(), Math::max);
+                visitor.accept(object, section);
+              }
+            });
     listedNanos = System.nanoTime();
   }
 
@@ -127,8 +138,11 @@ final class CheckRecord {
   /** Whether the fact still holds. If so, the next record has it too. */
   boolean confirm(Fact fact, int section, Set<String> indexes) {
     Long fingerprint = fingerprints.get(section);
-    boolean holds = fingerprint != null && Arrays.binarySearch(known, token(fact, fingerprint, indexes)) >= 0;
-    if (holds) { add(fact, fingerprint, indexes); }
+    boolean holds =
+        fingerprint != null && Arrays.binarySearch(known, token(fact, fingerprint, indexes)) >= 0;
+    if (holds) {
+      add(fact, fingerprint, indexes);
+    }
     return holds;
   }
 
@@ -138,9 +152,12 @@ final class CheckRecord {
 
   /** Replaces the volume's record with one that is deleted together with this backup. */
   void save(String backup) {
-    Stored next = new Stored(round % ROTATION, listedMillis.get(), confirmed.stream().sorted().toList());
+    Stored next =
+        new Stored(round % ROTATION, listedMillis.get(), confirmed.stream().sorted().toList());
     String name = objects.write(objects.checks(), backup, Documents.encode(next));
-    replaced.stream().filter(old -> !old.equals(name)).forEach(old -> objects.store().delete(objects.checks() + old));
+    replaced.stream()
+        .filter(old -> !old.equals(name))
+        .forEach(old -> objects.store().delete(objects.checks() + old));
     if (objects.isDeleted(backup)) {
       objects.store().delete(objects.checks() + name);
     }

@@ -22,12 +22,14 @@ import java.util.function.Supplier;
  */
 final class DamageScan {
   private final VolumeObjects objects;
-  private final CheckRecord checks; private final Meter meter;
+  private final CheckRecord checks;
+  private final Meter meter;
   private final SortedMap<String, String> damage = new TreeMap<>();
 
   private record Tree(String backup, String root) {}
 
-  DamageScan(VolumeObjects objects, CheckRecord checks, Meter meter) { this.checks = checks;
+  DamageScan(VolumeObjects objects, CheckRecord checks, Meter meter) {
+    this.checks = checks;
     this.objects = objects;
     this.meter = meter;
   }
@@ -44,16 +46,23 @@ final class DamageScan {
             .ifPresent(it -> trees.add(new Tree(backup, it.content().root())));
       }
     }
-    Instant since = checks.checkedUntil(previousScan(manifests)); checks.refresh();
+    Instant since = checks.checkedUntil(previousScan(manifests));
+    checks.refresh();
     try (PackPipeline pipeline = new PackPipeline()) {
       new IndexWalk<>(trees, this::root, IndexWalk.NAMES_MAX)
           .forEach(
               _ -> true,
-              (section, users) ->
-                  { if (!isUnchanged(section, users.keySet())) {
-pipeline.submit(buffers -> damagedIndexes(new SectionCheck(objects, section, since, buffers.stored(), meter), users.keySet()),
-found -> found.forEach((index, why) -> note(trees, users.get(index), why))); } });
-pipeline.drain();
+              (section, users) -> {
+                if (!isUnchanged(section, users.keySet())) {
+                  pipeline.submit(
+                      buffers ->
+                          damagedIndexes(
+                              new SectionCheck(objects, section, since, buffers.stored(), meter),
+                              users.keySet()),
+                      found -> found.forEach((index, why) -> note(trees, users.get(index), why)));
+                }
+              });
+      pipeline.drain();
     }
     // Last, because a pruner writes the tombstone before it removes anything.
     damage.keySet().removeIf(objects::isDeleted);
@@ -61,12 +70,14 @@ pipeline.drain();
   }
 
   private boolean isUnchanged(int section, Set<String> indexes) {
-if (checks.isDue(section) || !checks.confirm(CheckRecord.Fact.INTACT, section, indexes)) { return false; }
-checks.confirm(CheckRecord.Fact.NO_GARBAGE, section, indexes); // for the pruner
-return true;
-}
+    if (checks.isDue(section) || !checks.confirm(CheckRecord.Fact.INTACT, section, indexes)) {
+      return false;
+    }
+    checks.confirm(CheckRecord.Fact.NO_GARBAGE, section, indexes); // for the pruner
+    return true;
+  }
 
-/** Each backup ends with a scan, so one followed the second newest manifest. */
+  /** Each backup ends with a scan, so one followed the second newest manifest. */
   private static Instant previousScan(Collection<Listed> manifests) {
     return manifests.stream()
         .map(Listed::modified)
@@ -96,9 +107,11 @@ return true;
   private Map<String, String> damagedIndexes(SectionCheck section, Set<String> indexes) {
     Map<String, String> found = damagedIndexes(section, indexes, true);
     // An index that passed or was skipped may list a pack that failed under another one.
-    if (section.foundDamagedPack()) { found = damagedIndexes(section, indexes, false); }
-section.record(checks, indexes, found.isEmpty());
-return found;
+    if (section.foundDamagedPack()) {
+      found = damagedIndexes(section, indexes, false);
+    }
+    section.record(checks, indexes, found.isEmpty());
+    return found;
   }
 
   /** An index lists the packs of those that it extends, which therefore need not be read. */

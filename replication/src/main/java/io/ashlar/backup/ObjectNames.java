@@ -13,9 +13,11 @@ final class ObjectNames {
   private ObjectNames() {}
 
   static String of(String backup, ByteBuffer content) {
-    return backup + "." + HexFormat.of().formatHex(sha256(content)); }
+    return backup + "." + HexFormat.of().formatHex(sha256(content));
+  }
 
-static byte[] sha256(ByteBuffer content) { try {
+  static byte[] sha256(ByteBuffer content) {
+    try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       digest.update(content.duplicate());
       return digest.digest();

@@ -6,9 +6,6 @@ import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -25,7 +22,6 @@ final class PackPipeline implements AutoCloseable {
   private final Arena arena = Arena.ofShared();
   private final Workers workers = new Workers("backup-io", DEPTH);
   private final Deque<Buffers> free = new ArrayDeque<>();
-  
 
   /** One pack, before and after compression. */
   record Buffers(ByteBuffer raw, ByteBuffer stored) {
@@ -55,7 +51,10 @@ final class PackPipeline implements AutoCloseable {
                 arena.allocate(PACK_BYTES_MAX).asByteBuffer(),
                 arena.allocate(Zstd.compressBound(PACK_BYTES_MAX)).asByteBuffer())
             : free.pop();
-    workers.submit(() -> work.apply(buffers), result -> { then.accept(result);
+    workers.submit(
+        () -> work.apply(buffers),
+        result -> {
+          then.accept(result);
           free.push(buffers);
         });
   }
@@ -66,7 +65,7 @@ final class PackPipeline implements AutoCloseable {
 
   @Override
   public void close() {
-    
+
     workers.close(); // waits: native code may still be using the buffers
     arena.close();
   }

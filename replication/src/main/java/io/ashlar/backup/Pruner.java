@@ -1,7 +1,5 @@
 package io.ashlar.backup;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.TreeMap;
 import static io.ashlar.model.Invariants.require;
 
 import java.nio.ByteBuffer;
@@ -16,7 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
@@ -34,7 +33,7 @@ public final class Pruner {
 
   private static final int SECTIONS_AT_ONCE = 16;
 
-private final VolumeObjects objects;
+  private final VolumeObjects objects;
   private final Map<String, Instant> tombstones;
   private final int namesMax;
 
@@ -122,30 +121,44 @@ private final VolumeObjects objects;
 
   private void sweep(List<Tree> trees) {
     CheckRecord checks = CheckRecord.load(objects, survivors(objects.checks()));
-List<String> deleted = tombstones.keySet().stream().sorted().toList();
-Map<Integer, BitSet> sections = sectionsToSweep(checks, deleted);
-IndexWalk<Tree> walk = new IndexWalk<>(trees, tree -> read(objects.roots(), tree.root(), RootIndex.class, List.of(tree)), namesMax);
-try (Workers workers = new Workers("prune-io", SECTIONS_AT_ONCE)) {
-walk.forEach(sections::containsKey, (section, users) -> {
-BitSet writers = sections.remove(section);
-String folder = objects.section(section);
-if (checks.confirm(CheckRecord.Fact.NO_GARBAGE, section, users.keySet())) { writers.stream().forEach(writer -> stillShared.add(deleted.get(writer))); }
-else { workers.run(() -> sweep(folder, mark(folder, users, trees))); }
-});
-sections.keySet().forEach(unused -> workers.run(() -> sweep(objects.section(unused), Set.of())));
-workers.drain();
-}
+    List<String> deleted = tombstones.keySet().stream().sorted().toList();
+    Map<Integer, BitSet> sections = sectionsToSweep(checks, deleted);
+    IndexWalk<Tree> walk =
+        new IndexWalk<>(
+            trees,
+            tree -> read(objects.roots(), tree.root(), RootIndex.class, List.of(tree)),
+            namesMax);
+    try (Workers workers = new Workers("prune-io", SECTIONS_AT_ONCE)) {
+      walk.forEach(
+          sections::containsKey,
+          (section, users) -> {
+            BitSet writers = sections.remove(section);
+            String folder = objects.section(section);
+            if (checks.confirm(CheckRecord.Fact.NO_GARBAGE, section, users.keySet())) {
+              writers.stream().forEach(writer -> stillShared.add(deleted.get(writer)));
+            } else {
+              workers.run(() -> sweep(folder, mark(folder, users, trees)));
+            }
+          });
+      sections
+          .keySet()
+          .forEach(unused -> workers.run(() -> sweep(objects.section(unused), Set.of())));
+      workers.drain();
+    }
     sweep(objects.roots(), trees.stream().map(Tree::root).collect(Collectors.toSet()));
   }
 
   /** Those with an object of a deleted backup, each with those backups' positions in the list. */
-private static Map<Integer, BitSet> sectionsToSweep(CheckRecord checks, List<String> deleted) {
-Map<Integer, BitSet> sections = new TreeMap<>();
-checks.list((object, section) -> {
-int writer = Collections.binarySearch(deleted, ObjectNames.writer(object.name()));
-if (writer >= 0) { sections.computeIfAbsent(section, _ -> new BitSet()).set(writer); }
-});
-return sections;
+  private static Map<Integer, BitSet> sectionsToSweep(CheckRecord checks, List<String> deleted) {
+    Map<Integer, BitSet> sections = new TreeMap<>();
+    checks.list(
+        (object, section) -> {
+          int writer = Collections.binarySearch(deleted, ObjectNames.writer(object.name()));
+          if (writer >= 0) {
+            sections.computeIfAbsent(section, _ -> new BitSet()).set(writer);
+          }
+        });
+    return sections;
   }
 
   private Set<String> mark(String folder, Map<String, BitSet> indexes, List<Tree> trees) {

@@ -1,7 +1,5 @@
 package io.ashlar.backup;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.model.VolumeId;
@@ -11,10 +9,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The backups of any number of volumes and clusters in one object store. */
-public final class Repository { private static final Logger LOG = LoggerFactory.getLogger(Repository.class);
-  private static final int FORMAT = 1; private static final int CHECKS_LEVEL = 4;
+public final class Repository {
+  private static final Logger LOG = LoggerFactory.getLogger(Repository.class);
+  private static final int FORMAT = 1;
+  private static final int CHECKS_LEVEL = 4;
   private static final String MARKER = "ashlar-repository.json";
   private static final int MARKER_BYTES_MAX = 64 << 10;
 
@@ -22,18 +24,23 @@ public final class Repository { private static final Logger LOG = LoggerFactory.
   private final Set<String> suspects = ConcurrentHashMap.newKeySet();
 
   /** By volume, what a writer hands to the scan that follows it. */
-private final Map<String, Written> written = new ConcurrentHashMap<>();
+  private final Map<String, Written> written = new ConcurrentHashMap<>();
 
-private final boolean recordsChecks;
+  private final boolean recordsChecks;
 
-private record Written(String backup, CheckRecord checks) {}
+  private record Written(String backup, CheckRecord checks) {}
 
-record Marker(int format) {}
+  record Marker(int format) {}
 
-  private Repository(ObjectStore store, boolean recordsChecks) { this.store = store; this.recordsChecks = recordsChecks; }
+  private Repository(ObjectStore store, boolean recordsChecks) {
+    this.store = store;
+    this.recordsChecks = recordsChecks;
+  }
 
-/** The same repository, for writers that may store what this feature level allows. */
-public Repository atLevel(int featureLevel) { return new Repository(store, featureLevel >= CHECKS_LEVEL); }
+  /** The same repository, for writers that may store what this feature level allows. */
+  public Repository atLevel(int featureLevel) {
+    return new Repository(store, featureLevel >= CHECKS_LEVEL);
+  }
 
   /** The marker tells a repository from an unmounted directory or a mistyped prefix. */
   public static Repository open(ObjectStore store) {
@@ -96,27 +103,35 @@ public Repository atLevel(int featureLevel) { return new Repository(store, featu
    */
   public Map<String, String> findDamaged(String volume, Meter meter) {
     Written last = written.remove(volume);
-CheckRecord checks = last == null ? CheckRecord.empty(of(volume)) : last.checks;
-Map<String, String> damaged = new DamageScan(of(volume), checks, meter).run();
-if (last != null) {
-try { checks.save(last.backup); } catch (BackupException failed) {
-LOG.warn("event=checks_not_saved volume={} reason=\"{}\"", volume, failed.getMessage());
-}
-}
-return damaged;
-}
+    CheckRecord checks = last == null ? CheckRecord.empty(of(volume)) : last.checks;
+    Map<String, String> damaged = new DamageScan(of(volume), checks, meter).run();
+    if (last != null) {
+      try {
+        checks.save(last.backup);
+      } catch (BackupException failed) {
+        LOG.warn("event=checks_not_saved volume={} reason=\"{}\"", volume, failed.getMessage());
+      }
+    }
+    return damaged;
+  }
 
-/** What earlier scans found, if that is worth a request for this many sections. */
-CheckRecord checks(VolumeObjects objects, int sections) {
-return usesChecks(sections) ? CheckRecord.load(objects, objects.listing(objects.checks()).keySet()) : CheckRecord.empty(objects);
-}
+  /** What earlier scans found, if that is worth a request for this many sections. */
+  CheckRecord checks(VolumeObjects objects, int sections) {
+    return usesChecks(sections)
+        ? CheckRecord.load(objects, objects.listing(objects.checks()).keySet())
+        : CheckRecord.empty(objects);
+  }
 
-/** Lets the next {@link #findDamaged} continue the writer's checks, and store them. */
-void written(Manifest backup, int sections, CheckRecord checks) {
-if (usesChecks(sections)) { written.put(backup.volume().id(), new Written(backup.id(), checks)); }
-}
+  /** Lets the next {@link #findDamaged} continue the writer's checks, and store them. */
+  void written(Manifest backup, int sections, CheckRecord checks) {
+    if (usesChecks(sections)) {
+      written.put(backup.volume().id(), new Written(backup.id(), checks));
+    }
+  }
 
-private boolean usesChecks(int sections) { return recordsChecks && sections >= CheckRecord.SECTIONS_MIN; }
+  private boolean usesChecks(int sections) {
+    return recordsChecks && sections >= CheckRecord.SECTIONS_MIN;
+  }
 
   VolumeObjects of(String volume) {
     return new VolumeObjects(store, new VolumeId(volume), suspects);

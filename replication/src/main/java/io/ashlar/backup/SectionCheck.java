@@ -1,13 +1,13 @@
 package io.ashlar.backup;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.ashlar.backup.ObjectStore.Listed;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Checks the objects of one section against a listing of its folder. Only a pack that the listing
@@ -20,12 +20,12 @@ final class SectionCheck {
   private final ByteBuffer buffer;
   private final Meter meter;
   private final Map<String, Listed> listing = new HashMap<>();
-private long fingerprint;
+  private long fingerprint;
 
-/** The indexes that passed without relying on a download or an earlier check. */
-private final Set<String> beyondDoubt = new HashSet<>();
+  /** The indexes that passed without relying on a download or an earlier check. */
+  private final Set<String> beyondDoubt = new HashSet<>();
 
-private final Set<String> used = new HashSet<>();
+  private final Set<String> used = new HashSet<>();
 
   /** The sizes of the packs that were downloaded and found intact. */
   private final Map<String, Long> intact = new HashMap<>();
@@ -42,7 +42,14 @@ private final Set<String> used = new HashSet<>();
     this.since = since;
     this.buffer = buffer;
     this.meter = meter;
-    objects.store().list(folder, object -> { listing.put(object.name(), object); fingerprint += CheckRecord.fingerprint(object); });
+    objects
+        .store()
+        .list(
+            folder,
+            object -> {
+              listing.put(object.name(), object);
+              fingerprint += CheckRecord.fingerprint(object);
+            });
   }
 
   /** Returns the index, or fails as DAMAGED if it or one of its packs is missing or corrupt. */
@@ -62,17 +69,23 @@ private final Set<String> used = new HashSet<>();
       }
     }
     index.packs().forEach(pack -> used.add(pack.object()));
-if (listing.containsKey(name) && index.packs().stream().noneMatch(pack -> isDoubtful(pack, indexed, Instant.MIN))) { beyondDoubt.add(name); }
-return index; }
+    if (listing.containsKey(name)
+        && index.packs().stream().noneMatch(pack -> isDoubtful(pack, indexed, Instant.MIN))) {
+      beyondDoubt.add(name);
+    }
+    return index;
+  }
 
-/** Notes the results, given all of the section's indexes in use. */
-void record(CheckRecord into, Set<String> indexes, boolean allIntact) {
-beyondDoubt.forEach(name -> into.add(CheckRecord.Fact.INHERITABLE, fingerprint, Set.of(name)));
-if (allIntact) {
-into.add(CheckRecord.Fact.INTACT, fingerprint, indexes);
-if (listing.keySet().stream().allMatch(it -> used.contains(it) || indexes.contains(it))) { into.add(CheckRecord.Fact.NO_GARBAGE, fingerprint, indexes); }
-}
-}
+  /** Notes the results, given all of the section's indexes in use. */
+  void record(CheckRecord into, Set<String> indexes, boolean allIntact) {
+    beyondDoubt.forEach(name -> into.add(CheckRecord.Fact.INHERITABLE, fingerprint, Set.of(name)));
+    if (allIntact) {
+      into.add(CheckRecord.Fact.INTACT, fingerprint, indexes);
+      if (listing.keySet().stream().allMatch(it -> used.contains(it) || indexes.contains(it))) {
+        into.add(CheckRecord.Fact.NO_GARBAGE, fingerprint, indexes);
+      }
+    }
+  }
 
   /** Objects are immutable, and a pack is written before its index. */
   private boolean isDoubtful(SectionIndex.Entry pack, Instant indexed, Instant checked) {

@@ -31,9 +31,11 @@ record VolumeObjects(ObjectStore store, VolumeId volume, Set<String> suspects) {
     return "pins/" + volume + "/";
   }
 
-  String checks() { return "checks/" + volume + "/"; }
+  String checks() {
+    return "checks/" + volume + "/";
+  }
 
-String tombstones() {
+  String tombstones() {
     return "deleted/" + volume + "/";
   }
 

@@ -1,13 +1,17 @@
 package io.ashlar.backup;
 
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
-/** Runs a few tasks in parallel, and hands results and failures back in order. Belongs to one thread. */
+
+/**
+ * Runs a few tasks in parallel, and hands results and failures back in order. Belongs to one
+ * thread.
+ */
 final class Workers implements AutoCloseable {
   private final int depth;
   private final ExecutorService threads;
@@ -15,10 +19,15 @@ final class Workers implements AutoCloseable {
 
   Workers(String name, int depth) {
     this.depth = depth;
-    this.threads = Executors.newFixedThreadPool(depth, Thread.ofPlatform().name(name).daemon().factory());
+    this.threads =
+        Executors.newFixedThreadPool(depth, Thread.ofPlatform().name(name).daemon().factory());
   }
 
-  void awaitCapacity() { if (pending.size() == depth) { pending.remove().run(); } }
+  void awaitCapacity() {
+    if (pending.size() == depth) {
+      pending.remove().run();
+    }
+  }
 
   /**
    * @param then runs on the caller's thread, in a later call
@@ -29,10 +38,20 @@ final class Workers implements AutoCloseable {
     pending.add(() -> then.accept(BackupException.await(result)));
   }
 
-  void run(Runnable work) { submit(Executors.callable(work), _ -> {}); }
+  void run(Runnable work) {
+    submit(Executors.callable(work), _ -> {});
+  }
 
-  void drain() { while (!pending.isEmpty()) { pending.remove().run(); } }
+  void drain() {
+    while (!pending.isEmpty()) {
+      pending.remove().run();
+    }
+  }
 
   /** Interrupts the remaining tasks, and waits for them. */
-  @Override public void close() { threads.shutdownNow(); threads.close(); }
+  @Override
+  public void close() {
+    threads.shutdownNow();
+    threads.close();
+  }
 }

@@ -21,9 +21,6 @@ final class GrowthMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(GrowthMonitor.class);
   private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** The store addresses pages with 32 bits. */
-  private static final long DISK_BYTES_MAX = 16L << 40;
-
   private final Path path;
   private final FileDisk disk;
   private final LogStore store;
@@ -58,9 +55,10 @@ final class GrowthMonitor {
 
   private void poll() {
     long formatted = store.formattedBytes();
+    long most = store.formattedBytesMax();
     if (!store.failed()) {
       disk.refreshSize(
-          (fd, device) -> usableBytes(fd, device, formatted),
+          (fd, device) -> usableBytes(fd, device, formatted, most),
           () -> store.grow(() -> grown(formatted)));
     }
   }
@@ -77,13 +75,13 @@ final class GrowthMonitor {
     schedule();
   }
 
-  private long usableBytes(int fd, boolean device, long formatted) {
+  private long usableBytes(int fd, boolean device, long formatted, long most) {
     try {
       long size =
           device
               ? FileDescriptorIo.deviceSize(fd, path.toString())
               : FileDescriptorIo.fileSize(fd, path.toString());
-      long target = Math.min(DISK_BYTES_MAX, device ? size : Math.max(size, fileBytesMin));
+      long target = Math.min(most, device ? size : Math.max(size, fileBytesMin));
       // Extending a truncated file would hide the truncation from the next start.
       if (size < formatted || target - formatted < segmentBytes || target == failedBytes) {
         return formatted;

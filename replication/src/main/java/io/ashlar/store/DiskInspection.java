@@ -26,11 +26,8 @@ import io.ashlar.store.segment.PlacedEntry;
 import io.ashlar.store.segment.Segments;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.BitSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -46,8 +43,7 @@ public final class DiskInspection {
   private final Consumer<String> out;
   private final Recovery found;
   private final Segments segments;
-  private final BitSet livePages = new BitSet();
-  private final Set<Long> livePacked = new HashSet<>();
+
   private long liveBlocks;
   private long damagedLive;
   private long damagedDead;
@@ -179,7 +175,6 @@ public final class DiskInspection {
             blocks[1]++;
           } else if (place != Place.NONE) {
             blocks[0]++;
-            markLive(place);
           }
         });
     int nodes = 0;
@@ -192,19 +187,9 @@ public final class DiskInspection {
         shard.number(), blocks[0], blocks[1], nodes, Shard.MIDS);
   }
 
-  /** Page-aligned blocks take one bit each, to bound memory on large disks. */
-  private void markLive(long place) {
-    if (Place.offsetBytes(place) == 0) {
-      livePages.set(Place.page(place) - Format.DATA_PAGE);
-    } else {
-      livePacked.add(place);
-    }
-  }
-
-  private boolean isLive(long place) {
-    return Place.offsetBytes(place) == 0
-        ? livePages.get(Place.page(place) - Format.DATA_PAGE)
-        : livePacked.contains(place);
+  private boolean isLive(LogEntry entry, long place) {
+    return found.contents().stream()
+        .anyMatch(it -> it.number() == entry.replica() && it.owningMap(entry, place) != null);
   }
 
   private void checkSegments(boolean data) throws IOException {
@@ -271,7 +256,7 @@ public final class DiskInspection {
     if (Format.crc(bytes, placed.offsetBytes(), entry.storedBytes()) == entry.crc()) {
       return;
     }
-    if (isLive(placed.place(segments, segment))) {
+    if (isLive(entry, placed.place(segments, segment))) {
       damagedLive++;
       line(
           "DAMAGED       segment %d, page %d: block %d of replica %d",

@@ -1,12 +1,14 @@
 package io.ashlar.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.ArrayList;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.ArrayDeque;
+
 /** Counts the object requests of a backup with one changed block, and of pruning the oldest. */
 public final class BackupCost {
   private static final int KEPT = 3;
@@ -16,10 +18,14 @@ public final class BackupCost {
   private final Repository repository;
 
   public record Requests(long backup, long pruning) {
-    long total() { return backup + pruning; }
+    long total() {
+      return backup + pruning;
+    }
   }
 
-  private BackupCost(int level) { repository = Repository.openOrCreate(store).atLevel(level); }
+  private BackupCost(int level) {
+    repository = Repository.openOrCreate(store).atLevel(level);
+  }
 
   /**
    * @param packs in each GiB; 256 if it is full
@@ -53,12 +59,16 @@ public final class BackupCost {
       String folder = objects.section(section);
       List<SectionIndex.Entry> entries = new ArrayList<>();
       for (int pack = 0; pack < packs; pack++) {
-        entries.add(new SectionIndex.Entry(objects.write(folder, draft.id(), new byte[] {(byte) pack}), Pack.BLOCKS_MAX, 1));
+        entries.add(
+            new SectionIndex.Entry(
+                objects.write(folder, draft.id(), new byte[] {(byte) pack}), Pack.BLOCKS_MAX, 1));
       }
       SectionIndex index = new SectionIndex(draft.id(), packs * Pack.BLOCKS_MAX, entries);
       sections.put(section, objects.write(folder, draft.id(), Documents.encode(index)));
     }
-    String root = objects.write(objects.roots(), draft.id(), Documents.encode(new RootIndex(List.of(), sections)));
+    String root =
+        objects.write(
+            objects.roots(), draft.id(), Documents.encode(new RootIndex(List.of(), sections)));
     Manifest full = draft.with(new Manifest.Content(root, "", 0));
     objects.write(objects.manifests(), full.id(), Documents.encode(full));
     return full;

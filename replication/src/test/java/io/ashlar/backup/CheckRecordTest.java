@@ -1,14 +1,16 @@
 package io.ashlar.backup;
 
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.params.provider.ValueSource;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** Sections that an earlier scan has covered are skipped, and nothing is missed for it. */
 final class CheckRecordTest {
   private final MemoryStore store = new MemoryStore();
@@ -16,11 +18,16 @@ final class CheckRecordTest {
   private final List<Manifest> live = new ArrayList<>();
   private int level = 4;
 
-  CheckRecordTest() { volume.sizeBytes = (long) CheckRecord.SECTIONS_MIN << 30;
-    for (long section = 0; section < CheckRecord.SECTIONS_MIN; section++) { volume.fill(section * Pack.SECTION_BLOCKS, 3); }
+  CheckRecordTest() {
+    volume.sizeBytes = (long) CheckRecord.SECTIONS_MIN << 30;
+    for (long section = 0; section < CheckRecord.SECTIONS_MIN; section++) {
+      volume.fill(section * Pack.SECTION_BLOCKS, 3);
+    }
   }
 
-  private Repository repository() { return Repository.openOrCreate(store).atLevel(level); }
+  private Repository repository() {
+    return Repository.openOrCreate(store).atLevel(level);
+  }
 
   /** One job. Returns the ids of the damaged backups. */
   private Set<String> backUp() {
@@ -43,14 +50,16 @@ final class CheckRecordTest {
 
   /** Tombstones first, because a damaged backup would stop the pruning of another. */
   private void delete(List<Manifest> backups) {
-    backups.forEach(it -> store.put("deleted/" + ModelVolume.ID + "/" + it.id(), ByteBuffer.allocate(1)));
+    backups.forEach(
+        it -> store.put("deleted/" + ModelVolume.ID + "/" + it.id(), ByteBuffer.allocate(1)));
     backups.forEach(it -> Pruner.delete(repository(), ModelVolume.ID, it.id()));
     live.removeAll(backups);
   }
 
   @Test
   void requestsFollowTheChanges() {
-    assertThat(BackupCost.measure(200, 1, 4).total()).isLessThan(BackupCost.measure(200, 1, 3).total() / 10);
+    assertThat(BackupCost.measure(200, 1, 4).total())
+        .isLessThan(BackupCost.measure(200, 1, 3).total() / 10);
   }
 
   @Test

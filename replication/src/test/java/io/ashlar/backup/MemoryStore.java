@@ -20,11 +20,11 @@ import java.util.function.Consumer;
 /** An object store whose every request can fail, or let other work go first. */
 final class MemoryStore implements ObjectStore {
   final ConcurrentSkipListMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
-  
-/** As S3 counts them, which lists 1,000 objects at a time. */
-final AtomicLong requests = new AtomicLong();
 
-final AtomicLong uploaded = new AtomicLong();
+  /** As S3 counts them, which lists 1,000 objects at a time. */
+  final AtomicLong requests = new AtomicLong();
+
+  final AtomicLong uploaded = new AtomicLong();
   final AtomicLong downloaded = new AtomicLong();
   final Queue<String> reads = new ConcurrentLinkedQueue<>();
   Instant now = Instant.EPOCH;
@@ -44,7 +44,8 @@ final AtomicLong uploaded = new AtomicLong();
     return countdown.getAndSet(0) <= 0;
   }
 
-  private void request() { requests.incrementAndGet();
+  private void request() {
+    requests.incrementAndGet();
     if (countdown.decrementAndGet() == 0) {
       event.run();
     }
@@ -84,8 +85,8 @@ final AtomicLong uploaded = new AtomicLong();
   public void list(String prefix, Consumer<Listed> visitor) {
     request();
     Map<String, byte[]> found = objects.subMap(prefix, prefix + Character.MAX_VALUE);
-requests.addAndGet((found.size() - 1) / 1000);
-found.entrySet().stream()
+    requests.addAndGet((found.size() - 1) / 1000);
+    found.entrySet().stream()
         .map(
             it ->
                 new Listed(

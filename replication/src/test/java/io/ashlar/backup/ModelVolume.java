@@ -38,7 +38,8 @@ final class ModelVolume implements VolumeSink {
 
   final TreeMap<Long, Long> versions = new TreeMap<>();
   private final List<Map<Long, Long>> snapshots = new ArrayList<>();
-  long sizeBytes = 4L << 30; private final Compression compression;
+  long sizeBytes = 4L << 30;
+  private final Compression compression;
   private final boolean encrypted;
   private long lastVersion = Version.of(1, 0);
 

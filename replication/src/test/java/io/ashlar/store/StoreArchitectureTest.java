@@ -60,6 +60,27 @@ final class StoreArchitectureTest {
           .should()
           .dependOnClassesThat(in(LAYERS.subList(1, LAYERS.indexOf("entry points"))));
 
+  /** The released methods that take or return a page as an int reach only the first 16 TiB. */
+  @ArchTest
+  static final ArchRule pageNumbersAreLong =
+      noClasses()
+          .that()
+          .doNotHaveSimpleName("Segments")
+          .and()
+          .doNotHaveSimpleName("Leaf")
+          .and()
+          .doNotHaveSimpleName("NodeWord")
+          .should()
+          .callMethodWhere(
+              DescribedPredicate.describe(
+                  "the page is an int",
+                  call ->
+                      call.getTarget()
+                          .getFullName()
+                          .matches(
+                              ".*\\.(Segments\\.(diskPage|segmentOf|pin|unpin|addLive|addCheckpointPiece)\\(int"
+                                  + "|(Place|NodeWord)\\.(of\\(int|page\\(|place\\()).*")));
+
   @ArchTest
   static void layersDependOnlyOnLowerOnes(JavaClasses classes) {
     assertThat(

@@ -23,6 +23,7 @@ import io.ashlar.sim.SimMedium;
 import io.ashlar.sim.SimPool;
 import io.ashlar.sim.SimRng;
 import io.ashlar.store.format.Format;
+import io.ashlar.store.map.Place;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -81,6 +82,24 @@ final class StoreFixture {
    */
   static int largeEntries(long seed) {
     return seed % 5 > 2 ? 2 : Integer.MAX_VALUE;
+  }
+
+  /** For a third of the seeds, gives the segments the addresses of a disk of 64 TiB. */
+  StoreFixture sometimesInRegions(long seed) {
+    if (seed % 3 == 1) {
+      int each =
+          (int)
+              Math.ceilDiv(medium.sizeBytes() - Format.DATA_OFFSET, Place.REGIONS * SEGMENT_BYTES);
+      options =
+          new StoreOptions(
+              options.mapCacheBytes(),
+              options.scrub(),
+              options.largeEntries(),
+              options.node(),
+              each);
+      between = mine -> new RegionDisk(mine, (long) each * SEGMENT_BYTES);
+    }
+    return this;
   }
 
   StoreFixture format() {

@@ -86,7 +86,7 @@ public final class StoreProbe {
   }
 
   private static OptionalLong offset(long word) {
-    long page = Integer.toUnsignedLong(NodeWord.place(word)) << Format.PAGE_SHIFT;
+    long page = NodeWord.pageNumber(word) << Format.PAGE_SHIFT;
     return NodeWord.isNode(word)
         ? OptionalLong.of(page + NodeWord.offsetBytes(word))
         : OptionalLong.empty();
@@ -160,7 +160,7 @@ public final class StoreProbe {
   }
 
   static boolean isSettled(Segments segments, long place) {
-    int mine = segments.segmentOf(Place.page(place));
+    int mine = segments.segmentOf(Place.pageNumber(place));
     int closedLater = 0;
     for (int other = 0; other < segments.count(); other++) {
       boolean closed = segments.state(other) == Segments.State.CLOSED;
@@ -193,8 +193,9 @@ public final class StoreProbe {
   private static long position(ReplicaStore store, long block) {
     Segments segments = segments(store, block);
     long place = place(store, block);
-    int page = Place.page(place);
-    long inSegment = (long) segments.pageOf(page) * Format.PAGE_BYTES + Place.offsetBytes(place);
+    long page = Place.pageNumber(place);
+    long inSegment =
+        (long) segments.pageOf((int) page) * Format.PAGE_BYTES + Place.offsetBytes(place);
     return segments.sequence(segments.segmentOf(page)) << Integer.SIZE | inSegment;
   }
 
@@ -211,9 +212,7 @@ public final class StoreProbe {
 
   private static OptionalLong offsetOf(long place) {
     return place != 0
-        ? OptionalLong.of(
-            (Integer.toUnsignedLong(Place.page(place)) << Format.PAGE_SHIFT)
-                + Place.offsetBytes(place))
+        ? OptionalLong.of((Place.pageNumber(place) << Format.PAGE_SHIFT) + Place.offsetBytes(place))
         : OptionalLong.empty();
   }
 

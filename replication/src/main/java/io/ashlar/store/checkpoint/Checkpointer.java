@@ -176,7 +176,7 @@ public final class Checkpointer {
     frozen =
         host.freeze(
             (word, sign) ->
-                live[segments.segmentOf(NodeWord.place(word))] +=
+                live[segments.segmentOf(NodeWord.pageNumber(word))] +=
                     sign * NodeWord.lengthBytes(word) / NodeWord.UNIT_BYTES);
     record = host.buildRecord(table, frozen);
     host.resume();
@@ -207,7 +207,7 @@ public final class Checkpointer {
   }
 
   private void count(int[] table, CheckpointPiece piece, int sign) {
-    table[segments.segmentOf(piece.place())] += sign * unitsOf(piece);
+    table[segments.segmentOf(piece.pageNumber())] += sign * unitsOf(piece);
   }
 
   private static int unitsOf(CheckpointPiece piece) {
@@ -223,7 +223,7 @@ public final class Checkpointer {
 
   private void recordWritten(List<CheckpointPiece> pieces) {
     state = State.COMMITTING;
-    pieces.forEach(piece -> segments.addCheckpointPiece(piece.place(), unitsOf(piece)));
+    pieces.forEach(piece -> segments.addCheckpointPiece(piece.pageNumber(), unitsOf(piece)));
     Superblock next =
         superblock
             .withSegmentCount(table.states().length)
@@ -261,7 +261,7 @@ public final class Checkpointer {
     superblock
         .checkpoint()
         .pieces()
-        .forEach(piece -> segments.addCheckpointPiece(piece.place(), -unitsOf(piece)));
+        .forEach(piece -> segments.addCheckpointPiece(piece.pageNumber(), -unitsOf(piece)));
     superblock = next;
     segments.checkpointPages(next.checkpoint().pages());
     aIsOlder = !aIsOlder;

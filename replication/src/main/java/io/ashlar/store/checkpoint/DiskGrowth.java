@@ -4,6 +4,7 @@ import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.store.format.Format;
+import io.ashlar.store.map.Place;
 import io.ashlar.store.segment.Segments;
 import java.util.function.Consumer;
 
@@ -19,6 +20,7 @@ public final class DiskGrowth {
   private final Segments segments;
   private final Checkpointer checkpointer;
   private final Consumer<String> onFailure;
+  private int regions = 1;
   private boolean stopped;
 
   public DiskGrowth(
@@ -38,18 +40,32 @@ public final class DiskGrowth {
     stopped = true;
   }
 
-  public long formattedBytes() {
-    return Format.DATA_OFFSET + segments.count() * segmentBytes();
+  /** Lets the disk grow beyond 16 TiB, after which 0.3.0 refuses it. */
+  public void allowAllRegions() {
+    regions = Place.REGIONS;
   }
 
-  private long segmentBytes() {
-    return (long) segments.segmentPages() * Format.PAGE_BYTES;
+  public long formattedBytes() {
+    return Format.bytesFor(segments.count(), segments.segmentPages());
+  }
+
+  private int regionSegments() {
+    return Format.segmentCountMax(segments.segmentPages());
+  }
+
+  /** What {@link #formattedBytes} can grow to on a disk of this length. */
+  public long usableBytes(long diskBytes) {
+    return Format.bytesFor(fitting(diskBytes), segments.segmentPages());
+  }
+
+  private int fitting(long diskBytes) {
+    return Math.min(
+        Format.segmentsIn(diskBytes, segments.segmentPages()), regions * regionSegments());
   }
 
   /** Grows to the disk's current size. One call at a time; never completes once stopped. */
   public void start(Runnable done) {
-    long fitting = (disk.sizeBytes() - Format.DATA_OFFSET) / segmentBytes();
-    int count = (int) Math.min(fitting, Format.segmentCountMax(segments.segmentPages()));
+    int count = fitting(disk.sizeBytes());
     if (stopped) {
       return;
     }
@@ -61,7 +77,8 @@ public final class DiskGrowth {
   }
 
   private void wipeFrom(int segment, int count, Runnable done) {
-    if (segment == count) {
+    // The other regions complete a format. Wiping them would take hours on a hard disk.
+    if (segment >= Math.min(count, regionSegments())) {
       checkpointer.growTo(count, done);
       return;
     }

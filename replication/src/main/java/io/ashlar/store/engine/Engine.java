@@ -208,7 +208,8 @@ public final class Engine {
 
   /** Call every second. */
   public void tick() {
-    if (node.allowsLongReplay()) {
+    if (!node.mayDowngrade()) {
+      growth.allowAllRegions();
       gc.allowLongReplay();
     }
     cache.shrink();

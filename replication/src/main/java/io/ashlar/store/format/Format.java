@@ -2,6 +2,7 @@ package io.ashlar.store.format;
 
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 
+import io.ashlar.store.map.Place;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
@@ -33,7 +34,7 @@ public final class Format {
   /** The eight segments that the space budget holds back, and four for data. */
   public static final int SEGMENTS_MIN = 12;
 
-  /** Page numbers have 32 bits, which covers 16 TiB. */
+  /** A region has 16 TiB. Each is laid out like the first, with its segments from 1 MiB on. */
   private static final long PAGES_MAX = 1L << 32;
 
   private static final byte[] ZERO_PAGE = new byte[PAGE_BYTES];
@@ -47,9 +48,25 @@ public final class Format {
     }
   }
 
-  /** The largest addressable number of segments of this size. */
+  /** The number of segments of this size in a region. */
   public static int segmentCountMax(int segmentPages) {
     return Math.toIntExact((PAGES_MAX - DATA_PAGE) / segmentPages);
+  }
+
+  /** The length of a disk with this many segments. */
+  public static long bytesFor(int segments, int segmentPages) {
+    int inRegion = segmentCountMax(segmentPages);
+    long regions = (segments - 1L) / inRegion;
+    return (regions * PAGES_MAX + DATA_PAGE + (segments - regions * inRegion) * segmentPages)
+        << PAGE_SHIFT;
+  }
+
+  /** The segments that fit in a disk of this length. */
+  public static int segmentsIn(long bytes, int segmentPages) {
+    long pages = Math.min(bytes >>> PAGE_SHIFT, Place.REGIONS * PAGES_MAX);
+    return Math.toIntExact(
+        pages / PAGES_MAX * segmentCountMax(segmentPages)
+            + Math.max(0, pages % PAGES_MAX - DATA_PAGE) / segmentPages);
   }
 
   /** Pages needed for this many bytes. */

@@ -36,7 +36,7 @@ import java.util.List;
  * 512    8 checkpointLsn  everything up to here is in the checkpoint; 0 if there is none yet
  * 520    4 pieces         of its record, 0 to 256
  * 524    4 reserved       zero
- * 528 3072 places         of each piece: page 4, length 4, crc32c 4
+ * 528 3072 places         of each piece: page 4, length 4 (bits 30-31: region), crc32c 4
  * 3600 496 reserved       zero
  * </pre>
  */
@@ -69,6 +69,7 @@ public record Superblock(
   static final int CHECKPOINT_OFFSET = 512;
   public static final int PIECES_MAX = 256;
   private static final int PIECE_BYTES = 12;
+  private static final int REGION_SHIFT = 30;
 
   public Superblock withNextGeneration() {
     return new Superblock(identity, generation + 1, segmentBytes, segmentCount, checkpoint);
@@ -93,7 +94,7 @@ public record Superblock(
 
   /** Bytes of the disk that the format uses. */
   long usedBytes() {
-    return Format.DATA_OFFSET + (long) segmentCount * segmentBytes;
+    return Format.bytesFor(segmentCount, segmentPages());
   }
 
   public void encode(ByteBuffer zeroedPage) {
@@ -112,7 +113,7 @@ public record Superblock(
     int at = CHECKPOINT_OFFSET + 16;
     for (CheckpointPiece piece : checkpoint.pieces) {
       page.putInt(at, piece.place());
-      page.putInt(at + 4, piece.lengthBytes());
+      page.putInt(at + 4, piece.lengthBytes() | piece.region() << REGION_SHIFT);
       page.putInt(at + 8, piece.crc());
       at += PIECE_BYTES;
     }
@@ -163,7 +164,13 @@ public record Superblock(
     int count = Math.clamp(page.getInt(CHECKPOINT_OFFSET + 8), 0, PIECES_MAX);
     int at = CHECKPOINT_OFFSET + 16;
     for (int i = 0; i < count; i++) {
-      pieces.add(new CheckpointPiece(page.getInt(at), page.getInt(at + 4), page.getInt(at + 8)));
+      int length = page.getInt(at + 4);
+      pieces.add(
+          new CheckpointPiece(
+              page.getInt(at),
+              length & ((1 << REGION_SHIFT) - 1),
+              page.getInt(at + 8),
+              length >>> REGION_SHIFT));
       at += PIECE_BYTES;
     }
     return new Checkpoint(page.getLong(CHECKPOINT_OFFSET), pieces);

@@ -8,6 +8,7 @@ import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.store.StoreOpenException;
+import io.ashlar.store.map.Place;
 import java.io.IOException;
 
 /**
@@ -138,9 +139,9 @@ public final class SuperblockPair {
               + " replicas must be rebuilt from other nodes",
           current.segmentCount(), current.segmentBytes());
     }
-    if (current.segmentCount() > Format.segmentCountMax(pages)) {
+    if (current.segmentCount() > Place.REGIONS * Format.segmentCountMax(pages)) {
       throw new StoreOpenException(
-          "the superblock geometry exceeds 16 TiB: segmentCount=%s segmentBytes=%s; the"
+          "the superblock geometry exceeds 64 TiB: segmentCount=%s segmentBytes=%s; the"
               + " disk's replicas must be rebuilt from other nodes",
           current.segmentCount(), current.segmentBytes());
     }

@@ -284,7 +284,7 @@ public final class SegmentCleaner {
         map.rewriteIfAt(
             entry.flag(),
             entry.block(),
-            segments.diskPage(victim, placed.page()) + offset / PAGE_BYTES,
+            segments.pageNumber(victim, placed.page()) + offset / PAGE_BYTES,
             offset % PAGE_BYTES);
       }
     }

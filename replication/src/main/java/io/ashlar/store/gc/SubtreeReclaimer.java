@@ -119,7 +119,7 @@ public final class SubtreeReclaimer {
     if (bytes == null || !NodeReader.read(bytes, node, children)) {
       // Its children count as live until their segments are cleaned.
       nodes.nodeLost(
-          new LostNode(node.replica(), node.leaf(), node.name(), NodeWord.place(node.word())));
+          new LostNode(node.replica(), node.leaf(), node.name(), NodeWord.pageNumber(node.word())));
     }
     host.reclaimed(node, children.releasedUnits);
     reading.remove(node);
@@ -134,6 +134,11 @@ public final class SubtreeReclaimer {
 
     @Override
     public void block(int page, int liveUnits) {
+      block(Place.pageNumber(0, page), liveUnits);
+    }
+
+    @Override
+    public void block(long page, int liveUnits) {
       segments.addLive(page, -liveUnits);
       releasedUnits += liveUnits;
     }

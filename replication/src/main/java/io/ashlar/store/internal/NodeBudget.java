@@ -9,7 +9,13 @@ public interface NodeBudget {
   int CHUNK_BYTES = 256 << 10;
 
   /** For a store on its own, which keeps to its {@code mapCacheBytes} and has no clock. */
-  NodeBudget NONE = new NodeBudget() {};
+  NodeBudget NONE =
+      new NodeBudget() {
+        @Override
+        public boolean mayDowngrade() {
+          return true;
+        }
+      };
 
   /** Off-heap memory with undefined content. Never refused: the caller evicts afterwards. */
   default ByteBuffer takeChunk() {
@@ -36,8 +42,11 @@ public interface NodeBudget {
     return 0;
   }
 
-  /** False while a release whose replay memory grows with the log may have to open the disk. */
-  default boolean allowsLongReplay() {
-    return true;
+  /**
+   * Whether 0.3.0 may still have to open the disk. It addresses 16 TiB, and its replay memory grows
+   * with the log.
+   */
+  default boolean mayDowngrade() {
+    return false;
   }
 }

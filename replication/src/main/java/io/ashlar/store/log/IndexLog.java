@@ -185,7 +185,8 @@ public final class IndexLog {
     }
     Payload scratch = pool.lease(pages * PAGE_BYTES);
     ByteBuffer bytes = scratch.view().order(ByteOrder.LITTLE_ENDIAN);
-    NodeBuffer into = new NodeBuffer(bytes, NODES_MAX);
+    int alignment = NodeWord.alignment(segments.pageNumber(writer.segment(), 0));
+    NodeBuffer into = new NodeBuffer(bytes, NODES_MAX, alignment);
     List<NodeWrite> writes =
         checkpoint.isPresent() ? checkpoint.get().take(into) : cache.takeToClean(into);
     if (writes.isEmpty()) {
@@ -242,7 +243,7 @@ public final class IndexLog {
     batch.put(at, bytes, 0, length);
     clear(batch, at + length);
     int headerPages = Format.pagesFor(entries.size());
-    int place = segments.diskPage(writer.segment(), writer.firstPayloadPage(entries.size()));
+    long place = segments.pageNumber(writer.segment(), writer.firstPayloadPage(entries.size()));
     writer.write(
         buffer,
         entries,
@@ -264,7 +265,7 @@ public final class IndexLog {
     }
   }
 
-  private static long word(NodeWrite write, int firstPlace) {
+  private static long word(NodeWrite write, long firstPlace) {
     return write.lengthBytes() == 0
         ? NodeWord.NONE
         : NodeWord.of(
@@ -306,7 +307,7 @@ public final class IndexLog {
     recordLeft -= length;
     CheckpointPiece piece =
         new CheckpointPiece(
-            segments.diskPage(writer.segment(), writer.firstPayloadPage(1)), length, crc);
+            segments.pageNumber(writer.segment(), writer.firstPayloadPage(1)), length, crc);
     busy = true;
     writer.write(
         buffer,

@@ -325,7 +325,7 @@ public final class LogStream {
     int packedBytes;
     int payloadPages;
     BatchLayout layout;
-    int firstPage;
+    long firstPage;
     boolean returned;
     int errno;
 

@@ -173,7 +173,7 @@ public final class SegmentWriter {
    *
    * @return its first page on the disk
    */
-  int write(Payload buffer, List<LogEntry> batch, int headerPages, long lsn, Disk.Callback done) {
+  long write(Payload buffer, List<LogEntry> batch, int headerPages, long lsn, Disk.Callback done) {
     int first = page;
     entries.add(LogEntry.batch(first, headerPages, lsn));
     entries.addAll(batch);
@@ -184,7 +184,7 @@ public final class SegmentWriter {
     }
     page += buffer.view().remaining() / PAGE_BYTES;
     shared.disk.write(shared.segments.offsetBytes(segment, first), buffer.view(), done);
-    return shared.segments.diskPage(segment, first);
+    return shared.segments.pageNumber(segment, first);
   }
 
   /** Advances the applied position past the oldest in-flight batch. */

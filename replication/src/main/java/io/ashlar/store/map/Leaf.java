@@ -42,6 +42,10 @@ final class Leaf extends Node {
   /** The number of data blocks in {@link #frozen}. */
   int frozenMapped;
 
+  // Bit i of each is a bit of block i's region.
+  private long regionLow;
+  private long regionHigh;
+
   Leaf(InteriorPage mid, int index) {
     super(mid.map);
     this.mid = mid;
@@ -65,13 +69,26 @@ final class Leaf extends Node {
     return memory.getLong(base + i * Long.BYTES);
   }
 
-  /** Disk page of the data; 0 if there is none. */
+  int region(int i) {
+    return (int) (((regionLow >>> i) & 1) | ((regionHigh >>> i) & 1) << 1);
+  }
+
+  void setRegion(int i, int region) {
+    regionLow = (regionLow & ~(1L << i)) | (region & 1L) << i;
+    regionHigh = (regionHigh & ~(1L << i)) | (long) (region >>> 1) << i;
+  }
+
+  long pageNumber(int i) {
+    return Place.pageNumber(region(i), page(i));
+  }
+
+  /** The data's page within its region; 0 if there is none. */
   int page(int i) {
     return memory.getInt(base + PAGES + i * Integer.BYTES);
   }
 
   long place(int i) {
-    return Place.ofUnit(page(i), detail(i) & UNIT_MASK);
+    return Place.ofUnit(pageNumber(i), detail(i) & UNIT_MASK);
   }
 
   int crc(int i) {
@@ -129,6 +146,7 @@ final class Leaf extends Node {
     memory.putLong(base + i * Long.BYTES, version);
     memory.putInt(base + PAGES + i * Integer.BYTES, page);
     memory.putInt(base + CRCS + i * Integer.BYTES, crc);
+    setRegion(i, 0);
     if (wide()) {
       setSeal(i, 0, 0, 0, 0);
     }
@@ -137,6 +155,7 @@ final class Leaf extends Node {
   /** Sets a data block. An encoded one needs a wide slot. */
   void set(int i, long version, long place, int crc, BlockSeal seal) {
     set(i, version, Place.page(place), crc);
+    setRegion(i, Place.region(place));
     if (seal != null) {
       int detail =
           Place.unit(place)
@@ -156,6 +175,7 @@ final class Leaf extends Node {
   /** Changes only the block's location. */
   void move(int i, long place) {
     memory.putInt(base + PAGES + i * Integer.BYTES, Place.page(place));
+    setRegion(i, Place.region(place));
     int detail = detail(i);
     if (detail != 0) {
       memory.putInt(base + DETAILS + i * Integer.BYTES, (detail & ~UNIT_MASK) | Place.unit(place));
@@ -166,6 +186,8 @@ final class Leaf extends Node {
   void fill(long version) {
     if (version == 0) {
       memory.put(base, EMPTY, 0, slotBytes());
+      regionLow = 0;
+      regionHigh = 0;
       return;
     }
     for (int i = 0; i < EXTENT_BLOCKS; i++) {

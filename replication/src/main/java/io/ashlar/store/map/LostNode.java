@@ -8,9 +8,18 @@ import io.ashlar.model.Blocks;
  *
  * @param replica number of the replica
  * @param name its snapshot and its number within its level, as an {@link Address}
- * @param page its disk page
+ * @param page its page within the region
  */
-public record LostNode(int replica, boolean leaf, long name, int page) {
+public record LostNode(int replica, boolean leaf, long name, int page, int region) {
+
+  public LostNode(int replica, boolean leaf, long name, int page) {
+    this(replica, leaf, name, page, 0);
+  }
+
+  public LostNode(int replica, boolean leaf, long name, long pageNumber) {
+    this(replica, leaf, name, (int) pageNumber, Place.regionOf(pageNumber));
+  }
+
   /** Address of the first extent that it covered. */
   public long firstExtent() {
     long number = Address.block(name);
@@ -32,6 +41,6 @@ public record LostNode(int replica, boolean leaf, long name, int page) {
         Address.block(name),
         replica,
         snapshot == 0 ? "" : ", snapshot " + snapshot,
-        Integer.toUnsignedLong(page));
+        Place.pageNumber(region, page));
   }
 }

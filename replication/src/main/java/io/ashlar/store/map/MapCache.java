@@ -215,19 +215,20 @@ public final class MapCache {
    * @param words the location of a copy of each map's extent
    */
   public void adoptNow(List<VolumeMap> maps, long[] extents, long[] words) {
-    ByteBuffer current = NodeWrite.littleEndian(new byte[PageCodec.LEAF_BYTES_MAX]);
+    ByteBuffer current = NodeWrite.littleEndian(new byte[2 * PageCodec.LEAF_BYTES_MAX]);
     store.readNodesNow(
         words,
         (i, stored) -> {
           Leaf leaf = maps.get(i).leaf(extents[i]);
           if (leaf != null && leaf.dirty) {
-            NodeWrite write = NodeWrite.ofMemory(leaf, new NodeBuffer(current, 1));
+            int alignment = NodeWord.alignment(NodeWord.pageNumber(words[i]));
+            NodeWrite write = NodeWrite.ofMemory(leaf, new NodeBuffer(current, 1, alignment));
             if (current.slice(0, write.lengthBytes()).equals(stored)) {
               dirty.markClean(leaf);
               dirty.written(
                   write,
                   NodeWord.of(
-                      NodeWord.place(words[i]),
+                      NodeWord.pageNumber(words[i]),
                       NodeWord.offsetBytes(words[i]),
                       write.lengthBytes(),
                       write.mappedBlocks()));

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 public final class NodeBuffer {
   private final ByteBuffer bytes;
   private final int nodesMax;
+  private final int alignment;
   private int nodes;
   private int end;
 
@@ -13,6 +14,14 @@ public final class NodeBuffer {
    * @param bytes little-endian
    */
   public NodeBuffer(ByteBuffer bytes, int nodesMax) {
+    this(bytes, nodesMax, NodeWord.UNIT_BYTES);
+  }
+
+  /**
+   * @param alignment see {@link NodeWord#alignment}
+   */
+  public NodeBuffer(ByteBuffer bytes, int nodesMax, int alignment) {
+    this.alignment = alignment;
     this.bytes = bytes;
     this.nodesMax = nodesMax;
   }
@@ -28,6 +37,13 @@ public final class NodeBuffer {
 
   ByteBuffer bytes() {
     return bytes;
+  }
+
+  /** Pads the page that was just encoded, and returns its new length. */
+  int align(int lengthBytes) {
+    return lengthBytes % alignment == 0
+        ? lengthBytes
+        : PageCodec.pad(bytes, end, end + lengthBytes, alignment);
   }
 
   /** Accounts for an encoded page and returns its offset. */

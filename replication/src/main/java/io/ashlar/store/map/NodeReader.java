@@ -9,6 +9,11 @@ public final class NodeReader {
     /** A block that starts in this disk page, with its live units. */
     void block(int page, int liveUnits);
 
+    /** The same on a disk of any size. */
+    default void block(long pageNumber, int liveUnits) {
+      block((int) pageNumber, liveUnits);
+    }
+
     void node(DeadNode child);
   }
 

@@ -38,6 +38,11 @@ public interface NodeStore {
    */
   void blockLive(int page, int units);
 
+  /** The same on a disk of any size. */
+  default void blockLive(long pageNumber, int units) {
+    blockLive((int) pageNumber, units);
+  }
+
   /** Accounts for an index page. */
   void nodeLive(long word, int sign);
 

@@ -10,6 +10,12 @@ import static io.ashlar.model.Invariants.check;
  * bits 32-39  offset in it, in units of 16 bytes
  * bits 40-48  length, in units of 16 bytes
  * bits 49-63  blocks that hold data
+ *
+ * beyond the first region, bits 32-48 are instead:
+ * bits 32-37  offset, in units of 64 bytes
+ * bits 38-39  region
+ * bits 40-46  length, in units of 64 bytes
+ * bits 47-48  both set, which no length in the first region has
  * </pre>
  *
  * Disk page 0 marks special values: {@link #NONE} for an unmapped subtree, {@link #TOMBSTONES} for
@@ -29,6 +35,11 @@ public final class NodeWord {
   private static final int MAPPED_SHIFT = 49;
   private static final int UNITS_IN_PAGE = 256;
   private static final int LENGTH_UNITS_MAX = (1 << 9) - 1;
+  private static final long FAR = 3L << 47;
+  private static final int REGION_SHIFT = 38;
+  private static final int FAR_UNIT_BYTES = 64;
+  private static final int FAR_OFFSET_MASK = (1 << 6) - 1;
+  private static final int FAR_LENGTH_MASK = (1 << 7) - 1;
   private static final int MAPPED_MAX = (1 << 15) - 1;
 
   private NodeWord() {}
@@ -48,7 +59,7 @@ public final class NodeWord {
         place != 0
             && offset < UNITS_IN_PAGE
             && length > 0
-            && length <= LENGTH_UNITS_MAX
+            && length < FAR >>> LENGTH_SHIFT
             && mappedBlocks <= MAPPED_MAX,
         "Invalid index page reference: page=%s offset=%s length=%s blocks=%s",
         place,
@@ -61,21 +72,55 @@ public final class NodeWord {
         | (long) mappedBlocks << MAPPED_SHIFT;
   }
 
+  /** The same in any region. Offset and length must have the page's {@link #alignment}. */
+  public static long of(long pageNumber, int offsetBytes, int lengthBytes, int mappedBlocks) {
+    long near = of((int) pageNumber, offsetBytes, lengthBytes, mappedBlocks);
+    if (Place.regionOf(pageNumber) == 0) {
+      return near;
+    }
+    check((offsetBytes | lengthBytes) % FAR_UNIT_BYTES == 0, "Unaligned index page");
+    return Integer.toUnsignedLong((int) pageNumber)
+        | (long) (offsetBytes / FAR_UNIT_BYTES) << OFFSET_SHIFT
+        | (long) Place.regionOf(pageNumber) << REGION_SHIFT
+        | (long) (lengthBytes / FAR_UNIT_BYTES) << LENGTH_SHIFT
+        | FAR
+        | (long) mappedBlocks << MAPPED_SHIFT;
+  }
+
+  /** Of the index pages that are stored in this disk page, in bytes. */
+  public static int alignment(long pageNumber) {
+    return Place.regionOf(pageNumber) == 0 ? UNIT_BYTES : FAR_UNIT_BYTES;
+  }
+
+  private static boolean isFar(long word) {
+    return (word & FAR) == FAR;
+  }
+
+  public static long pageNumber(long word) {
+    int region = isFar(word) ? (int) (word >>> REGION_SHIFT) & (Place.REGIONS - 1) : 0;
+    return Place.pageNumber(region, (int) word);
+  }
+
   /** Whether the reference points at a stored page. */
   public static boolean isNode(long word) {
     return (int) word != 0;
   }
 
+  /** The page within its region. */
   public static int place(long word) {
     return (int) word;
   }
 
   public static int offsetBytes(long word) {
-    return ((int) (word >>> OFFSET_SHIFT) & (UNITS_IN_PAGE - 1)) * UNIT_BYTES;
+    return isFar(word)
+        ? ((int) (word >>> OFFSET_SHIFT) & FAR_OFFSET_MASK) * FAR_UNIT_BYTES
+        : ((int) (word >>> OFFSET_SHIFT) & (UNITS_IN_PAGE - 1)) * UNIT_BYTES;
   }
 
   public static int lengthBytes(long word) {
-    return ((int) (word >>> LENGTH_SHIFT) & LENGTH_UNITS_MAX) * UNIT_BYTES;
+    return isFar(word)
+        ? ((int) (word >>> LENGTH_SHIFT) & FAR_LENGTH_MASK) * FAR_UNIT_BYTES
+        : ((int) (word >>> LENGTH_SHIFT) & LENGTH_UNITS_MAX) * UNIT_BYTES;
   }
 
   /** Data blocks in the subtree when the page was written. */

@@ -35,6 +35,7 @@ public record NodeWrite(
     } else {
       length = encoded(leaf, into.bytes(), into.end());
     }
+    length = into.align(length);
     return new NodeWrite(leaf, into.added(length), length, mapped, ofCheckpoint);
   }
 
@@ -54,6 +55,7 @@ public record NodeWrite(
           NodeWord.mappedBlocks(content.getLong(base + i * InteriorPage.ENTRY_BYTES + Long.BYTES));
     }
     int length = PageCodec.encode(mid, content, base, into.bytes(), into.end());
+    length = into.align(length);
     return new NodeWrite(mid, into.added(length), length, mapped, ofCheckpoint);
   }
 

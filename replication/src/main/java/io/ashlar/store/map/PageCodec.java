@@ -15,14 +15,14 @@ import java.util.zip.CRC32C;
  *   4    4 replica   number of the replica on this disk
  *   8    8 name      bits 0-39: which one of its level, from block 0 on; bits 40-62: the snapshot whose
  *                   map it is part of; bit 63: not a leaf
- *  16      body      then zeros up to a multiple of 16
+ *  16      body      then zeros up to a multiple of 16, or of 64 beyond the first region
  *
  * body of a leaf: runs of blocks
  *   0    1 first     block in the extent
  *   1    1 count     minus 1
  *   2    1 kind      1 data, consecutive pages and versions; 2 tombstones of one version; 3 lost;
  *                   4 encoded without a key, 5 encoded with one, consecutive versions; 0: no more
- *   3    1 reserved  0
+ *   3    1 region    of the blocks' pages
  *   4    4 page      of the first block's data; 0 for tombstones and encoded, 1 for lost blocks
  *   8    8 version   of the first block; 0 for lost blocks
  *  16   ..           of each block: nothing, or
@@ -88,7 +88,7 @@ final class PageCodec {
     into.put(at, (byte) first);
     into.put(at + 1, (byte) (count - 1));
     into.put(at + 2, (byte) kind);
-    into.put(at + 3, (byte) 0);
+    into.put(at + 3, (byte) leaf.region(first));
     into.putInt(at + 4, kind >= SEALED ? 0 : leaf.page(first));
     into.putLong(at + 8, leaf.version(first));
     int end = at + RUN_BYTES;
@@ -135,7 +135,10 @@ final class PageCodec {
   private static int runLength(Leaf leaf, int first) {
     int kind = kind(leaf, first);
     int i = first + 1;
-    while (i < EXTENT_BLOCKS && kind(leaf, i) == kind && continuesRun(leaf, first, i, kind)) {
+    while (i < EXTENT_BLOCKS
+        && kind(leaf, i) == kind
+        && leaf.region(i) == leaf.region(first)
+        && continuesRun(leaf, first, i, kind)) {
       i++;
     }
     return i - first;
@@ -189,9 +192,11 @@ final class PageCodec {
     int count = count(from, at);
     int kind = from.get(at + 2);
     int page = from.getInt(at + 4);
+    int region = Byte.toUnsignedInt(from.get(at + 3));
     long version = from.getLong(at + 8);
     boolean fits =
-        first + count <= EXTENT_BLOCKS
+        region < (bytesOfBlock(kind) > 0 ? Place.REGIONS : 1)
+            && first + count <= EXTENT_BLOCKS
             && kind > 0
             && kind <= KEYED
             && (kind != LOST || (page == Place.LOST && version == 0))
@@ -204,6 +209,7 @@ final class PageCodec {
         case SEALED, KEYED -> fits = decodeSealed(from, block, kind, leaf, first + i, version + i);
         default -> leaf.set(first + i, version, page, 0);
       }
+      leaf.setRegion(first + i, region);
     }
     return fits;
   }
@@ -303,7 +309,9 @@ final class PageCodec {
       for (int i = 0; bytesOfBlock(kind) > 0 && i < count(from, at); i++) {
         int block = at + RUN_BYTES + i * bytesOfBlock(kind);
         int page = kind == DATA ? from.getInt(at + 4) + i : from.getInt(block + 4);
-        visitor.block(page, Leaf.unitsOf(kind == DATA ? 0 : from.getInt(block + 8)));
+        visitor.block(
+            Place.pageNumber(from.get(at + 3), page),
+            Leaf.unitsOf(kind == DATA ? 0 : from.getInt(block + 8)));
       }
     }
     return true;
@@ -359,12 +367,17 @@ final class PageCodec {
   }
 
   private static int finish(int replica, long number, ByteBuffer into, int at, int end) {
-    int padded = end;
-    while ((padded - at) % NodeWord.UNIT_BYTES != 0) {
-      into.put(padded++, (byte) 0);
-    }
     into.putInt(at + 4, replica);
     into.putLong(at + 8, number);
+    return pad(into, at, end, NodeWord.UNIT_BYTES);
+  }
+
+  /** Pads a page with zeros, sets its checksum, and returns its length. */
+  static int pad(ByteBuffer into, int at, int end, int alignment) {
+    int padded = end;
+    while ((padded - at) % alignment != 0) {
+      into.put(padded++, (byte) 0);
+    }
     into.putInt(at, crc(into, at + Integer.BYTES, padded));
     return padded - at;
   }

@@ -6,11 +6,15 @@ package io.ashlar.store.map;
  * <pre>
  * bits  0-31  disk page
  * bits 32-39  offset in it, in units of 16 bytes; 0 for what fills a page
+ * bits 40-41  region: bits 32 and 33 of the page number
  * </pre>
  *
- * A packed block may cross a page boundary. Pages 0 and 1 never hold a block.
+ * A packed block may cross a page boundary. Pages 0 and 1 of a region never hold a block.
  */
 public final class Place {
+  /** The regions of 16 TiB that a disk can have. */
+  public static final int REGIONS = 4;
+
   /** No data. */
   public static final long NONE = 0;
 
@@ -18,6 +22,7 @@ public final class Place {
   public static final long LOST = 1;
 
   private static final int UNIT_SHIFT = 32;
+  private static final int REGION_SHIFT = 40;
   private static final int UNITS_IN_PAGE = 256;
 
   /** The size of a block's entries in its batch and the summary. */
@@ -25,14 +30,39 @@ public final class Place {
 
   private Place() {}
 
+  /** In the first region. */
   public static long of(int page, int offsetBytes) {
-    return Integer.toUnsignedLong(page) | (long) (offsetBytes / NodeWord.UNIT_BYTES) << UNIT_SHIFT;
+    return of(pageNumber(0, page), offsetBytes);
   }
 
-  static long ofUnit(int page, int unit) {
-    return Integer.toUnsignedLong(page) | (long) unit << UNIT_SHIFT;
+  public static long of(long pageNumber, int offsetBytes) {
+    return ofUnit(pageNumber, offsetBytes / NodeWord.UNIT_BYTES);
   }
 
+  static long ofUnit(long pageNumber, int unit) {
+    return Integer.toUnsignedLong((int) pageNumber)
+        | (long) unit << UNIT_SHIFT
+        | (long) regionOf(pageNumber) << REGION_SHIFT;
+  }
+
+  /** The number on the disk of a page within a region of 16 TiB. */
+  public static long pageNumber(int region, int page) {
+    return (long) region << Integer.SIZE | Integer.toUnsignedLong(page);
+  }
+
+  public static long pageNumber(long place) {
+    return pageNumber(region(place), (int) place);
+  }
+
+  public static int regionOf(long pageNumber) {
+    return (int) (pageNumber >>> Integer.SIZE);
+  }
+
+  static int region(long place) {
+    return (int) (place >>> REGION_SHIFT);
+  }
+
+  /** The page within its region. */
   public static int page(long place) {
     return (int) place;
   }
@@ -42,7 +72,7 @@ public final class Place {
   }
 
   static int unit(long place) {
-    return (int) (place >>> UNIT_SHIFT);
+    return (int) (place >>> UNIT_SHIFT) & (UNITS_IN_PAGE - 1);
   }
 
   /** Whether this is a real location. */

@@ -39,12 +39,12 @@ final class ReadAhead {
     int[] indexes = new int[Math.min(leavesMax, 4 << (2 * (mid.streak - STREAK_MIN)))];
     int count = 0;
     int seeks = 0;
-    int page = NodeWord.place(mid.word(missing));
+    long page = NodeWord.pageNumber(mid.word(missing));
     for (int i = missing;
         i < InteriorPage.LEAVES && count < indexes.length && seeks < SEEKS_MAX;
         i = nextAbsent(mid, i + 1)) {
-      seeks += Math.abs((long) NodeWord.place(mid.word(i)) - page) > NEAR_PAGES ? 1 : 0;
-      page = NodeWord.place(mid.word(i));
+      seeks += Math.abs(NodeWord.pageNumber(mid.word(i)) - page) > NEAR_PAGES ? 1 : 0;
+      page = NodeWord.pageNumber(mid.word(i));
       indexes[count++] = i;
       mid.readEnd = i + 1;
     }

@@ -508,7 +508,7 @@ public final class VolumeMap {
     if (leaf.number() < countedEnd && leaf.version(i) > countedAbove) {
       countedUnits += units;
     }
-    cache.store().blockLive(leaf.page(i), units);
+    cache.store().blockLive(leaf.pageNumber(i), units);
   }
 
   /** Relocates a block if it is still at {@code from}. */
@@ -745,7 +745,7 @@ public final class VolumeMap {
    * @param number within its level
    * @return whether it is stored there
    */
-  public boolean rewriteIfAt(boolean above, long number, int place, int offsetBytes) {
+  public boolean rewriteIfAt(boolean above, long number, long place, int offsetBytes) {
     Node node = nodeAt(above, number, place, offsetBytes);
     if (node != null) {
       cache.markDirty(node);
@@ -753,19 +753,29 @@ public final class VolumeMap {
     return node != null;
   }
 
-  /** Like {@link #rewriteIfAt}, without marking the page. */
+  /** In the first region. */
+  public boolean rewriteIfAt(boolean above, long number, int place, int offsetBytes) {
+    return rewriteIfAt(above, number, Place.pageNumber(0, place), offsetBytes);
+  }
+
+  /** In the first region. */
   public boolean isAt(boolean above, long number, int place, int offsetBytes) {
+    return isAt(above, number, Place.pageNumber(0, place), offsetBytes);
+  }
+
+  /** Like {@link #rewriteIfAt}, without marking the page. */
+  public boolean isAt(boolean above, long number, long place, int offsetBytes) {
     return nodeAt(above, number, place, offsetBytes) != null;
   }
 
-  private Node nodeAt(boolean above, long number, int place, int offsetBytes) {
+  private Node nodeAt(boolean above, long number, long place, int offsetBytes) {
     long extent = above ? firstExtentOf(number) : number;
     InteriorPage mid = mid(extent);
     Node node = above || mid == null ? mid : mid.leaf(indexInMid(extent));
     boolean there =
         node != null
             && node.isLeaf() != above
-            && NodeWord.place(node.word()) == place
+            && NodeWord.pageNumber(node.word()) == place
             && NodeWord.offsetBytes(node.word()) == offsetBytes;
     return there ? node : null;
   }

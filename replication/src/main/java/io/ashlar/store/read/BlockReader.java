@@ -70,7 +70,7 @@ public final class BlockReader {
     this.joined = new boolean[places.length];
     int run = 1;
     for (int i = 1; i < places.length; i++) {
-      int gap = page(i) - page(i - 1) - pages(i - 1); // -1 if packed blocks share a page
+      long gap = page(i) - page(i - 1) - pages(i - 1); // -1 if packed blocks share a page
       joined[i] =
           gap >= -1
               && gap <= (run <= SHORT_RUN_BLOCKS ? 1 : 0)
@@ -79,7 +79,7 @@ public final class BlockReader {
       run = joined[i] && gap <= 0 ? run + 1 : 1;
       bufferPages[i] =
           joined[i]
-              ? bufferPages[i - 1] + page(i) - page(i - 1)
+              ? bufferPages[i - 1] + (int) (page(i) - page(i - 1))
               : bufferPages[i - 1] + pages(i - 1);
     }
     int last = places.length - 1;
@@ -106,15 +106,15 @@ public final class BlockReader {
   }
 
   private static long offset(long place) {
-    return Integer.toUnsignedLong(Place.page(place)) * PAGE_BYTES + Place.offsetBytes(place);
+    return Place.pageNumber(place) * PAGE_BYTES + Place.offsetBytes(place);
   }
 
   private int rank(int index) {
     return ranks == null ? index : ranks[index];
   }
 
-  private int page(int index) {
-    return Place.page(places[index]);
+  private long page(int index) {
+    return Place.pageNumber(places[index]);
   }
 
   /** Pages that the block spans; one for a corrupt block without a payload. */
@@ -142,12 +142,12 @@ public final class BlockReader {
   /** Reads a run of blocks that are adjacent on disk. */
   private void read(int from, int end) {
     outstanding++;
-    int page = page(from);
+    long page = page(from);
     int count = bufferPages[end - 1] + pages(end - 1) - bufferPages[from];
     ByteBuffer into = bytes.view(bufferPages[from] * PAGE_BYTES, count * PAGE_BYTES);
     segments.pin(page);
     disk.read(
-        Integer.toUnsignedLong(page) << Format.PAGE_SHIFT,
+        page << Format.PAGE_SHIFT,
         into,
         errno -> {
           segments.unpin(page);

@@ -115,7 +115,7 @@ final class BulkPageReader {
   }
 
   private static long page(long word) {
-    return Integer.toUnsignedLong(NodeWord.place(word));
+    return NodeWord.pageNumber(word);
   }
 
   /** Disk pages that an index page spans. */

@@ -10,6 +10,7 @@ import io.ashlar.store.map.DeadNode;
 import io.ashlar.store.map.LostNode;
 import io.ashlar.store.map.NodeStore;
 import io.ashlar.store.map.NodeWord;
+import io.ashlar.store.map.Place;
 import io.ashlar.store.segment.Segments;
 import java.nio.ByteBuffer;
 
@@ -53,7 +54,7 @@ public final class IndexPageIo implements NodeStore {
   }
 
   private static long offset(long word) {
-    return Integer.toUnsignedLong(NodeWord.place(word)) << Format.PAGE_SHIFT;
+    return NodeWord.pageNumber(word) << Format.PAGE_SHIFT;
   }
 
   private static ByteBuffer bytes(Payload pages, long word) {
@@ -64,12 +65,12 @@ public final class IndexPageIo implements NodeStore {
   @Override
   public void readNode(long word, ReadCallback done) {
     Payload pages = pool.lease(BulkPageReader.pages(word) * PAGE_BYTES);
-    segments.pin(NodeWord.place(word));
+    segments.pin(NodeWord.pageNumber(word));
     disk.read(
         offset(word),
         pages.view(),
         errno -> {
-          segments.unpin(NodeWord.place(word));
+          segments.unpin(NodeWord.pageNumber(word));
           done.done(errno == 0 ? bytes(pages, word) : null);
           pages.release();
         });
@@ -78,11 +79,11 @@ public final class IndexPageIo implements NodeStore {
   @Override
   public void readNodes(long[] words, NodeReceiver receiver) {
     for (long word : words) {
-      segments.pin(NodeWord.place(word));
+      segments.pin(NodeWord.pageNumber(word));
     }
     NodeReceiver unpinning =
         (index, bytes) -> {
-          segments.unpin(NodeWord.place(words[index]));
+          segments.unpin(NodeWord.pageNumber(words[index]));
           receiver.node(index, bytes);
         };
     new BulkPageReader(disk, pool, words, unpinning).start(() -> !stopped);
@@ -95,13 +96,18 @@ public final class IndexPageIo implements NodeStore {
 
   @Override
   public void blockLive(int page, int units) {
+    blockLive(Place.pageNumber(0, page), units);
+  }
+
+  @Override
+  public void blockLive(long page, int units) {
     segments.addLive(page, units);
   }
 
   @Override
   public void nodeLive(long word, int sign) {
     segments.addLive(
-        NodeWord.place(word), sign * (NodeWord.lengthBytes(word) / NodeWord.UNIT_BYTES));
+        NodeWord.pageNumber(word), sign * (NodeWord.lengthBytes(word) / NodeWord.UNIT_BYTES));
   }
 
   @Override

@@ -116,7 +116,7 @@ final class LogReplay {
   private long location(Replayed leaf) {
     LogEntry entry = leaf.placed().entry();
     int offset = (int) entry.count();
-    int page = segments.diskPage(leaf.segment(), leaf.placed().page() + offset / PAGE_BYTES);
+    long page = segments.pageNumber(leaf.segment(), leaf.placed().page() + offset / PAGE_BYTES);
     return NodeWord.of(page, offset % PAGE_BYTES, entry.storedBytes(), 0);
   }
 }

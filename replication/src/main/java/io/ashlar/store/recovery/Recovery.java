@@ -104,7 +104,9 @@ public final class Recovery {
     this.disk = disk;
     this.pool = pool;
     this.superblock = superblock;
-    this.segments = new Segments(superblock.segmentCount(), superblock.segmentPages());
+    this.segments =
+        new Segments(
+            superblock.segmentCount(), superblock.segmentPages(), options.regionSegmentsMax());
     this.nodeIo = new IndexPageIo(disk, pool, segments, new RecoveryHost());
     this.cache = new MapCache(nodeIo, options.mapCacheBytes(), options.node());
   }
@@ -265,7 +267,7 @@ public final class Recovery {
   private ByteBuffer readPiece(CheckpointPiece piece) {
     Payload pages = pool.lease(piece.pages() * PAGE_BYTES);
     try {
-      disk.readNow(Integer.toUnsignedLong(piece.place()) << Format.PAGE_SHIFT, pages.view());
+      disk.readNow(piece.pageNumber() << Format.PAGE_SHIFT, pages.view());
       boolean intact = Format.crc(pages.view(), 0, piece.lengthBytes()) == piece.crc();
       if (!intact) {
         throw corruptRecord(piece);
@@ -284,7 +286,7 @@ public final class Recovery {
     return new StoreOpenException(
         "the checkpoint at page %s is corrupt; the disk's replicas must be rebuilt"
             + " from other nodes",
-        Integer.toUnsignedLong(piece.place()));
+        piece.pageNumber());
   }
 
   private void restore() {
@@ -299,7 +301,7 @@ public final class Recovery {
       }
     }
     for (CheckpointPiece piece : superblock.checkpoint().pieces()) {
-      segments.addCheckpointPiece(piece.place(), piece.pages() * Segments.UNITS_PER_PAGE);
+      segments.addCheckpointPiece(piece.pageNumber(), piece.pages() * Segments.UNITS_PER_PAGE);
     }
     segments.checkpointPages(superblock.checkpoint().pages());
     nextNumber = record.nextNumber();

@@ -107,7 +107,7 @@ public final class SnapshotChain implements Keeper {
   }
 
   /** The newest undeleted snapshot below this number, or null. */
-  private Layer newestBelow(int number) {
+  Layer newestBelow(int number) {
     var entry = all.lowerEntry(number);
     while (entry != null && entry.getValue().merging) {
       entry = all.lowerEntry(entry.getKey());

@@ -166,7 +166,7 @@ public final class Scrubber {
       segmentDone(segmentBytes());
       return;
     }
-    segments.pin(segments.diskPage(segment, 0));
+    segments.pin(segments.pageNumber(segment, 0));
     summaries.read(
         segment,
         (found, exact) -> {
@@ -192,7 +192,7 @@ public final class Scrubber {
     }
     if (first == next || segments.liveUnits(segment) == 0) {
       entries = List.of();
-      segments.unpin(segments.diskPage(segment, 0));
+      segments.unpin(segments.pageNumber(segment, 0));
       segmentDone(burstBytes + PAGE_BYTES);
     } else {
       read(entries.subList(first, next), span);
@@ -298,7 +298,7 @@ public final class Scrubber {
   private void indexPageCorrupt(PlacedEntry placed, NodeReader.Finding finding) {
     LogEntry entry = placed.entry();
     boolean above = entry.flag();
-    int page = segments.diskPage(segment, placed.page()) + (int) entry.count() / PAGE_BYTES;
+    long page = segments.pageNumber(segment, placed.page()) + (int) entry.count() / PAGE_BYTES;
     int offset = (int) entry.count() % PAGE_BYTES;
     LostNode node = new LostNode(entry.replica(), !above, entry.first(), page);
     OpenReplica replica = host.replica(entry.replica());

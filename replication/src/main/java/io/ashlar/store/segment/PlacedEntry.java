@@ -67,7 +67,7 @@ public record PlacedEntry(LogEntry entry, int page, int offsetBytes, long lsn) {
 
   /** The disk location of the payload. */
   public long place(Segments segments, int segment) {
-    return Place.of(segments.diskPage(segment, page), offsetBytes);
+    return Place.of(segments.pageNumber(segment, page), offsetBytes);
   }
 
   /** The first segment page after the payload. */

@@ -5,6 +5,7 @@ import static io.ashlar.model.Invariants.check;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.SegmentSummary;
 import io.ashlar.store.map.NodeWord;
+import io.ashlar.store.map.Place;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -47,6 +48,7 @@ public final class Segments {
   private static final int HEAP_BYTES_EACH = 112;
 
   private final int segmentPages;
+  private final int regionSegments;
   private State[] states;
   private long[] sequences;
   private int[] liveUnits;
@@ -68,6 +70,14 @@ public final class Segments {
   private boolean indexPagesLost;
 
   public Segments(int count, int segmentPages) {
+    this(count, segmentPages, Integer.MAX_VALUE);
+  }
+
+  /**
+   * @param regionSegmentsMax see {@link io.ashlar.store.StoreOptions}
+   */
+  public Segments(int count, int segmentPages, int regionSegmentsMax) {
+    this.regionSegments = Math.min(regionSegmentsMax, Format.segmentCountMax(segmentPages));
     this.segmentPages = segmentPages;
     states = new State[count];
     Arrays.fill(states, State.FREE);
@@ -169,11 +179,21 @@ public final class Segments {
     return closedAt[segment];
   }
 
-  /** Disk page of a page in a segment. */
-  public int diskPage(int segment, int page) {
-    return Format.DATA_PAGE + segment * segmentPages + page;
+  /** The number on the disk of a page in a segment. */
+  public long pageNumber(int segment, int page) {
+    return Place.pageNumber(segment / regionSegments, diskPage(segment, page));
   }
 
+  /** The same within the segment's region. */
+  public int diskPage(int segment, int page) {
+    return Format.DATA_PAGE + segment % regionSegments * segmentPages + page;
+  }
+
+  public int segmentOf(long pageNumber) {
+    return Place.regionOf(pageNumber) * regionSegments + segmentOf((int) pageNumber);
+  }
+
+  /** In the first region, as are all methods that take a page as an {@code int}. */
   public int segmentOf(int place) {
     return Integer.divideUnsigned(place - Format.DATA_PAGE, segmentPages);
   }
@@ -183,7 +203,7 @@ public final class Segments {
   }
 
   public long offsetBytes(int segment, int page) {
-    return Integer.toUnsignedLong(diskPage(segment, page)) << Format.PAGE_SHIFT;
+    return pageNumber(segment, page) << Format.PAGE_SHIFT;
   }
 
   /** Registers a used segment during recovery. */
@@ -295,6 +315,10 @@ public final class Segments {
   }
 
   public void addLive(int place, int units) {
+    addLive(Place.pageNumber(0, place), units);
+  }
+
+  public void addLive(long place, int units) {
     addUnits(segmentOf(place), units);
     liveTotal += units;
   }
@@ -308,6 +332,10 @@ public final class Segments {
 
   /** Counts a checkpoint piece in its segment, but not in {@link #liveTotal}. */
   public void addCheckpointPiece(int place, int units) {
+    addCheckpointPiece(Place.pageNumber(0, place), units);
+  }
+
+  public void addCheckpointPiece(long place, int units) {
     addUnits(segmentOf(place), units);
   }
 
@@ -326,10 +354,18 @@ public final class Segments {
   }
 
   public void pin(int place) {
+    pin(Place.pageNumber(0, place));
+  }
+
+  public void pin(long place) {
     pins[segmentOf(place)]++;
   }
 
   public void unpin(int place) {
+    unpin(Place.pageNumber(0, place));
+  }
+
+  public void unpin(long place) {
     pins[segmentOf(place)]--;
   }
 

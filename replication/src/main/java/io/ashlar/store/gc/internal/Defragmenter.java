@@ -104,7 +104,7 @@ public final class Defragmenter {
     }
     int runs = 1;
     for (int i = 1; i < places.length; i++) {
-      int step = Place.page(places[i]) - Place.page(places[i - 1]);
+      long step = Place.pageNumber(places[i]) - Place.pageNumber(places[i - 1]);
       runs += step == 0 || step == 1 ? 0 : 1;
     }
     return runs * RUN_BLOCKS_MIN > places.length;
