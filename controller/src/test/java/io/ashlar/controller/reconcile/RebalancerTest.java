@@ -72,7 +72,9 @@ final class RebalancerTest {
     assertThat(bench.cluster.volumes().cached().values())
         .allMatch(it -> it.membership().inSync().size() >= it.spec().copies())
         .filteredOn(it -> it.replicas().size() > it.spec().copies())
-        .hasSizeLessThan(2);
+        .flatMap(it -> it.replicas().stream().map(Member::node).distinct().toList())
+        .as("the nodes of running moves")
+        .doesNotHaveDuplicates();
   }
 
   /** Does what the coordinators would: resyncs new replicas, then releases the leaving ones. */
@@ -116,6 +118,18 @@ final class RebalancerTest {
     pass(3600);
     assertThat(bench.members()).containsOnly(node(1), node(3));
     assertThat(bench.kube.reasons()).containsExactly("ReplicaMoving", "ReplicaMoved");
+  }
+
+  @Test
+  void movesOnDifferentNodesRunTogether() {
+    alive = new int[] {1, 2, 3, 4, 5, 6};
+    zones("a", "a", "a", "a", "b", "b"); bench.hear(alive);
+    for (String name : List.of("second", "third")) {
+      bench.create(name, FailureMode.SOFT, List.of(CopyBench.member(3), CopyBench.member(4)));
+    }
+    pass(70);
+    pass(1);
+    assertThat(bench.kube.reasons()).containsExactly("ReplicaMoving", "ReplicaMoving");
   }
 
   private List<String> places() {

@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Starts the moves that {@link MovePlanner} proposes, one at a time in the cluster, and only of
+ * Starts the moves that {@link MovePlanner} proposes, one at a time on each node, and only of
  * healthy volumes. The volume reconciler carries them out. Runs on one thread of the leader.
  */
 public final class Rebalancer {
@@ -70,7 +70,10 @@ public final class Rebalancer {
 
   private record NodeState(long instance, Map<String, String> labels) {}
 
-  private record Running(Moving move, long sinceNanos) {}
+  /**
+   * @param nodes all with a replica of the volume, since any of them may be the source
+   */
+  private record Running(Moving move, Set<NodeId> nodes, long sinceNanos) {}
 
   private record Failures(int count, long lastNanos) {
     Duration delay(VolumeRecord volume) {
@@ -85,12 +88,22 @@ public final class Rebalancer {
   private final class Planners {
     private final Map<String, MovePlanner> byClass = new HashMap<>();
 
+    private final Set<NodeId> busy =
+        running.values().stream().flatMap(it -> it.nodes().stream()).collect(Collectors.toSet());
+
+    /** A node that takes part in a move is not stable enough for any reason. */
+    private Duration stableFor(NodeId node) {
+      return busy.contains(node) ? Duration.ofSeconds(-1) : nodes.age(node);
+    }
+
     MovePlanner of(String diskClass) {
       return byClass.computeIfAbsent(
           diskClass,
           _ ->
               new MovePlanner(
-                  cluster.placement(), cluster.space().view().leftForMoves(diskClass), nodes::age));
+                  cluster.placement(),
+                  cluster.space().view().leftForMoves(diskClass),
+                  this::stableFor));
     }
 
     MovePlanner of(VolumeRecord volume) {
@@ -114,17 +127,18 @@ public final class Rebalancer {
   public void step() {
     List<NodeStatus> statuses = cluster.nodes().all();
     observe(statuses);
-    running.entrySet().removeIf(it -> hasEnded(it.getKey(), it.getValue()));
-    if (!running.isEmpty()
-        || clock.nanos() - nextSearchNanos < 0
-        || !cluster.volumes().allowsLevel(Moving.LEVEL)) {
+    if (running.entrySet().removeIf(it -> hasEnded(it.getKey(), it.getValue()))) {
+      nextSearchNanos = clock.nanos();
+    }
+    if (clock.nanos() - nextSearchNanos < 0 || !cluster.volumes().allowsLevel(Moving.LEVEL)) {
       return;
     }
     List<VolumeRecord> volumes = cluster.volumes().cached().values();
     List<VolumeRecord> movable = movable(volumes);
     Ledger ledger = cluster.space().view().ledger();
     Planners planners = new Planners();
-    boolean mayBalance = rebalance && volumes.stream().noneMatch(this::isResyncing);
+    boolean mayBalance =
+        rebalance && volumes.stream().filter(MOVING.negate()).noneMatch(this::isResyncing);
     for (Reason reason : Reason.values()) {
       boolean started =
           switch (reason) {
@@ -224,7 +238,11 @@ public final class Rebalancer {
         .ifPresent(
             move ->
                 running.putIfAbsent(
-                    VolumeKeys.ofName(volume.spec().name()), new Running(move, clock.nanos())));
+                    VolumeKeys.ofName(volume.spec().name()),
+                    new Running(
+                        move,
+                        volume.replicas().stream().map(Member::node).collect(Collectors.toSet()),
+                        clock.nanos())));
   }
 
   /** Cancels a move that has timed out, and reports the outcome of one that has ended. */
@@ -337,6 +355,7 @@ public final class Rebalancer {
         return true;
       }
       if (move.isEmpty()
+          && running.isEmpty()
           && reason == Reason.RULES
           && planner.isDue(volume, reason)
           && reportedMisplaced.add(volume.id())) {
