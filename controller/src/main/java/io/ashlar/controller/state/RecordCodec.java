@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /** Records as JSON, under their pinned names. Unknown fields are preserved on rewrite. */
@@ -94,6 +95,24 @@ public final class RecordCodec<T> {
     }
   }
 
+  /** The form in which the metadata store keeps the record's text. {@link #decode} reads both. */
+  public String packed(T record, String text, IntPredicate levelReached) {
+    return record instanceof VolumeRecord volume
+            && volume.snapshots().all().size() >= PackedSnapshots.ROWS_MIN
+            && levelReached.test(PackedSnapshots.LEVEL)
+        ? PackedSnapshots.pack(text)
+        : text;
+  }
+
+  /**
+   * Reverses {@link #packed}.
+   *
+   * @throws IllegalStateException if a packed part is corrupt
+   */
+  public static String unpacked(String stored) {
+    return PackedSnapshots.unpack(stored);
+  }
+
   /** The lowest cluster feature level at which this record may be written. */
   public int requiredLevel(T record) {
     int[] level = {FeatureLevel.FIRST};
@@ -125,7 +144,8 @@ public final class RecordCodec<T> {
    * @throws IllegalStateException if the text is not a complete record; the message quotes no
    *     value, because records can hold keys
    */
-  public Decoded<T> decode(String text) {
+  public Decoded<T> decode(String stored) {
+    String text = unpacked(stored);
     try {
       try {
         return new Decoded<>(complete(reader.readValue(text)), Optional.empty());

@@ -205,7 +205,7 @@ public final class Records<T> {
   /** Empty if the key is taken. */
   public Optional<Versioned<T>> create(String key, T value) {
     requireLevel(value);
-    String text = codec.write(value);
+    String text = codec.packed(value, codec.write(value), this::allowsLevel);
     return write(new Versioned<>(key, value, 0), text, () -> store.create(collection, key, text));
   }
 
@@ -213,7 +213,7 @@ public final class Records<T> {
   public Optional<Versioned<T>> swap(Versioned<T> old, T next) {
     requireLevel(next);
     Optional<String> merged = old.original().map(original -> codec.rewrite(original, next));
-    String text = merged.orElseGet(() -> codec.write(next));
+    String text = codec.packed(next, merged.orElseGet(() -> codec.write(next)), this::allowsLevel);
     return write(
         new Versioned<>(old.key(), next, 0, merged),
         text,

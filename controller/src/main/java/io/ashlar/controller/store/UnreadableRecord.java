@@ -3,6 +3,7 @@ package io.ashlar.controller.store;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.ClusterStore.Entry;
 import java.util.Locale;
@@ -19,9 +20,9 @@ public record UnreadableRecord(Collection collection, Entry entry, String reason
   /** False only if the top-level field is intact and does not contain the string value. */
   public boolean mayMention(String field, String value) {
     try {
-      JsonNode found = JSON.readTree(entry.value()).get(field);
+      JsonNode found = JSON.readTree(RecordCodec.unpacked(entry.value())).get(field);
       return found == null || found.toString().contains(JSON.writeValueAsString(value));
-    } catch (JsonProcessingException malformed) {
+    } catch (JsonProcessingException | IllegalStateException malformed) {
       return true;
     }
   }
