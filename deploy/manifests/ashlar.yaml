@@ -1473,7 +1473,6 @@ spec:
             - --timing=default
             - --resync-rate=0
           env:
-            - {name: ASHLAR_HEAP, value: 256m}
             - {name: ASHLAR_MAP_CACHE, value: auto}
             - {name: ASHLAR_FRONT_END, value: auto}
             - {name: ASHLAR_BALANCE_RATE, value: "64M"}
@@ -1493,13 +1492,14 @@ spec:
             privileged: true
             readOnlyRootFilesystem: true
           # A first start waits for a controller, and for its certificate.
+          # A restart would not shorten a long log replay. The sidecar's probe needs the CSI socket, which opens last.
           startupProbe:
-            httpGet: {path: /healthz, port: http}
+            httpGet: {path: "/healthz?starting=ok", port: http}
             periodSeconds: 2
             failureThreshold: 300
           # With the sidecar it is this container that is started anew, if the CSI socket does not answer.
           livenessProbe:
-            httpGet: {path: /healthz, port: http}
+            httpGet: {path: "/healthz?starting=ok", port: http}
             periodSeconds: 10
             # A daemon that is short of CPU is slow to respond, and a restart would stall all its volumes.
             timeoutSeconds: 15

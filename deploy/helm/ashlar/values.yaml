@@ -115,9 +115,9 @@ node:
   modulesDir: /lib/modules
   # Writes a rule to the host's /run/udev/rules.d, so that it does not activate LVM or RAID inside raw block volumes.
   udevRules: true
-  # Snapshots take some 3 KiB of it for each 4 GiB of their volumes, disks 1 MiB for each TiB: more for hundreds of snapshots
-  # of large volumes, and for more than 64 TiB.
-  heap: 256m
+  # The most heap that the daemon may take. auto is 1/16 of the machine's memory, or less under a memory limit.
+  # "ashlar status" reports a node that needs more.
+  heap: auto
   # Memory for block maps, at most twice the heap. It fills with 4 MiB for each GiB in active use, so raise the memory request
   # with it. auto is 1/32 of the machine's memory, or less under a memory limit.
   mapCache: auto

@@ -82,7 +82,9 @@ spec:
             - {{ . }}
             {{- end }}
           env:
+            {{- if ne .Values.node.heap "auto" }}
             - {name: ASHLAR_HEAP, value: {{ .Values.node.heap }}}
+            {{- end }}
             - {name: ASHLAR_MAP_CACHE, value: {{ .Values.node.mapCache | default "auto" }}}
             - {name: ASHLAR_FRONT_END, value: {{ .Values.node.frontEnd | default "auto" }}}
             - {name: ASHLAR_BALANCE_RATE, value: {{ hasKey .Values.node "balanceRate" | ternary .Values.node.balanceRate "64M" | quote }}}
@@ -116,13 +118,14 @@ spec:
             privileged: true
             readOnlyRootFilesystem: true
           # A first start waits for a controller, and for its certificate.
+          # A restart would not shorten a long log replay. The sidecar's probe needs the CSI socket, which opens last.
           startupProbe:
-            httpGet: {path: /healthz, port: http}
+            httpGet: {path: "/healthz{{ if not .Values.node.livenessProbe.enabled }}?starting=ok{{ end }}", port: http}
             periodSeconds: 2
             failureThreshold: 300
           # With the sidecar it is this container that is started anew, if the CSI socket does not answer.
           livenessProbe:
-            httpGet: {path: /healthz, port: {{ if .Values.node.livenessProbe.enabled }}{{ .Values.node.livenessProbe.port }}{{ else }}http{{ end }}}
+            httpGet: {path: "/healthz?starting=ok", port: {{ if .Values.node.livenessProbe.enabled }}{{ .Values.node.livenessProbe.port }}{{ else }}http{{ end }}}
             periodSeconds: 10
             # A daemon that is short of CPU is slow to respond, and a restart would stall all its volumes.
             timeoutSeconds: 15

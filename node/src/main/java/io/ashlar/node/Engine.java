@@ -49,18 +49,26 @@ final class Engine implements AutoCloseable {
     String bootId = Host.bootId();
     EngineEvents events = new EngineEvents(problems);
     this.pools = new Pools(node, opened, store -> ports(clusterId, bootId, events, store));
-    NodePorts ports = pools.first().replicas().ports();
+    NodePorts ports = pools.router.ports();
     this.volumeLoops = node.loops.volumes().map(it -> volumeLoop(it, ports));
     this.coordinators = volumeLoops.map(VolumeLoop::coordinators);
     this.gate =
         cluster.tls.map(
             _ ->
                 new PeerGate(
-                        node.stateDir.path().resolve("peers"),
-                        node.level::current,
-                        this::replicas,
-                        controller::peers)
-                    .start());
+                    node.stateDir.path().resolve("peers"),
+                    node.level::current,
+                    this::replicas,
+                    controller::peers));
+    awaitPools();
+  }
+
+  /**
+   * See {@link Pools#awaitAll}. The gate would forget the peers of replicas that it does not see.
+   */
+  void awaitPools() throws IOException, InterruptedException {
+    pools.awaitAll();
+    gate.ifPresent(PeerGate::start);
   }
 
   private Set<VolumeId> replicas() {
@@ -77,7 +85,7 @@ final class Engine implements AutoCloseable {
         transport.listen(
             address.address(),
             workers,
-            pools.first().replicas()::incoming,
+            pools.router::incoming,
             gate.isPresent() ? gate.get() : ReplicaGate.OPEN);
     return () -> {
       var _ = listener.close().addListener(_ -> workers.forEach(NettyTransport::closeAccepted));
@@ -112,7 +120,7 @@ final class Engine implements AutoCloseable {
             transport.on(own, home.pool()),
             new ControllerRecords(controller, transport, own),
             home.pool());
-    return new VolumeLoop(own, new Coordinators(ports, pools.first().replicas()));
+    return new VolumeLoop(own, new Coordinators(ports, pools.router));
   }
 
   @Override

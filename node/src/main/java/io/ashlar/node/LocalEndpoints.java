@@ -4,7 +4,6 @@ import io.ashlar.csi.server.CallInterceptor;
 import io.ashlar.csi.server.CallObserver;
 import io.ashlar.csi.server.CsiServer;
 import io.ashlar.csi.server.IdentityService;
-import io.ashlar.http.HttpEndpoint;
 import io.ashlar.node.admin.DisksService;
 import io.ashlar.node.csi.SharedNodeService;
 import io.ashlar.node.csi.StatusMapper;
@@ -18,7 +17,7 @@ import java.util.Optional;
 /** What the kubelet, probes and operators connect to: CSI, HTTP and the admin socket. */
 final class LocalEndpoints implements AutoCloseable {
   private final CsiServer csi;
-  private final HttpEndpoint http;
+  private final Probes http;
   private final Optional<KubeletRegistration> kubelet;
   private final CsiServer admin;
   private volatile boolean ready;
@@ -37,12 +36,8 @@ final class LocalEndpoints implements AutoCloseable {
                 List.of(new IdentityService(version, () -> ready), mounts),
                 new CallInterceptor(new StatusMapper(), telemetry.metrics::csiCall))
             .start();
-    this.http =
-        new HttpEndpoint(
-            config.httpListen().address(),
-            telemetry::scrape,
-            () -> ready,
-            telemetry.status::notReadyReason);
+    this.http = new Probes(config, telemetry);
+    http.started();
     ready = true;
     this.kubelet = config.kubelet().map(KubeletRegistration::new);
     kubelet.ifPresent(KubeletRegistration::start);

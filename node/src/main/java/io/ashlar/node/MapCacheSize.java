@@ -2,6 +2,7 @@ package io.ashlar.node;
 
 import static io.ashlar.model.Invariants.require;
 
+import io.ashlar.internal.memory.NodeSizing;
 import io.ashlar.model.ByteSizes;
 import io.ashlar.node.pool.DiskSettings;
 import java.io.IOException;
@@ -17,16 +18,17 @@ final class MapCacheSize {
   private static final long AUTO_BYTES_MIN = 64 * MIB;
   private static final int MACHINE_FRACTION = 32;
 
-  /** What the daemon needs besides its heap and the cache. */
-  private static final long OTHER_BYTES = 512 * MIB;
+  /** A larger cache lengthens full collections, which pause all I/O. */
+  private static final long AUTO_BYTES_MAX = 4096 * MIB;
 
   /**
    * @param limitBytes of the daemon's control group; {@code Long.MAX_VALUE} for none
    */
   record Memory(long machineBytes, long limitBytes, long heapBytes) {
     static Memory ofThisProcess() {
-      // The JVM leaves one survivor space, a thirtieth, out of its maximum.
-      long heap = Math.round(Runtime.getRuntime().maxMemory() / 29.0 * 30 / (2 * MIB)) * 2 * MIB;
+      // The JVM leaves one survivor space, a tenth of the young generation, out of its maximum.
+      long usable = Runtime.getRuntime().maxMemory();
+      long heap = Math.round((usable + Math.min(usable / 29.0, 8.6 * MIB)) / (2 * MIB)) * 2 * MIB;
       long machine = number(Path.of("/proc/meminfo"), "MemTotal: *([0-9]+) kB").orElse(0L) * 1024;
       String group = match(Path.of("/proc/self/cgroup"), "0::(.*)").orElse("");
       long limit =
@@ -62,8 +64,8 @@ final class MapCacheSize {
       long spare =
           Math.min(
               memory.machineBytes() / MACHINE_FRACTION,
-              (memory.limitBytes() - memory.heapBytes() - OTHER_BYTES) / 2);
-      return Math.max(AUTO_BYTES_MIN, Math.min(spare, forHeap));
+              (memory.limitBytes() - memory.heapBytes() - NodeSizing.OFF_HEAP_BYTES) / 2);
+      return Math.clamp(Math.min(spare, forHeap), AUTO_BYTES_MIN, AUTO_BYTES_MAX);
     }
     long bytes = ByteSizes.parse(text);
     long most = Math.max(512 * MIB, forHeap);

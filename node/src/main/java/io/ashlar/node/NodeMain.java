@@ -3,6 +3,7 @@ package io.ashlar.node;
 import io.ashlar.disk.DiskInUseException;
 import io.ashlar.disk.DiskRefusedException;
 import io.ashlar.grpc.GrpcLog;
+import io.ashlar.net.Bugs;
 import io.ashlar.node.agent.ClusterFeatureLevel;
 import io.ashlar.node.disk.DiskOrdersDamagedException;
 import io.ashlar.node.disk.NoDeviceException;
@@ -28,6 +29,11 @@ public final class NodeMain {
       Tls.prepare(); // before the options are read, which takes as long
     }
     GrpcLog.install();
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, failure) -> {
+          Bugs.haltIfOutOfMemory(thread.getName(), failure);
+          LOG.error("event=thread_failed thread={}", thread.getName(), failure);
+        });
     int code = run(args);
     if (code != 0) {
       System.exit(code);

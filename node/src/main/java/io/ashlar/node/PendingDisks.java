@@ -6,7 +6,6 @@ import io.ashlar.node.pool.DiskOpening;
 import io.ashlar.node.pool.NodeDisks;
 import io.ashlar.node.pool.Opening;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -19,16 +18,29 @@ import java.util.concurrent.ExecutionException;
 final class PendingDisks {
   /**
    * @param pools by disk class
+   * @param late the classes that are still opening
    * @param postponed new classes, which wait for the feature level
    */
   record Opened(
-      String clusterId, Map<String, NodeDisks> pools, Map<String, DiskOpening> postponed) {}
+      String clusterId,
+      Map<String, NodeDisks> pools,
+      OpeningPools late,
+      Map<String, DiskOpening> postponed,
+      NodeMemory memory) {}
+
+  final NodeMemory memory;
 
   private final NodeResources node;
   private final Optional<Opening<Opened>> opening;
 
   PendingDisks(NodeResources node) throws IOException {
     this.node = node;
+    this.memory =
+        new NodeMemory(
+            MapCacheSize.Memory.ofThisProcess().heapBytes(),
+            node.config.disks().store().mapCacheBytes(),
+            node.clock,
+            node.level::current);
     this.opening = node.stateDir.cluster().map(id -> Opening.begin("disk-opening", () -> open(id)));
   }
 
@@ -49,10 +61,10 @@ final class PendingDisks {
 
   private Opened open(String clusterId) throws IOException, InterruptedException {
     Map<String, DiskOpening> located =
-        opening(node, clusterId, DiskClass.DEFAULT)
-            .withOtherClasses(name -> opening(node, clusterId, name));
+        opening(node, memory, clusterId, DiskClass.DEFAULT)
+            .withOtherClasses(name -> opening(node, memory, clusterId, name));
     Map<String, DiskOpening> postponed = new TreeMap<>();
-    Map<String, Opening<NodeDisks>> pending = new TreeMap<>();
+    OpeningPools pending = new OpeningPools();
     for (Map.Entry<String, DiskOpening> each : located.entrySet()) {
       String name = each.getKey();
       // A class that has a disk proves the level, even if the state directory was lost.
@@ -62,31 +74,18 @@ final class PendingDisks {
         postponed.put(name, each.getValue());
       } else {
         node.directories.create(name);
-        pending.put(name, Opening.begin("pool-opening", each.getValue()::open));
+        pending.begin(name, each.getValue()::open);
       }
     }
-    Map<String, NodeDisks> pools = new TreeMap<>();
-    for (Map.Entry<String, Opening<NodeDisks>> each : pending.entrySet()) {
-      pools.put(each.getKey(), each.getValue().result());
-    }
-    requireOneWorks(pools.values());
-    return new Opened(clusterId, pools, postponed);
+    return new Opened(clusterId, pending.awaitFirst(), pending, postponed, memory);
   }
 
-  /** As with one class, a node that can open none of its disks has probably lost a mount. */
-  private static void requireOneWorks(Collection<NodeDisks> pools) throws IOException {
-    Optional<IOException> refusal = pools.stream().flatMap(it -> it.refusal().stream()).findFirst();
-    if (refusal.isPresent()
-        && pools.stream().allMatch(it -> it.refusal().isPresent() || it.isComputeOnly())) {
-      throw refusal.get();
-    }
-  }
-
-  static DiskOpening opening(NodeResources node, String clusterId, String diskClass) {
+  static DiskOpening opening(
+      NodeResources node, NodeMemory memory, String clusterId, String diskClass) {
     NodeResources.Store store = node.store(diskClass);
     return new DiskOpening(
         node.directories.of(diskClass),
-        node.config.disks(),
+        node.config.disks().within(memory),
         new DiskOpening.Owner(clusterId, node.config.node(), diskClass),
         node.rng::nextLong,
         store.home().pool(),

@@ -38,12 +38,20 @@ final class Pools implements DiskClasses, AutoCloseable {
   /** How long shutdown waits for the disks; Kubernetes kills the process after 30 s. */
   private static final Duration PARK_TIMEOUT = Duration.ofSeconds(15);
 
+  private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration LEVEL_POLL = Duration.ofMillis(200);
 
   /** Bounds the threads and memory that misspelt names can take. */
   private static final int CLASSES_MAX = 16;
 
-  final LocalReplicas replicas;
+  final LocalReplicas replicas = new LocalReplicas();
+
+  /** Takes links to the pool that has their replica. */
+  final ReplicaHost router;
+
+  final NodeMemory memory;
+
+  private final OpeningPools late;
   private final NodeResources node;
   private final String clusterId;
   private final Function<NodeResources.Store, NodePorts> ports;
@@ -60,18 +68,24 @@ final class Pools implements DiskClasses, AutoCloseable {
     this.clusterId = opened.clusterId();
     this.ports = ports;
     this.postponed = new ConcurrentSkipListMap<>(opened.postponed());
-    NodeDisks disks = opened.pools().get(DiskClass.DEFAULT);
-    ReplicaHost host =
-        new ReplicaHost(
-            ports.apply(node.store(DiskClass.DEFAULT)), disks.pool(), node.level::current);
-    this.replicas =
-        new LocalReplicas(
-            new LocalReplicas.Pool(DiskClass.DEFAULT, node.storeLoop, host, disks::awaitsDisks));
-    start(new RunningPool(DiskClass.DEFAULT, node.storeLoop, disks, host));
+    this.memory = opened.memory();
+    this.late = opened.late();
+    this.router =
+        ReplicaHost.router(ports.apply(node.store(DiskClass.DEFAULT)), node.level::current);
     for (Map.Entry<String, NodeDisks> pool : opened.pools().entrySet()) {
-      if (!pool.getKey().equals(DiskClass.DEFAULT)) {
-        add(pool.getKey(), pool.getValue());
-      }
+      add(pool.getKey(), pool.getValue());
+    }
+  }
+
+  /**
+   * Starts the remaining classes as they open. Until this returns, the pools serve only I/O: an
+   * inventory would report the others' replicas as lost.
+   */
+  void awaitAll() throws IOException, InterruptedException {
+    while (late.hasNext()) {
+      Map.Entry<String, NodeDisks> pool = late.awaitNext();
+      add(pool.getKey(), pool.getValue());
+      LOG.info("event=pool_opened class={}", pool.getKey());
     }
     if (!postponed.isEmpty()) {
       Thread.ofPlatform().name("pool-opening").daemon().start(this::openPostponed);
@@ -82,7 +96,7 @@ final class Pools implements DiskClasses, AutoCloseable {
     NodeResources.Store store = node.store(diskClass);
     DataLoop loop = store.home().loop();
     loop.execute(() -> store.home().pool().confine(loop::inLoop));
-    ReplicaHost host = first().replicas().sibling(ports.apply(store), disks.pool());
+    ReplicaHost host = router.sibling(ports.apply(store), disks.pool());
     // Before heartbeats announce the pool.
     replicas.add(new LocalReplicas.Pool(diskClass, loop, host, disks::awaitsDisks));
     start(new RunningPool(diskClass, loop, disks, host));
@@ -91,12 +105,8 @@ final class Pools implements DiskClasses, AutoCloseable {
   private void start(RunningPool pool) throws InterruptedException {
     pool.await(pool.replicas()::start);
     pool.await(pool.disks()::start);
-    running.add(pool);
-  }
-
-  /** The pool of the default class, whose host also routes links to the others. */
-  RunningPool first() {
-    return running.getFirst();
+    pool.await(() -> pool.maintain(memory));
+    running.add(pool.diskClass().equals(DiskClass.DEFAULT) ? 0 : running.size(), pool);
   }
 
   List<RunningPool> all() {
@@ -146,7 +156,9 @@ final class Pools implements DiskClasses, AutoCloseable {
       node.directories.create(diskClass);
       DiskOpening opening = postponed.remove(diskClass);
       if (opening == null) {
-        opening = PendingDisks.opening(node, clusterId, diskClass).withoutDisks(running.size() + 1);
+        opening =
+            PendingDisks.opening(node, memory, clusterId, diskClass)
+                .withoutDisks(running.size() + 1);
       }
       add(diskClass, opening.open());
       LOG.info("event=pool_opened class={}", diskClass);
@@ -196,7 +208,12 @@ final class Pools implements DiskClasses, AutoCloseable {
   public synchronized void close() {
     closed = true;
     try {
-      park();
+      finish(RunningPool::park, PARK_TIMEOUT, "replicas_synced", "replicas_not_synced");
+      finish(
+          RunningPool::checkpoint,
+          CHECKPOINT_TIMEOUT,
+          "disks_checkpointed",
+          "disks_not_checkpointed");
       for (RunningPool pool : running) {
         pool.await(pool.disks()::stop);
         pool.disks().close();
@@ -206,14 +223,18 @@ final class Pools implements DiskClasses, AutoCloseable {
     }
   }
 
-  private void park() throws InterruptedException {
+  private void finish(
+      Function<RunningPool, CompletableFuture<Void>> step,
+      Duration timeout,
+      String done,
+      String timedOut)
+      throws InterruptedException {
     try {
-      CompletableFuture.allOf(
-              running.stream().map(RunningPool::park).toArray(CompletableFuture<?>[]::new))
-          .get(PARK_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-      LOG.info("event=replicas_synced");
+      CompletableFuture.allOf(running.stream().map(step).toArray(CompletableFuture<?>[]::new))
+          .get(timeout.toSeconds(), TimeUnit.SECONDS);
+      LOG.info("event={}", done);
     } catch (TimeoutException slow) {
-      LOG.warn("event=replicas_not_synced reason=\"a disk takes longer than {}\"", PARK_TIMEOUT);
+      LOG.warn("event={} reason=\"a disk takes longer than {}\"", timedOut, timeout);
     } catch (ExecutionException e) {
       throw new IllegalStateException(e.getCause());
     }

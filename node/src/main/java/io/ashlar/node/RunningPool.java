@@ -3,8 +3,11 @@ package io.ashlar.node;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.pool.NodeDisks;
 import io.ashlar.runtime.ReplicaHost;
+import io.ashlar.store.LogStore;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 
 /** One disk class of this node: its disks, their replicas, and the loop that owns both. */
 record RunningPool(String diskClass, DataLoop loop, NodeDisks disks, ReplicaHost replicas) {
@@ -23,5 +26,36 @@ record RunningPool(String diskClass, DataLoop loop, NodeDisks disks, ReplicaHost
     loop.execute(replicas::stop);
     loop.execute(() -> replicas.park(() -> parked.complete(null)));
     return parked;
+  }
+
+  /** After {@link #park}: leaves nothing to replay at the next start. */
+  CompletableFuture<Void> checkpoint() {
+    return CompletableFuture.supplyAsync(
+            () ->
+                disks.pool().stores().stream()
+                    .map(RunningPool::checkpointOf)
+                    .toArray(CompletableFuture<?>[]::new),
+            loop)
+        .thenCompose(CompletableFuture::allOf);
+  }
+
+  private static CompletableFuture<Void> checkpointOf(LogStore store) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    store.park(() -> done.complete(null));
+    return done;
+  }
+
+  /**
+   * Settles the disks' memory with the node's budget, every second from now on. Call on the loop.
+   */
+  void maintain(NodeMemory memory) {
+    List<LogStore> stores = disks.pool().stores();
+    long bytes = 0;
+    for (LogStore store : stores) {
+      store.tick();
+      bytes += store.heapBytes();
+    }
+    memory.report(diskClass, stores.size(), replicas.all().size(), bytes);
+    loop.after(TimeUnit.SECONDS.toNanos(1), () -> maintain(memory));
   }
 }

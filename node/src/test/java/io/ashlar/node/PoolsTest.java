@@ -1,5 +1,6 @@
 package io.ashlar.node;
 
+import io.ashlar.node.pool.NodeDisks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -100,12 +101,13 @@ final class PoolsTest {
         PendingDisks.Opened opened = new PendingDisks(node).await(null);
         node.loops.confinePools();
         pools = new Pools(node, opened, this::ports);
+        pools.awaitAll();
       } catch (IOException refused) {
         node.close();
         throw refused;
       }
       disks = new DiskRouter(pools);
-      ReplicaHost first = pools.first().replicas();
+      ReplicaHost first = pools.all().getFirst().replicas();
       agent =
           new AgentService(
               pools.replicas,
@@ -353,7 +355,7 @@ final class PoolsTest {
     }
     try (Life life = new Life(flags)) {
       assertThat(life.list()).isEqualTo(Map.of("sda", "bulk:IN_USE", "nvme0", "fast:IN_USE"));
-      assertThat(life.pools.first().disks().isComputeOnly()).isTrue();
+      assertThat(life.pools.all().getFirst().disks().isComputeOnly()).isTrue();
       assertThat(life.disks.add(file("sdb"), 0, false, Optional.empty()).diskClass())
           .isEqualTo("default");
       assertThat(life.disks.add(file("nvme1"), 0, false, Optional.empty()).diskClass())
@@ -389,4 +391,19 @@ final class PoolsTest {
           .hasMessageContaining("no disk of class bulk");
     }
   }
+
+@Test void aSlowClassDoesNotHoldBackAFastOne() throws Exception {
+try (Life life = new Life(disk("a"))) {
+NodeDisks disks = life.pools.all().getFirst().disks();
+CompletableFuture<NodeDisks> slow = new CompletableFuture<>();
+OpeningPools pools = new OpeningPools();
+pools.begin("default", slow::get);
+pools.begin("fast", () -> disks);
+
+assertThat(pools.awaitFirst()).containsOnlyKeys("fast");
+slow.complete(disks);
+assertThat(pools.awaitNext().getKey()).isEqualTo("default");
+assertThat(pools.hasNext()).isFalse();
+}
+}
 }

@@ -12,6 +12,7 @@ import io.ashlar.store.StoreFormat;
 import io.ashlar.store.StoreOpenException;
 import io.ashlar.store.StoreOptions;
 import io.ashlar.store.WriteBackDisk;
+import io.ashlar.store.internal.NodeBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -34,6 +35,7 @@ public final class DataDisk implements AutoCloseable {
   private final int segmentBytes;
   private final PayloadPool pool;
   private boolean handedOn;
+  private NodeBudget node = NodeBudget.NONE;
 
   private DataDisk(Path path, FileDisk disk, int segmentBytes, PayloadPool pool) {
     this.path = path;
@@ -56,6 +58,10 @@ public final class DataDisk implements AutoCloseable {
       throws IOException {
     FileDisk disk = FileDisk.open(path, FileDisk.THREADS_DEFAULT, loop, readiness);
     return new DataDisk(path, disk, segmentBytes, pool);
+  }
+
+  public long sizeBytes() {
+    return disk.sizeBytes();
   }
 
   /**
@@ -102,6 +108,7 @@ public final class DataDisk implements AutoCloseable {
           long begun = System.nanoTime();
           LogStore store = LogStore.open(writeBack(memory, timers), pool, timers, options);
           handedOn = true;
+          node = options.node();
           LOG.info(
               "event=disk_opened disk={} path={} millis={} {}",
               "%016x".formatted(store.identity().diskId()),
@@ -118,7 +125,7 @@ public final class DataDisk implements AutoCloseable {
    * @param fileBytesMin a smaller file is extended to this size; 0 for never
    */
   public void growOnline(LogStore store, long fileBytesMin, Timers timers) {
-    new GrowthMonitor(path, disk, store, segmentBytes, fileBytesMin, timers).schedule();
+    new GrowthMonitor(path, disk, store, segmentBytes, fileBytesMin, node, timers).schedule();
   }
 
   /** The store does not need the signature, and judges a failing disk by its own I/O. */

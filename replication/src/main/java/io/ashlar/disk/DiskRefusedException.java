@@ -7,7 +7,7 @@ import java.nio.file.Path;
 public final class DiskRefusedException extends IOException {
   private static final long serialVersionUID = 1;
 
-  DiskRefusedException(Path path, String problem) {
+  public DiskRefusedException(Path path, String problem) {
     super(
         ("%s is refused: %s. It was not formatted. To continue without its data, replace it"
                 + " with a blank disk; volumes with replicas on other nodes are then rebuilt")

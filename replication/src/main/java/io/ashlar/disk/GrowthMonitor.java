@@ -2,12 +2,14 @@ package io.ashlar.disk;
 
 import io.ashlar.env.Timers;
 import io.ashlar.store.LogStore;
+import io.ashlar.store.internal.NodeBudget;
 import io.ashlar.sys.FileDescriptorIo;
 import io.ashlar.sys.SyscallException;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +23,15 @@ final class GrowthMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(GrowthMonitor.class);
   private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  private static final long DISK_BYTES_MAX = 64L << 40;
+
+  /** Needs hardly any heap, and may be what relieves a full pool. */
+  private static final long SMALL_GROWTH_BYTES = 1L << 40;
+
+  /** What 0.3.0 can address. */
+  private static final long RELEASED_BYTES_MAX = 16L << 40;
+
+  private final NodeBudget node;
   private final Path path;
   private final FileDisk disk;
   private final LogStore store;
@@ -39,7 +50,9 @@ final class GrowthMonitor {
       LogStore store,
       int segmentBytes,
       long fileBytesMin,
+      NodeBudget node,
       Timers timers) {
+    this.node = node;
     this.path = path;
     this.disk = disk;
     this.store = store;
@@ -55,7 +68,7 @@ final class GrowthMonitor {
 
   private void poll() {
     long formatted = store.formattedBytes();
-    long most = store.formattedBytesMax();
+    long most = node.mayDowngrade() ? RELEASED_BYTES_MAX : DISK_BYTES_MAX;
     if (!store.failed()) {
       disk.refreshSize(
           (fd, device) -> usableBytes(fd, device, formatted, most),
@@ -85,6 +98,10 @@ final class GrowthMonitor {
       // Extending a truncated file would hide the truncation from the next start.
       if (size < formatted || target - formatted < segmentBytes || target == failedBytes) {
         return formatted;
+      }
+      Optional<String> refusal = node.refusalOfDisk(target - formatted);
+      if (refusal.isPresent() && target - formatted > SMALL_GROWTH_BYTES) {
+        throw new IOException(refusal.get());
       }
       if (!device) {
         allocate(fd, formatted, size, target);

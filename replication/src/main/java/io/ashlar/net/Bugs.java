@@ -16,8 +16,23 @@ public final class Bugs {
 
   /** Logs the cause and ends the process without running anything more of it. */
   public static void halt(String where, Throwable cause) {
-    LOG.error("event=bug where={} the process ends", where, cause);
-    Runtime.getRuntime().halt(EXIT_CODE);
+    try {
+      LOG.error("event=bug where={} the process ends", where, cause);
+    } finally {
+      Runtime.getRuntime().halt(EXIT_CODE); // logging fails without memory
+    }
+  }
+
+  /**
+   * Ends the process if a failure was caused by a lack of memory. The JVM does that only for the
+   * heap, not for direct buffers or threads.
+   */
+  public static void haltIfOutOfMemory(String where, Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof OutOfMemoryError) {
+        halt(where, failure);
+      }
+    }
   }
 
   /** Netty would only log what a task throws, and go on with a machine that is half changed. */

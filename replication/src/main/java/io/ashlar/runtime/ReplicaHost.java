@@ -78,6 +78,14 @@ public final class ReplicaHost {
     hosts.add(this);
   }
 
+  /**
+   * A host without a pool, which only routes links to its siblings, so that pools can start in any
+   * order. It must not be started.
+   */
+  public static ReplicaHost router(NodePorts ports, IntSupplier featureLevel) {
+    return new ReplicaHost(ports, null, featureLevel);
+  }
+
   /** A host for another pool of this node, on the loop of these ports. Any thread. */
   public ReplicaHost sibling(NodePorts itsPorts, StoreEngine itsEngine) {
     ReplicaHost sibling = new ReplicaHost(itsPorts, itsEngine, featureLevel, hosts);

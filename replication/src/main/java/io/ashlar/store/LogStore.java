@@ -190,11 +190,6 @@ public final class LogStore implements StoreEngine {
     engine.growth.start(done);
   }
 
-  /** What {@link #formattedBytes} may grow to. */
-  public long formattedBytesMax() {
-    return engine.growth.usableBytes(Long.MAX_VALUE);
-  }
-
   Segments segments() {
     return engine.segments;
   }

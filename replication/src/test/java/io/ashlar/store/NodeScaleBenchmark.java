@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /**
- * Prints counts for one of the eight disks of the reference node (docs/reference/sizing.md), and
+ * Prints counts for one of the eight disks of the reference node (docs/reference/limits.md), and
  * for a tenth of it. Disk time is virtual.
  */
 final class NodeScaleBenchmark {

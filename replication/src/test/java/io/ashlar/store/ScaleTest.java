@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ final class ScaleTest {
     return new ScaleRig(ScaleRig.TB / 10, DiskProfile.NVME, CACHE_BYTES);
   }
 
+  @Tag("slow")
   @Test
   void aHardDiskOf64TerabytesIsFormattedInSecondsAndUsedToItsEnd() throws IOException {
     try (ScaleRig rig = new ScaleRig(64 * ScaleRig.TB, DiskProfile.HDD, CACHE_BYTES)) {
@@ -125,6 +127,7 @@ final class ScaleTest {
   }
 
   /** With over a thousand segments, the reserve and the replay bounds follow the dirty pages. */
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
   void aFullLargeDiskKeepsScatteredWritesThroughPowerLosses(long seed) {

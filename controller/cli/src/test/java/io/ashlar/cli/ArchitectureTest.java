@@ -25,7 +25,7 @@ final class ArchitectureTest {
 
   /**
    * Of Ashlar's other code it uses only the parsers of sizes, parameters, images, text, networks
-   * and certificates, and direct I/O.
+   * and certificates, the node sizing rules, and direct I/O.
    */
   @Test
   void itIsAClientAndNothingElse() {
@@ -39,7 +39,7 @@ final class ArchitectureTest {
                         && !type.getPackageName().startsWith("io.ashlar.cli")
                         && !type.getName()
                             .matches(
-                                "io.ashlar.(model.(ByteSizes|Durations|VolumeParameter.*|ParameterType|Invariants)|tls.Pem|sys.FileDescriptorIo|internal.(image|labels|network|text).*)")))
+                                "io.ashlar.(model.(ByteSizes|Durations|VolumeParameter.*|ParameterType|Invariants)|tls.Pem|sys.FileDescriptorIo|internal.(image|labels|memory|network|text).*)")))
         .check(CLASSES);
   }
 

@@ -123,7 +123,8 @@ final class RebalancerTest {
   @Test
   void movesOnDifferentNodesRunTogether() {
     alive = new int[] {1, 2, 3, 4, 5, 6};
-    zones("a", "a", "a", "a", "b", "b"); bench.hear(alive);
+    zones("a", "a", "a", "a", "b", "b");
+    bench.hear(alive);
     for (String name : List.of("second", "third")) {
       bench.create(name, FailureMode.SOFT, List.of(CopyBench.member(3), CopyBench.member(4)));
     }

@@ -2,6 +2,7 @@ package io.ashlar.node.pool;
 
 import io.ashlar.block.AlignedPool;
 import io.ashlar.disk.DataDisk;
+import io.ashlar.disk.DiskRefusedException;
 import io.ashlar.disk.KeptMemory;
 import io.ashlar.net.DataLoop;
 import io.ashlar.store.DiskIdentity;
@@ -62,6 +63,14 @@ final class DiskOpener {
   /** The class of a disk of this node; empty for any other. */
   Optional<String> classOf(Sighting disk) {
     return owner.classOf(disk);
+  }
+
+  /** Refuses a disk that the node's memory budget has no space for. */
+  void requireMemory(Path path, long diskBytes) throws DiskRefusedException {
+    Optional<String> refusal = settings.store().node().refusalOfDisk(diskBytes);
+    if (refusal.isPresent()) {
+      throw new DiskRefusedException(path, refusal.get());
+    }
   }
 
   /** Whether it belongs to this cluster, node and pool. */

@@ -7,6 +7,7 @@ import io.ashlar.node.disk.DeviceSelection;
 import io.ashlar.node.disk.internal.DiskClassRule;
 import io.ashlar.store.StoreFormat;
 import io.ashlar.store.StoreOptions;
+import io.ashlar.store.internal.NodeBudget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -72,6 +73,19 @@ public record DiskSettings(
         : DiskClassRule.classOf(classRules, DeviceSelection.traits(disk, newFileBytes));
   }
 
+  /** The same settings, for disks that share this budget. */
+  public DiskSettings within(NodeBudget budget) {
+    return new DiskSettings(
+        paths,
+        filter,
+        fileBytes,
+        store.within(budget, store.mapCacheBytes()),
+        growFiles,
+        adoptNewDevices,
+        balanceRate,
+        classRules);
+  }
+
   /** The settings of one of this many pools, with its share of the index page cache. */
   DiskSettings sharedBy(int pools) {
     return new DiskSettings(
@@ -119,6 +133,6 @@ public record DiskSettings(
   /** One disk's options, with its share of the index page cache. */
   StoreOptions optionsPerDisk(int disks) {
     long share = store.mapCacheBytes() / Math.max(1, disks);
-    return new StoreOptions(Math.max(share, MAP_CACHE_BYTES_MIN), store.scrub());
+    return store.within(store.node(), Math.max(share, MAP_CACHE_BYTES_MIN));
   }
 }

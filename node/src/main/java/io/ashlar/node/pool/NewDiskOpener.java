@@ -35,6 +35,7 @@ final class NewDiskOpener {
   Ready open(Request wanted, DiskOrders orders, int disks) throws IOException, DiskRefusal {
     Path path = wanted.path();
     if (wanted.fileBytes() > 0 && !Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+      opener.requireMemory(path, wanted.fileBytes());
       create(path, wanted.fileBytes());
     }
     if (!Files.exists(path)) {
@@ -48,6 +49,7 @@ final class NewDiskOpener {
             path,
             disks,
             (disk, ours) -> {
+              opener.requireMemory(path, disk.sizeBytes());
               if (wanted.erase() || wasRemoved(disk.found(), ours, orders)) {
                 disk.formatAnew(ours);
               }

@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Serves {@code /healthz}, 200 when ready and else 503, and {@code /metrics} for Prometheus. */
+/**
+ * Serves {@code /healthz}, 200 when ready or with {@code ?starting=ok} and else 503, and {@code
+ * /metrics} for Prometheus.
+ */
 public final class HttpEndpoint implements AutoCloseable {
   private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -49,7 +52,10 @@ public final class HttpEndpoint implements AutoCloseable {
         "/healthz",
         exchange ->
             exchange
-                .status(ready.getAsBoolean() ? 200 : HttpGuard.NOT_READY)
+                .status(
+                    ready.getAsBoolean() || "ok".equals(exchange.queryParam("starting"))
+                        ? 200
+                        : HttpGuard.NOT_READY)
                 .result(ready.getAsBoolean() ? "ok\n" : "starting\n"));
     config.routes.get(
         "/metrics", exchange -> exchange.contentType(PROMETHEUS).result(scrape.get()));

@@ -53,11 +53,6 @@ public final class DiskGrowth {
     return Format.segmentCountMax(segments.segmentPages());
   }
 
-  /** What {@link #formattedBytes} can grow to on a disk of this length. */
-  public long usableBytes(long diskBytes) {
-    return Format.bytesFor(fitting(diskBytes), segments.segmentPages());
-  }
-
   private int fitting(long diskBytes) {
     return Math.min(
         Format.segmentsIn(diskBytes, segments.segmentPages()), regions * regionSegments());

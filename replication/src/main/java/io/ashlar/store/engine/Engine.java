@@ -3,6 +3,7 @@ package io.ashlar.store.engine;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
+import io.ashlar.internal.memory.NodeSizing;
 import io.ashlar.model.Address;
 import io.ashlar.store.StoreCounters;
 import io.ashlar.store.StoreOptions;
@@ -53,9 +54,6 @@ import java.util.function.Consumer;
  */
 public final class Engine {
 
-  /** The summaries that cleaning and scrubbing hold, page images, and the replay window. */
-  private static final long WORKING_BYTES = 6 << 20;
-
   public final Segments segments;
   public final MapCache cache;
   public final DiskScheduler scheduler;
@@ -79,6 +77,11 @@ public final class Engine {
   private final NodeBudget node;
   private final ReplicaTable replicas;
   private final Consumer<String> onFailure;
+
+  /** The heap of all map roots, as of {@link #measuredLsn}. An idle disk is not measured again. */
+  private long mapBytes;
+
+  private long measuredLsn = -1;
 
   public Engine(
       Disk disk,
@@ -218,17 +221,22 @@ public final class Engine {
 
   /** The heap that this disk needs, without its cached index pages. */
   public long heapBytes() {
-    long bytes = WORKING_BYTES + segments.heapBytes() + reclaimer.heapBytes();
-    bytes +=
-        foreground.writer().heapBytes()
-            + gcStream.writer().heapBytes()
-            + indexLog.writer().heapBytes();
-    for (OpenReplica replica : replicas.all()) {
-      for (VolumeMap map : replica.content().maps()) {
-        bytes += map.heapBytes();
+    if (measuredLsn != sequence.lsn() || foreground.busy()) {
+      measuredLsn = foreground.busy() ? -1 : sequence.lsn();
+      mapBytes = 0;
+      for (OpenReplica replica : replicas.all()) {
+        for (VolumeMap map : replica.content().maps()) {
+          mapBytes += map.heapBytes();
+        }
       }
     }
-    return bytes;
+    return NodeSizing.DISK_BYTES
+        + segments.heapBytes()
+        + reclaimer.heapBytes()
+        + mapBytes
+        + foreground.writer().heapBytes()
+        + gcStream.writer().heapBytes()
+        + indexLog.writer().heapBytes();
   }
 
   /** Ends the background work that writes, and takes a last checkpoint. */

@@ -2,6 +2,7 @@ package io.ashlar.store.internal;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Optional;
 
 /** What the disks of a node share: memory, and the bounds on a restart. Thread-safe. */
 public interface NodeBudget {
@@ -30,6 +31,18 @@ public interface NodeBudget {
   /** Map cache that no disk uses. While it is negative, each disk shrinks to its own share. */
   default long spareCacheBytes() {
     return -1;
+  }
+
+  /**
+   * The part of a disk's share that it may still keep, now that disks were added or heap is short.
+   */
+  default long guaranteedCacheBytes(long shareBytes) {
+    return shareBytes;
+  }
+
+  /** Why the node has no memory for another disk of this size, if so. */
+  default Optional<String> refusalOfDisk(long diskBytes) {
+    return Optional.empty();
   }
 
   /** Whether work that takes heap and can wait should wait. */

@@ -43,7 +43,8 @@ final class ResidentPages {
   long limitBytes() {
     return shared == NodeBudget.NONE
         ? budget.bytes()
-        : Math.max(budget.bytes(), usedBytes() + shared.spareCacheBytes());
+        : Math.max(
+            shared.guaranteedCacheBytes(budget.bytes()), usedBytes() + shared.spareCacheBytes());
   }
 
   void abandon() {
@@ -80,10 +81,9 @@ final class ResidentPages {
 
   /** An interior page serves 256 leaves, so those go first until they have half of the cache. */
   void evict(int tries) {
+    long guaranteed = shared.guaranteedCacheBytes(budget.bytes());
     int blocked = 0;
-    for (int i = 0;
-        i < tries && usedBytes() > budget.bytes() && shared.spareCacheBytes() < 0;
-        i++) {
+    for (int i = 0; i < tries && usedBytes() > guaranteed && shared.spareCacheBytes() < 0; i++) {
       boolean otherKind = blocked % 4 == 3; // all pages of one kind may be dirty
       PageList chain =
           leaves.size() == 0 || (mids.bytes() > leaves.bytes()) != otherKind ? mids : leaves;

@@ -2,6 +2,7 @@ package io.ashlar.store.segment;
 
 import static io.ashlar.model.Invariants.check;
 
+import io.ashlar.internal.memory.NodeSizing;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.SegmentSummary;
 import io.ashlar.store.map.NodeWord;
@@ -43,9 +44,6 @@ public final class Segments {
 
   /** From this count on, the segments that capacity excludes can hold a larger reserve. */
   private static final int LARGE_COUNT = 1024;
-
-  /** A row of the table, its copy in a checkpoint, and the defragmenter's notes. */
-  private static final int HEAP_BYTES_EACH = 112;
 
   private final int segmentPages;
   private final int regionSegments;
@@ -116,7 +114,7 @@ public final class Segments {
   }
 
   public long heapBytes() {
-    return (long) count() * HEAP_BYTES_EACH;
+    return (long) count() * NodeSizing.SEGMENT_BYTES;
   }
 
   /** The segments that are reserved for index pages, besides the fixed reserve. */

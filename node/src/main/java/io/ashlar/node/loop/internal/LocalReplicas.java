@@ -30,6 +30,9 @@ public final class LocalReplicas {
 
   private final List<Pool> pools = new CopyOnWriteArrayList<>();
 
+  /** Must get the pool of the default class before it is queried. */
+  public LocalReplicas() {}
+
   /** Starts with the pool of the default class. */
   public LocalReplicas(Pool first) {
     pools.add(first);
@@ -41,7 +44,7 @@ public final class LocalReplicas {
   }
 
   public void add(Pool pool) {
-    pools.add(pool);
+    pools.add(pool.diskClass.equals(DiskClass.DEFAULT) ? 0 : pools.size(), pool);
   }
 
   /** The default class comes first. */

@@ -53,6 +53,7 @@ public final class HostChecks {
             "mkfs.xfs",
             "Install xfsprogs to use XFS volumes."),
         space(dataDir),
+        MemoryCheck.run(Path.of("/")),
         ports(ports));
   }
 

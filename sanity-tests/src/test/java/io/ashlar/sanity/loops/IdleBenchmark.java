@@ -1,0 +1,75 @@
+package io.ashlar.sanity.loops;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.cluster.DevCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The CPU time of a node daemon's threads with 20 attached, idle volumes of three replicas. */
+@Tag("server")
+final class IdleBenchmark {
+  private static final Path TOP = Path.of(System.getProperty("ashlar.top"));
+  private static final Duration PERIOD = Duration.ofSeconds(30);
+
+  @Test
+  void measure(@TempDir Path work) throws Exception {
+    try (DevCluster cluster =
+        DevCluster.up(
+            TOP,
+            work.resolve("cluster"),
+            3,
+            "--tree",
+            System.getProperty("bench.tree", TOP.toString()))) {
+      for (int i = 0; i < 20; i++) {
+        CsiVolume volume = CsiVolume.create(cluster, "v" + i, 64 << 20, 2, CsiVolume.BLOCK);
+        volume.attach("node1");
+        volume.mount("node1");
+      }
+      long daemon = cluster.daemon("node1");
+      Thread.sleep(PERIOD);
+      Map<String, Long> before = cpuNanos(daemon);
+      Thread.sleep(PERIOD);
+      cpuNanos(daemon)
+          .forEach(
+              (threads, nanos) ->
+                  System.out.printf(
+                      Locale.ROOT,
+                      "idle | %-20s | %5.2f%% of a core%n",
+                      threads,
+                      100.0 * (nanos - before.getOrDefault(threads, 0L)) / PERIOD.toNanos()));
+      assertThat(cluster.daemon("node1")).isEqualTo(daemon);
+    }
+  }
+
+  /** By thread name, without numbers. */
+  private static Map<String, Long> cpuNanos(long process) throws IOException {
+    Map<String, Long> nanos = new TreeMap<>();
+    nanos.put(
+        "total",
+        ProcessHandle.of(process).orElseThrow().info().totalCpuDuration().orElseThrow().toNanos());
+    try (Stream<Path> threads = Files.list(Path.of("/proc/" + process + "/task"))) {
+      for (Path thread : threads.toList()) {
+        try {
+          nanos.merge(
+              Files.readString(thread.resolve("comm")).strip().replaceAll("-[0-9]+", ""),
+              Long.valueOf(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0]),
+              Long::sum);
+        } catch (IOException ended) {
+          // The total includes it.
+        }
+      }
+    }
+    return nanos;
+  }
+}
