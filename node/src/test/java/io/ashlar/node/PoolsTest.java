@@ -1,6 +1,5 @@
 package io.ashlar.node;
 
-import io.ashlar.node.pool.NodeDisks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +22,7 @@ import io.ashlar.node.disk.NoDeviceException;
 import io.ashlar.node.internal.rpc.AgentService;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.pool.DiskChanges.State;
+import io.ashlar.node.pool.NodeDisks;
 import io.ashlar.node.pool.internal.DiskRouter;
 import io.ashlar.node.pool.internal.DiskRouter.Listed;
 import io.ashlar.protocol.Timing;
@@ -392,18 +392,19 @@ final class PoolsTest {
     }
   }
 
-@Test void aSlowClassDoesNotHoldBackAFastOne() throws Exception {
-try (Life life = new Life(disk("a"))) {
-NodeDisks disks = life.pools.all().getFirst().disks();
-CompletableFuture<NodeDisks> slow = new CompletableFuture<>();
-OpeningPools pools = new OpeningPools();
-pools.begin("default", slow::get);
-pools.begin("fast", () -> disks);
+  @Test
+  void aSlowClassDoesNotHoldBackAFastOne() throws Exception {
+    try (Life life = new Life(disk("a"))) {
+      NodeDisks disks = life.pools.all().getFirst().disks();
+      CompletableFuture<NodeDisks> slow = new CompletableFuture<>();
+      OpeningPools pools = new OpeningPools();
+      pools.begin("default", slow::get);
+      pools.begin("fast", () -> disks);
 
-assertThat(pools.awaitFirst()).containsOnlyKeys("fast");
-slow.complete(disks);
-assertThat(pools.awaitNext().getKey()).isEqualTo("default");
-assertThat(pools.hasNext()).isFalse();
-}
-}
+      assertThat(pools.awaitFirst()).containsOnlyKeys("fast");
+      slow.complete(disks);
+      assertThat(pools.awaitNext().getKey()).isEqualTo("default");
+      assertThat(pools.hasNext()).isFalse();
+    }
+  }
 }
