@@ -124,6 +124,7 @@ test("the timeline shows what holds each point, and the claim's earlier volumes"
   await expect(timeline).toContainText("The history has forked");
   await expect(timeline.getByRole("row", { name: "A rewind has undone" })).toContainText("Daily (recent)until");
   await expect(timeline.locator("tbody tr").last()).toContainText("Volume in the trash");
+  await timeline.scrollIntoViewIfNeeded();
   await screenshot(page, "timeline-holds");
 });
 

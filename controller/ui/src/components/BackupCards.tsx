@@ -69,7 +69,7 @@ export function Schedules() {
             <Empty title="No schedules">Take backups or snapshots regularly.</Empty>
           ) : (
             <ul class="feed">
-              {schedules.map(({ name, spec, nextRunAt, message }) => (
+              {schedules.map(({ name, spec, nextRunAt, message, warning }) => (
                 <li key={name}>
                   <div>
                     <strong>{name}</strong>
@@ -78,6 +78,7 @@ export function Schedules() {
                       {spec.keep ? ` · keeps ${spec.keep}` : ""}
                     </small>
                     <p>{capitalize(message)}</p>
+                    {warning && <p>{warning}</p>}
                     <Changes edit={<EditSchedule name={name} spec={spec} />} remove={<DeleteSchedule name={name} />} />
                   </div>
                   {spec.suspend ? (
