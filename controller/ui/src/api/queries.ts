@@ -101,6 +101,12 @@ export function useRewindPlan(volume: string, to: string) {
   });
 }
 
+/** Runs only on request: it queries every node that shares a pool with the volume. */
+export function useDiagnosis(volume: string) {
+  const url = path`/volumes/${volume}/diagnosis`;
+  return useQuery({ queryKey: [url], queryFn: () => get<Schemas["Diagnosis"]>(url), enabled: false, gcTime: 0 });
+}
+
 export const useEvents = (limit: number, volume?: string) =>
   useList<ClusterEvent>("/events", { limit: `${limit}`, ...ofVolume(volume) });
 

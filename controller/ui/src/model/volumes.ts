@@ -8,6 +8,7 @@ const STATES: Record<Volume["state"], Condition> = {
   DataLost: { label: "Data lost", tone: "critical" },
   Blocked: { label: "Blocked", tone: "critical" },
   OutOfSpace: { label: "Out of space", tone: "critical" },
+  Stalled: { label: "Stalled", tone: "critical" },
   Degraded: { label: "Degraded", tone: "warning" },
   CorruptBlocks: { label: "Corrupt blocks", tone: "warning" },
   Unverified: { label: "Unverified", tone: "warning" },

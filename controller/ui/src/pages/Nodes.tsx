@@ -19,6 +19,7 @@ import { useParam } from "../state/location";
 const DISK_TONES: Partial<Record<Disk["state"], Tone>> = {
   draining: "busy",
   failed: "critical",
+  stalled: "critical",
   "left-out": "warning",
 };
 
@@ -30,6 +31,7 @@ function DiskRow({ disk }: { disk: Disk }) {
         <div class="spread">
           <code title={`Disk ${disk.id}`}>{disk.path}</code>
           {disk.diskClass && disk.diskClass !== DEFAULT_CLASS && <Badge label={disk.diskClass} tone="neutral" />}
+          {disk.health === "failing" && <Badge label="Failing" tone="warning" />}
           {disk.state !== "in-use" && (
             <Badge label={capitalize(disk.state.replace("-", " "))} tone={DISK_TONES[disk.state] ?? "neutral"} />
           )}

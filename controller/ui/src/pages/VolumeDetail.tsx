@@ -6,6 +6,7 @@ import { hasStatus } from "../api/client";
 import { useNodes, useVolume } from "../api/queries";
 import type { Volume } from "../api/types";
 import { Badge } from "../components/Badge";
+import { Diagnosis } from "../components/Diagnosis";
 import { IoCharts } from "../components/IoCharts";
 import { Loaded, useLastError } from "../components/Loaded";
 import { Notice } from "../components/Notice";
@@ -98,6 +99,7 @@ function VolumePage({ volume }: { volume: Volume }) {
       )}
       <ReplicaMap volume={volume} />
       {volume.node && <IoCharts volume={volume.id} />}
+      {volume.node && <Diagnosis volume={volume.id} />}
       <div class="columns">
         <Details volume={volume} />
         <RecentEvents volume={volume.id} />

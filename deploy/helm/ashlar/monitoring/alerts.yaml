@@ -171,6 +171,89 @@ groups:
           description: >-
             {{ $labels.node }} cannot reach the replication port of nodes that send heartbeats.
           runbook_url: docs/reference/findings.md#storagenetworkdown
+  - name: ashlar-progress
+    rules:
+      - alert: AshlarVolumeStalled
+        expr: max by (volume, namespace, claim) (ashlar_volume_problem{problem="Stalled"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: I/O of a volume cannot complete
+          description: >-
+            Requests of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
+            wait, or a disk under an in-sync replica hangs.
+          runbook_url: docs/reference/findings.md#volumestalled
+      - alert: AshlarDiskStalled
+        expr: max by (node, name) (ashlar_dependency_problem{code="DiskStalled"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A disk hangs
+          description: >-
+            A disk hangs{{ with $labels.name }} ({{ . }}){{ end }}, as seen by {{ or $labels.node "a controller" }}.
+          runbook_url: docs/reference/findings.md#diskstalled
+      - alert: AshlarDiskFailing
+        expr: max by (node, name) (ashlar_dependency_problem{code="DiskFailing"})
+        labels: {severity: warning}
+        annotations:
+          summary: A disk predicts its failure
+          description: >-
+            A disk predicts its failure{{ with $labels.name }} ({{ . }}){{ end }}, as seen by {{ or $labels.node "a controller" }}.
+          runbook_url: docs/reference/findings.md#diskfailing
+      - alert: AshlarDiskSlow
+        expr: max by (node, name) (ashlar_dependency_problem{code="DiskSlow"})
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A disk is slow
+          description: >-
+            A disk is slow{{ with $labels.name }} ({{ . }}){{ end }}, as seen by {{ or $labels.node "a controller" }}.
+          runbook_url: docs/reference/findings.md#diskslow
+      - alert: AshlarLinkSlow
+        expr: max by (node, name) (ashlar_dependency_problem{code="LinkSlow"})
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A replication link is slow
+          description: >-
+            A replication link is slow{{ with $labels.name }} ({{ . }}){{ end }}, as seen by {{ or $labels.node "a controller" }}.
+          runbook_url: docs/reference/findings.md#linkslow
+      - alert: AshlarStateDirectoryUnhealthy
+        expr: max by (node, name) (ashlar_dependency_problem{code="StateDirectoryUnhealthy"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A state directory is slow, hangs or fails
+          description: >-
+            A state directory is slow, hangs or fails{{ with $labels.name }} ({{ . }}){{ end }}, as seen by {{ or $labels.node "a controller" }}.
+          runbook_url: docs/reference/findings.md#statedirectoryunhealthy
+      - alert: AshlarMetadataStoreUnhealthy
+        expr: max by (node, name) (ashlar_dependency_problem{code="MetadataStoreUnhealthy"})
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The metadata store is slow, hangs or fails
+          description: >-
+            The metadata store is slow, hangs or fails{{ with $labels.name }} ({{ . }}){{ end }}, as seen by {{ or $labels.node "a controller" }}.
+          runbook_url: docs/reference/findings.md#metadatastoreunhealthy
+      - alert: AshlarBackupTargetUnhealthy
+        expr: max by (node, name) (ashlar_dependency_problem{code="BackupTargetUnhealthy"})
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A backup target is slow, hangs or fails
+          description: >-
+            A backup target is slow, hangs or fails{{ with $labels.name }} ({{ . }}){{ end }}, as seen by {{ or $labels.node "a controller" }}.
+          runbook_url: docs/reference/findings.md#backuptargetunhealthy
+      - alert: AshlarKeyServiceUnhealthy
+        expr: max by (node, name) (ashlar_dependency_problem{code="KeyServiceUnhealthy"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The key service is slow, hangs or refuses
+          description: >-
+            The key service is slow, hangs or refuses{{ with $labels.name }} ({{ . }}){{ end }}, as seen by {{ or $labels.node "a controller" }}.
+          runbook_url: docs/reference/findings.md#keyserviceunhealthy
   - name: ashlar-controllers
     rules:
       - alert: AshlarNoLeader

@@ -25,6 +25,33 @@ tests:
         eval_time: 2h
         exp_samples: []
 
+  - name: stalls and unhealthy dependencies
+    interval: 1m
+    input_series:
+      - {series: 'ashlar_leader', values: '1x20'}
+      - {series: 'ashlar_volume_problem{volume="v", problem="Stalled"}', values: '1x20'}
+      - {series: 'ashlar_dependency_problem{code="DiskStalled", node="a", name="n"}', values: '1x20'}
+      - {series: 'ashlar_dependency_problem{code="DiskFailing", node="a", name="n"}', values: '1x20'}
+      - {series: 'ashlar_dependency_problem{code="DiskSlow", node="a", name="n"}', values: '1x20'}
+      - {series: 'ashlar_dependency_problem{code="LinkSlow", node="a", name="n"}', values: '1x20'}
+      - {series: 'ashlar_dependency_problem{code="StateDirectoryUnhealthy", node="a", name="n"}', values: '1x20'}
+      - {series: 'ashlar_dependency_problem{code="MetadataStoreUnhealthy", node="a", name="n"}', values: '1x20'}
+      - {series: 'ashlar_dependency_problem{code="BackupTargetUnhealthy", node="a", name="n"}', values: '1x20'}
+      - {series: 'ashlar_dependency_problem{code="KeyServiceUnhealthy", node="a", name="n"}', values: '1x20'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="AshlarVolumeStalled"}', value: 1}
+          - {labels: '{alertname="AshlarDiskStalled"}', value: 1}
+          - {labels: '{alertname="AshlarDiskFailing"}', value: 1}
+          - {labels: '{alertname="AshlarDiskSlow"}', value: 1}
+          - {labels: '{alertname="AshlarLinkSlow"}', value: 1}
+          - {labels: '{alertname="AshlarStateDirectoryUnhealthy"}', value: 1}
+          - {labels: '{alertname="AshlarMetadataStoreUnhealthy"}', value: 1}
+          - {labels: '{alertname="AshlarBackupTargetUnhealthy"}', value: 1}
+          - {labels: '{alertname="AshlarKeyServiceUnhealthy"}', value: 1}
+
   - name: volume problems, across a change of leader
     interval: 1m
     input_series:

@@ -1,5 +1,6 @@
 package io.ashlar.controller;
 
+import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.controller.api.ClusterStatus;
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.BackupLoops;
@@ -14,6 +15,7 @@ import io.ashlar.controller.internal.request.VolumeWatch;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.internal.space.SpaceAdmission;
+import io.ashlar.controller.internal.status.DependencyFindings;
 import io.ashlar.controller.internal.status.MetadataStatus;
 import io.ashlar.controller.internal.status.StatusService;
 import io.ashlar.controller.internal.volume.TrashPolicy;
@@ -40,8 +42,10 @@ import io.ashlar.controller.store.StoreClock;
 import io.ashlar.controller.telemetry.NodeStats;
 import io.ashlar.controller.upgrade.FeatureGate;
 import io.ashlar.controller.upgrade.FeatureNegotiation;
+import io.ashlar.internal.progress.Dependencies;
 import io.ashlar.model.FeatureLevel;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -83,6 +87,7 @@ final class ControlPlane {
   private final ControllerConfig config;
   private final Platform platform;
   private final Parts parts;
+  private final Dependencies dependencies;
   private final LeaderElection election;
   private final FeatureGate features;
   private final Metadata metadata;
@@ -102,7 +107,8 @@ final class ControlPlane {
     this.config = config;
     this.platform = platform;
     this.parts = parts;
-    ClusterStore store = backend.store();
+    dependencies = new Dependencies(platform::nanos);
+    ClusterStore store = new ObservedStore(backend.store(), dependencies);
     features = new FeatureGate(store);
     StoreClock storeClock = parts.add(new StoreClock(store)).start(platform);
     metadata = parts.add(new Metadata(store, storeClock, features::reached));
@@ -140,7 +146,8 @@ final class ControlPlane {
     nodesService = nodesService(identity);
     leader = leaderRole();
     election = backend.election();
-    integrations = parts.add(new IntegrationTasks(config, backend, cluster, leader::leads));
+    integrations =
+        parts.add(new IntegrationTasks(config, backend, cluster, leader::leads, dependencies));
     keys = integrations.keys();
     volumesService = new VolumesService(metadata.volumes, nodes, storeClock, keys.cluster());
     Catalog catalog = parts.add(new Catalog(store, features::reached));
@@ -174,6 +181,29 @@ final class ControlPlane {
             Optional.of(backups),
             tasks.unguarded()::overdue,
             tasks.fileSystems()::overdue);
+    reportDependencies();
+  }
+
+  void observeHeartbeat(HeartbeatRequest heartbeat) {
+    cluster.nodes().dependencies().report(heartbeat, Instant.ofEpochMilli(platform.epochMillis()));
+  }
+
+  private void reportDependencies() {
+    nodesService.onHeartbeat((heartbeat, _) -> observeHeartbeat(heartbeat));
+    status.include(() -> DependencyFindings.of(dependencyProblems()));
+    metrics.showDependencies(this::dependencyProblems);
+  }
+
+  List<DependencyFindings.Observed> dependencyProblems() {
+    return DependencyFindings.observed(dependencies, cluster.nodes().dependencies());
+  }
+
+  /** Why this controller cannot change records now, if so. */
+  Optional<String> storeOutage() {
+    return dependencyProblems().stream()
+        .filter(DependencyFindings.Observed::isStoreOutage)
+        .map(DependencyFindings.Observed::message)
+        .findFirst();
   }
 
   /** Call once nodes can connect: a leader that cannot hear them would take them for lost. */

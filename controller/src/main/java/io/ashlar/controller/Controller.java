@@ -15,6 +15,7 @@ import io.ashlar.controller.nodes.CertificatesService;
 import io.ashlar.controller.nodes.ControlServer;
 import io.ashlar.controller.nodes.GrpcNodeAgents;
 import io.ashlar.controller.nodes.NodeDirectory;
+import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.share.ShareDirectoryService;
 import io.ashlar.controller.telemetry.ControllerReports;
@@ -102,16 +103,28 @@ public final class Controller implements AutoCloseable {
             new HttpEndpoint(
                 config.httpListen().address(),
                 () -> plane.metrics.scrape() + plane.backupLoops.scrape(),
-                ready::get));
+                ready::get,
+                () -> ready.get() ? plane.storeOutage() : Optional.of("starting")));
     serveCsi(config, plane);
     serveApi(config, backend, plane, reports, trust);
     security.ifPresent(it -> it.start(trust.orElseThrow(), plane, api));
+    publishDependencyEvents(plane);
     ready.set(true);
     log.info(
         "controller ready control={} http={} api={}",
         control.port(),
         http.port(),
         config.api().socket());
+  }
+
+  private void publishDependencyEvents(ControlPlane plane) {
+    DependencyEvents events = new DependencyEvents(new Events(Optional.of(plane.tasks.eventLog())));
+    parts
+        .add(new Periodic(Platform.SYSTEM))
+        .every(
+            Duration.ofSeconds(5),
+            "dependency-events",
+            () -> events.step(plane.leader.leads() ? plane.dependencyProblems() : List.of()));
   }
 
   private ControlPlane.NodeLinks connect(
@@ -131,6 +144,7 @@ public final class Controller implements AutoCloseable {
                 new ShareDirectoryService(plane.cluster),
                 plane.volumesService));
     trust.map(it -> new CertificatesService(it.trust())).ifPresent(services::add);
+    trust.map(it -> new LockoutsService(it.lockouts())).ifPresent(services::add);
     return services;
   }
 

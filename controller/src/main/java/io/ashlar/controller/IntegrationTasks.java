@@ -7,6 +7,7 @@ import io.ashlar.controller.keys.ClusterKey;
 import io.ashlar.controller.keys.WrappingKeys;
 import io.ashlar.controller.kubernetes.PodPlacement;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.internal.progress.Dependencies;
 import io.ashlar.keys.KeyException;
 import io.ashlar.keys.KeySources;
 import java.time.Duration;
@@ -28,7 +29,11 @@ final class IntegrationTasks implements AutoCloseable {
   private final Optional<PodPlacement> placement;
 
   IntegrationTasks(
-      ControllerConfig config, Backend backend, Cluster cluster, BooleanSupplier leads) {
+      ControllerConfig config,
+      Backend backend,
+      Cluster cluster,
+      BooleanSupplier leads,
+      Dependencies dependencies) {
     periodic = new Periodic(cluster.platform());
     ControllerConfig.Integrations wanted = config.integrations();
     ReplicaLocations locations = new ReplicaLocations(cluster.volumes(), cluster.nodes());
@@ -37,7 +42,7 @@ final class IntegrationTasks implements AutoCloseable {
         it -> maintain(it, () -> config.automation().podFailover() && leads.getAsBoolean()));
     keys =
         new WrappingKeys(
-            new KeySources(config.keyFile(), wanted.vaultLoginDir()),
+            new KeySources(config.keyFile(), wanted.vaultLoginDir(), dependencies),
             wanted
                 .clusterKeySecret()
                 .flatMap(backend::clusterKeyStore)

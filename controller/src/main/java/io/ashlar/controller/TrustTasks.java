@@ -41,7 +41,11 @@ final class TrustTasks implements AutoCloseable {
   TrustService attach(ControlPlane plane, ControllerReports reports) {
     TrustService service = new TrustService(trust, plane.cluster, reports::behind);
     reports.reportTrust(trust::appliedGeneration);
-    plane.nodesService.onHeartbeat(service::heartbeat);
+    plane.nodesService.onHeartbeat(
+        (heartbeat, reply) -> {
+          plane.observeHeartbeat(heartbeat);
+          service.heartbeat(heartbeat, reply);
+        });
     plane.cluster.nodes().beforeDeletion(service::revokeDeleted);
     trust.onChange(plane.integrations::use);
     if (trust.authorities().generation() > 0) {
@@ -53,7 +57,8 @@ final class TrustTasks implements AutoCloseable {
   void start(TrustService service, ControlPlane plane, ApiServer api) {
     trust.onChange(_ -> api.reloadCertificate());
     plane.metrics.showCertificates(() -> expiries(service, api));
-    plane.status.includeCertificates(() -> findings(service, api));
+    plane.status.include(() -> findings(service, api));
+    plane.status.explainLockouts(service.lockouts()::has);
     periodic.every(INTERVAL, "authority", () -> service.step(plane.leader.leads()));
   }
 
@@ -70,6 +75,7 @@ final class TrustTasks implements AutoCloseable {
   private List<Finding> findings(TrustService service, ApiServer api) {
     List<Finding> all =
         new ArrayList<>(CertificateFindings.ofExpiries(expiries(service, api), Instant.now()));
+    all.addAll(CertificateFindings.ofLockouts(service.lockouts().all(), Instant.now()));
     Authorities now = service.authorities();
     if (now.isRotating()) {
       all.add(CertificateFindings.ofRotation(service.behind(now)));

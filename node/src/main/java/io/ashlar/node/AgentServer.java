@@ -56,7 +56,8 @@ final class AgentServer implements AutoCloseable {
                 coordinators,
                 cluster.controller,
                 devices.keySources,
-                mounts.local::checkFileSystem));
+                mounts.local::checkFileSystem),
+            node.dependencies);
     this.service =
         new AgentService(replicas, coordinators, devices.attachments::resized, node.clock::nanos);
     PowerLossService powerLoss =
@@ -69,8 +70,11 @@ final class AgentServer implements AutoCloseable {
             telemetry.metrics,
             node.clock::nanos,
             devices.frontEnds::choice,
-            reply ->
-                powerLoss.addReport(reply.setMapCacheAdvice(telemetry.sampler.mapCacheAdvice())));
+            reply -> {
+              powerLoss.addReport(reply.setMapCacheAdvice(telemetry.sampler.mapCacheAdvice()));
+              telemetry.progress.addTimings(
+                  reply.putAllVolumeTimings(devices.attachments.timings()));
+            });
     this.server =
         cluster
             .setup

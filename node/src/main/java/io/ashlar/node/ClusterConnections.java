@@ -44,10 +44,11 @@ final class ClusterConnections implements AutoCloseable {
             setup.registration(node.rng.nextLong(), version, network.address()),
             telemetry.sampler::pools,
             peers.andThen(network::learn),
-            new SeenStoreAge(node.stateDir.path().resolve("store-age")),
+            new SeenStoreAge(node.stateDir.path().resolve("store-age"), node.dependencies),
             telemetry
                 .status
                 .and(telemetry.claims)
+                .and(telemetry.progress)
                 .and(network)
                 .and(enrolment.isPresent() ? enrolment.get() : HeartbeatListener.NONE));
     controller.start();

@@ -5,6 +5,7 @@ import io.ashlar.model.internal.DiskClass;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.http.NodeMetrics;
+import io.ashlar.node.internal.health.ProgressMonitor;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.store.StoreEngine.Space;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 final class EngineSampler {
   private final DataLoop loop;
   private final NodeMetrics metrics;
+  private final ProgressMonitor progress;
 
   /** By class; empty for a pool without disks. */
   private final Map<String, Optional<Pool>> reports = new ConcurrentSkipListMap<>();
@@ -34,7 +36,9 @@ final class EngineSampler {
    * @param classes besides the default. Until they are sampled they have a size of zero, which
    *     tells the controllers that the daemon is starting.
    */
-  EngineSampler(DataLoop loop, NodeMetrics metrics, List<String> classes) {
+  EngineSampler(
+      DataLoop loop, NodeMetrics metrics, ProgressMonitor progress, List<String> classes) {
+    this.progress = progress;
     this.loop = loop;
     this.metrics = metrics;
     Stream.concat(Stream.of(DiskClass.DEFAULT), classes.stream())
@@ -100,12 +104,14 @@ final class EngineSampler {
     samplePool(pool);
     inventory.accept(pool.diskClass());
     pool.disks().observe(metrics);
+    progress.sample(pool.diskClass(), pool.disks());
     advisors.get(pool.diskClass()).sample(pool.disks().activity());
     metrics.observe(pool.diskClass(), pool.disks().pool().replicas());
     metrics.observeResyncs(pool.diskClass(), pool.replicas().resyncBudget());
   }
 
   private void sample(VolumeCoordinator coordinator) {
+    progress.sample(coordinator);
     coordinator.machine().view().ifPresent(view -> metrics.observe(view.volume(), coordinator));
   }
 }

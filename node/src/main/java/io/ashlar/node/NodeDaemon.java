@@ -51,13 +51,14 @@ final class NodeDaemon implements AutoCloseable {
     devices.attachments.resume(RESUME_TIMEOUT);
 
     // I/O does not wait for anything below.
-    DisksService disks = new DisksService(engine.pools);
+    DisksService disks = new DisksService(engine.pools, telemetry.progress::describe);
     this.mounts = new MountServices(node, cluster.controller, engine, devices.attachments);
     this.agent = new AgentServer(node, cluster, engine, devices, mounts, disks, telemetry);
     devices.serveNbd();
     telemetry.sampleOnce(engine, agent.service);
     cluster.controller.reportNow();
     telemetry.startSampling(engine, agent.service);
+    telemetry.watch(devices.attachments);
     this.endpoints = new LocalEndpoints(config, VERSION, mounts.csi, disks, telemetry);
     telemetry.status.started(mounts.local::deadMounts);
     devices.frontEnds.report();

@@ -4,6 +4,7 @@ import io.ashlar.block.AlignedPool;
 import io.ashlar.disk.KeptMemory;
 import io.ashlar.env.Clock;
 import io.ashlar.env.Rng;
+import io.ashlar.internal.progress.Dependencies;
 import io.ashlar.model.internal.DiskClass;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.agent.ClusterFeatureLevel;
@@ -26,6 +27,7 @@ final class NodeResources implements AutoCloseable {
   final NodeConfig config;
   final Rng rng = Host.rng();
   final Clock clock = Host.clock();
+  final Dependencies dependencies = new Dependencies(clock::nanos);
   final StateDir stateDir;
   final DataLoops loops;
   final DataLoop storeLoop;

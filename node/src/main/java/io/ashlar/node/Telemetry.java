@@ -4,12 +4,16 @@ import io.ashlar.http.VolumeLabels;
 import io.ashlar.node.agent.NodeStatus;
 import io.ashlar.node.agent.VolumeClaims;
 import io.ashlar.node.agent.VolumeProblems;
+import io.ashlar.node.attach.Attachments;
 import io.ashlar.node.http.NodeMetrics;
+import io.ashlar.node.internal.health.ProgressMonitor;
 import io.ashlar.node.internal.rpc.AgentService;
+import java.util.concurrent.TimeUnit;
 
 /** The state that heartbeats, metrics and readiness report. */
 final class Telemetry {
   final NodeMetrics metrics = new NodeMetrics();
+  final ProgressMonitor progress;
   final EngineSampler sampler;
   final VolumeProblems problems;
   final NodeStatus status;
@@ -18,7 +22,8 @@ final class Telemetry {
 
   Telemetry(NodeResources node) {
     this.node = node;
-    this.sampler = new EngineSampler(node.storeLoop, metrics, node.classesInUse);
+    this.progress = new ProgressMonitor(node.config.node(), node.dependencies, node.clock, metrics);
+    this.sampler = new EngineSampler(node.storeLoop, metrics, progress, node.classesInUse);
     this.problems = new VolumeProblems(node.clock);
     this.status = new NodeStatus(node.level, problems);
     this.claims = new VolumeClaims(metrics::volumeIds, node.clock);
@@ -36,6 +41,12 @@ final class Telemetry {
   void startSampling(Engine engine, AgentService agent) {
     sampler.start(engine.pools, engine.coordinators, agent::sampleInventory);
     metrics.node(node.level::current);
+  }
+
+  /** Reports the attached volumes whose requests do not complete, from now on. */
+  void watch(Attachments attachments) {
+    attachments.findStalls(problems::stalled);
+    node.storeLoop.after(TimeUnit.SECONDS.toNanos(1), () -> watch(attachments));
   }
 
   String scrape() {

@@ -42,7 +42,7 @@ final class VolumeDevices implements AutoCloseable {
     this.node = node;
     this.replicas = engine.pools.replicas;
     this.holder = new HolderClient(config.holderSocket(), HOLDER_TIMEOUT);
-    this.keySources = new KeySources(config.keyFile(), config.vaultLoginDir());
+    this.keySources = new KeySources(config.keyFile(), config.vaultLoginDir(), node.dependencies);
     this.frontEnds = new FrontEndSetup(config, node.level::current);
     this.frontEnd = frontEnds.frontEnds(node.loops.volumes(), holder);
     this.attachments =

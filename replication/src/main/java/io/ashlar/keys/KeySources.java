@@ -1,5 +1,6 @@
 package io.ashlar.keys;
 
+import io.ashlar.internal.progress.Dependencies;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -10,9 +11,16 @@ import java.util.Optional;
 public final class KeySources implements AutoCloseable {
   private final Optional<Path> keyFile;
   private final Optional<Path> vaultLoginDir;
+  private final Dependencies dependencies;
   private final VaultRenewal renewal = new VaultRenewal();
 
   public KeySources(Optional<Path> keyFile, Optional<Path> vaultLoginDir) {
+    this(keyFile, vaultLoginDir, new Dependencies(System::nanoTime));
+  }
+
+  public KeySources(
+      Optional<Path> keyFile, Optional<Path> vaultLoginDir, Dependencies dependencies) {
+    this.dependencies = dependencies;
     this.keyFile = keyFile;
     this.vaultLoginDir = vaultLoginDir;
   }
@@ -32,7 +40,7 @@ public final class KeySources implements AutoCloseable {
 
   /** As {@link Keyring#of(Map, Optional)}, with Vault login and token renewal. */
   public Keyring keyring(Map<String, String> secrets) {
-    Keyring keyring = Keyring.of(secrets, keyFile, vaultLoginDir);
+    Keyring keyring = Keyring.of(secrets, keyFile, vaultLoginDir, dependencies);
     keepAlive(secrets);
     return keyring;
   }

@@ -1,5 +1,6 @@
 package io.ashlar.keys;
 
+import io.ashlar.internal.progress.Dependencies;
 import io.ashlar.internal.text.TextFiles;
 import io.ashlar.keys.KeyException.Kind;
 import io.ashlar.seal.DataKey;
@@ -31,11 +32,14 @@ public final class Keyring {
    * @param file of this machine's own keys, if it has one
    */
   public static Keyring of(Map<String, String> secrets, Optional<Path> file) {
-    return of(secrets, file, Optional.empty());
+    return of(secrets, file, Optional.empty(), new Dependencies(System::nanoTime));
   }
 
   static Keyring of(
-      Map<String, String> secrets, Optional<Path> file, Optional<Path> vaultLoginDir) {
+      Map<String, String> secrets,
+      Optional<Path> file,
+      Optional<Path> vaultLoginDir,
+      Dependencies dependencies) {
     boolean vault = secrets.containsKey(VaultTransit.ADDRESS);
     String key = secrets.get(KEY);
     if (vault && key != null) {
@@ -43,7 +47,12 @@ public final class Keyring {
           Kind.WRONG, "the secrets have %s and %s: want one", KEY, VaultTransit.ADDRESS);
     }
     if (vault) {
-      return new Keyring(VaultTransit.of(secrets, vaultLoginDir));
+      return new Keyring(
+          new ObservedKeyService(
+              dependencies,
+              VaultTransit.client(secrets).root(),
+              secrets.getOrDefault(VaultTransit.KEY, "").strip(),
+              () -> VaultTransit.of(secrets, vaultLoginDir)));
     }
     if (key != null) {
       return new Keyring(new LocalKeys(TextFiles.normalize(key), "secret " + KEY));

@@ -11,6 +11,7 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.MultiAttachRules;
+import io.ashlar.protocol.internal.LinkTiming;
 import io.ashlar.protocol.internal.PowerLossWait;
 import io.ashlar.protocol.io.BlockStatusPath;
 import io.ashlar.protocol.io.FlushPath;
@@ -36,6 +37,8 @@ import io.ashlar.protocol.state.CoordinatorStatus;
 import io.ashlar.protocol.state.RecordClient;
 import io.ashlar.seal.BlockCipher;
 import io.ashlar.seal.VolumeKey;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
@@ -310,6 +313,10 @@ public final class CoordinatorMachine {
    */
   public boolean knownUnmapped() {
     return status.hasServed() && takeover.mappedBlocksSealed() == 0 && writes.nothingIssued();
+  }
+
+  public List<LinkTiming> linkTimings() {
+    return Arrays.stream(members.all()).map(it -> it.timing(context.now())).toList();
   }
 
   public CoordinatorCounters counters() {

@@ -6,6 +6,7 @@ import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -32,9 +33,23 @@ public final class Tls {
   private static final int DNS_NAME = 2;
 
   private final CurrentManagers managers;
+  private final boolean verifiesServers;
   private volatile Map<String, Instant> revocations = Map.of();
 
   public Tls(TlsIdentity identity) {
+    this(identity, true);
+  }
+
+  /**
+   * A client that neither proves nor checks a name. Only for messages that are public and
+   * untrusted.
+   */
+  public static Tls unauthenticated(List<X509Certificate> authorities) {
+    return new Tls(TlsIdentity.stranger(authorities), false);
+  }
+
+  private Tls(TlsIdentity identity, boolean verifiesServers) {
+    this.verifiesServers = verifiesServers;
     this.managers = new CurrentManagers(identity);
   }
 
@@ -120,8 +135,11 @@ public final class Tls {
     return SslContextBuilder.forClient()
         .sslProvider(provider())
         .keyManager(managers.keys())
-        .trustManager(managers.trust())
-        .endpointIdentificationAlgorithm("HTTPS")
+        .trustManager(
+            verifiesServers
+                ? managers.trust()
+                : InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0])
+        .endpointIdentificationAlgorithm(verifiesServers ? "HTTPS" : null)
         .protocols(PROTOCOL);
   }
 

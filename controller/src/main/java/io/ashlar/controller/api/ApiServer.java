@@ -24,6 +24,7 @@ import io.ashlar.controller.api.internal.node.DisksResource;
 import io.ashlar.controller.api.internal.node.NodesResource;
 import io.ashlar.controller.api.internal.snapshot.SnapshotsResource;
 import io.ashlar.controller.api.internal.volume.AttachmentsResource;
+import io.ashlar.controller.api.internal.volume.DiagnosisResource;
 import io.ashlar.controller.api.internal.volume.IoResource;
 import io.ashlar.controller.api.internal.volume.PowerLossResource;
 import io.ashlar.controller.api.internal.volume.RewindResource;
@@ -159,6 +160,7 @@ public final class ApiServer implements AutoCloseable {
     all.add(new RewindResource(context));
     all.add(new DisksResource(context));
     all.add(new IoResource(context));
+    all.add(new DiagnosisResource(context));
     all.add(new EventsResource(context));
     all.add(new SessionResource(exchange -> Scope.of(exchange).namespaces()));
     context.backups().ifPresent(backups -> all.addAll(backupResources(context, backups)));

@@ -54,7 +54,8 @@ final class HealthTransitions {
 
   private static boolean isSound(HealthReport health) {
     return !health.impaired()
-        && Stream.of(Kind.DATA_LOST, Kind.CORRUPT_BLOCKS, Kind.UNVERIFIED).noneMatch(health::has);
+        && Stream.of(Kind.DATA_LOST, Kind.CORRUPT_BLOCKS, Kind.UNVERIFIED, Kind.STALLED)
+            .noneMatch(health::has);
   }
 
   private static Events.Severity severity(Kind kind) {

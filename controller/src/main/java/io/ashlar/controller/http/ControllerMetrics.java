@@ -3,6 +3,7 @@ package io.ashlar.controller.http;
 import io.ashlar.controller.failover.FenceObserver;
 import io.ashlar.controller.internal.space.SpaceGauges;
 import io.ashlar.controller.internal.space.SpaceView;
+import io.ashlar.controller.internal.status.DependencyFindings;
 import io.ashlar.controller.internal.trust.CertificateExpiry;
 import io.ashlar.controller.nodes.NodeDirectory;
 import io.ashlar.controller.nodes.NodeStatus;
@@ -50,6 +51,11 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
           .description("Time until a certificate expires")
           .register(registry);
   private volatile Supplier<List<CertificateExpiry>> certificates = List::of;
+  private final MultiGauge dependencyProblem =
+      MultiGauge.builder("ashlar.dependency.problem")
+          .description("1 while a dependency is slow, hangs or fails, with the code of its finding")
+          .register(registry);
+  private volatile Supplier<List<DependencyFindings.Observed>> dependencies = List::of;
   private final NodeDirectory nodes;
   private final VolumeGauges volumeGauges;
   private volatile List<VolumeRecord> volumes = List.of();
@@ -89,6 +95,11 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
     return Row.of(
         Tags.of("certificate", expiry.kind().text(), "node", expiry.node()),
         Duration.between(Instant.now(), expiry.time()).toSeconds());
+  }
+
+  /** Exports the problems that this controller and the nodes observe. */
+  public void showDependencies(Supplier<List<DependencyFindings.Observed>> problems) {
+    dependencies = problems;
   }
 
   /** Exports the space that rebuilds lack. */
@@ -152,6 +163,16 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
     spaceGauges.ifPresent(SpaceGauges::update);
     certificateExpiry.register(
         certificates.get().stream().map(ControllerMetrics::timeLeft).toList(), true);
+    dependencyProblem.register(
+        dependencies.get().stream()
+            .map(
+                it ->
+                    Tags.of(
+                        "code", it.code().text(), "node", it.node(), "name", it.problem().name()))
+            .distinct()
+            .<Row<?>>map(it -> Row.of(it, 1))
+            .toList(),
+        true);
     nodeReachable.register(
         nodes.all().stream().map(ControllerMetrics::reachability).toList(), true);
     unreachablePeers.register(

@@ -2,6 +2,7 @@ package io.ashlar.controller.nodes;
 
 import io.ashlar.control.v1.CertificatesGrpc;
 import io.ashlar.control.v1.ControllerReportsGrpc;
+import io.ashlar.control.v1.LockoutsGrpc;
 import io.ashlar.grpc.GuardedServers;
 import io.ashlar.grpc.PeerCheck;
 import io.ashlar.tls.Tls;
@@ -55,12 +56,13 @@ public final class ControlServer implements AutoCloseable {
     server = builder.build().start();
   }
 
-  /** Who has no certificate yet may ask for one. */
+  /** Who has no certificate yet may ask for one, and report why it has none. */
   private static boolean mayCall(String service, Optional<String> peer) {
     if (service.equals(ControllerReportsGrpc.SERVICE_NAME)) {
       return peer.equals(Optional.of(TlsNames.CONTROLLER));
     }
     return service.equals(CertificatesGrpc.SERVICE_NAME)
+        || service.equals(LockoutsGrpc.SERVICE_NAME)
         || peer.filter(TlsNames::isNode).isPresent();
   }
 

@@ -4,6 +4,7 @@ import io.ashlar.controller.internal.drain.Drains;
 import io.ashlar.controller.internal.health.Connectivity;
 import io.ashlar.controller.internal.health.NodeLiveness;
 import io.ashlar.controller.internal.health.Observations;
+import io.ashlar.controller.internal.health.ReportedDependencies;
 import io.ashlar.controller.internal.ports.ClusterTime;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.orchestrator.Machine;
@@ -51,6 +52,7 @@ public final class NodeDirectory implements NodeLiveness {
   private final Duration replaceGrace;
   private final Optional<Machines> machines;
   private final ReportedFaults faults = new ReportedFaults();
+  private final ReportedDependencies dependencies = new ReportedDependencies(this::isReachable);
   private final Observations observations;
   private final ClusterTime time;
   private final Connectivity connectivity;
@@ -242,6 +244,7 @@ public final class NodeDirectory implements NodeLiveness {
     deleted.forEach(this::heardOut);
     deleted.forEach(observations::forget);
     deleted.forEach(connectivity::forget);
+    deleted.forEach(dependencies::forget);
     deleted.forEach(id -> faults.report(id, List.of()));
     for (Versioned<NodeRecord> node : all) {
       heard.computeIfPresent(
@@ -451,6 +454,11 @@ public final class NodeDirectory implements NodeLiveness {
     return observations;
   }
 
+  /** What the nodes find slow, hung or failing. */
+  public ReportedDependencies dependencies() {
+    return dependencies;
+  }
+
   /** What the nodes have reported of the storage network. */
   public Connectivity connectivity() {
     return connectivity;
@@ -463,7 +471,8 @@ public final class NodeDirectory implements NodeLiveness {
         cordoned ? node.withScheduling(Scheduling.CORDONED) : node,
         isReachable(known),
         machine(node.id()).map(Machine::labels).orElse(Map.of()),
-        connectivity.isCutOff(node.id()));
+        connectivity.isCutOff(node.id()),
+        dependencies.stalledPools(node.id()));
   }
 
   private boolean isReachable(Heard known) {

@@ -9,15 +9,26 @@ import io.ashlar.model.ParameterType;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A node as it registered, with its latest pools, and whether it was heard of lately.
  *
  * @param labels from the orchestrator
  * @param cutOff it sends heartbeats, but is cut off from the storage network
+ * @param stalledPools the disk classes in which a disk hangs
  */
 public record NodeStatus(
-    NodeRecord record, boolean reachable, Map<String, String> labels, boolean cutOff) {
+    NodeRecord record,
+    boolean reachable,
+    Map<String, String> labels,
+    boolean cutOff,
+    Set<String> stalledPools) {
+  public NodeStatus(
+      NodeRecord record, boolean reachable, Map<String, String> labels, boolean cutOff) {
+    this(record, reachable, labels, cutOff, Set.of());
+  }
+
   public NodeStatus(NodeRecord record, boolean reachable, Map<String, String> labels) {
     this(record, reachable, labels, false);
   }
@@ -27,7 +38,7 @@ public record NodeStatus(
   }
 
   public NodeStatus withRecord(NodeRecord other) {
-    return new NodeStatus(other, reachable, labels, cutOff);
+    return new NodeStatus(other, reachable, labels, cutOff, stalledPools);
   }
 
   public NodeId id() {
@@ -72,6 +83,12 @@ public record NodeStatus(
     }
     PoolState only = pool(diskClass).orElseGet(() -> new PoolState(diskClass, 0, 0, true));
     return withRecord(record.withPools(List.of(only)));
+  }
+
+  /** Whether all its pools hang; see {@link #inClass}. */
+  public boolean stalled() {
+    return !stalledPools.isEmpty()
+        && record.pools().stream().allMatch(it -> stalledPools.contains(it.name()));
   }
 
   /** Reachable, and neither cut off, cordoned nor draining. */

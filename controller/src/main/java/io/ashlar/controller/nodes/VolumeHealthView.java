@@ -4,9 +4,12 @@ import io.ashlar.controller.internal.health.HealthRules;
 import io.ashlar.controller.internal.health.Presence;
 import io.ashlar.controller.internal.health.VolumeHealth;
 import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Judges volumes by what this controller knows of their nodes now. Does not block. */
 public record VolumeHealthView(NodeDirectory nodes) {
@@ -15,14 +18,31 @@ public record VolumeHealthView(NodeDirectory nodes) {
   }
 
   public VolumeHealth assess(VolumeRecord record) {
-    return HealthRules.assess(
-        record, nodes, nodes.observations(), nodes.faults().of(record, nodes::isReachable));
+    return HealthRules.assess(record, nodes, nodes.observations(), faults(record));
+  }
+
+  /** A hung disk is the better explanation of a stall, and shows before any request waits. */
+  private List<VolumeFault> faults(VolumeRecord record) {
+    List<VolumeFault> reported = nodes.faults().of(record, nodes::isReachable);
+    for (Member member : record.membership().members()) {
+      if (member.inSync() && nodes.dependencies().isStalled(member)) {
+        VolumeFault stall =
+            new VolumeFault(
+                VolumeFault.Kind.STALLED,
+                "a disk under the replica on " + member.node() + " hangs");
+        return Stream.concat(
+                reported.stream().filter(it -> it.kind() != stall.kind()), Stream.of(stall))
+            .toList();
+      }
+    }
+    return reported;
   }
 
   /** In sync, on a live node, and reported by that node: a replica that automation may rely on. */
   public boolean isIntact(Member member) {
     return member.inSync()
         && nodes.isHeard(member.node())
+        && !nodes.dependencies().isStalled(member)
         && nodes.observations().presence(member) == Presence.PRESENT;
   }
 
@@ -35,6 +55,10 @@ public record VolumeHealthView(NodeDirectory nodes) {
   public boolean survives(VolumeRecord record, NodeId lost) {
     return record.membership().members().stream()
         .filter(member -> member.inSync() && !member.node().equals(lost))
-        .anyMatch(member -> nodes.isHeard(member.node()) && !isDefective(member));
+        .anyMatch(
+            member ->
+                nodes.isHeard(member.node())
+                    && !isDefective(member)
+                    && !nodes.dependencies().isStalled(member));
   }
 }

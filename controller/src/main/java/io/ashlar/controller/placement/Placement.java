@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 public final class Placement {
   private static final String UNREACHABLE = "unreachable";
   private static final String CUT_OFF = "cut off from the storage network";
+  private static final String STALLED = "a disk hangs";
 
   private final SpacePolicy space;
   private final List<PlacementFilter> filters;
@@ -32,7 +33,9 @@ public final class Placement {
   public record Plan(List<Chosen> chosen, SortedMap<NodeId, String> rejected) {
     /** How many might take a copy once they are heard of again. */
     public long unreachable() {
-      return rejected.values().stream().filter(Set.of(UNREACHABLE, CUT_OFF)::contains).count();
+      return rejected.values().stream()
+          .filter(Set.of(UNREACHABLE, CUT_OFF, STALLED)::contains)
+          .count();
     }
 
     /** For messages: {@code n1: unreachable; n2: ...}. */
@@ -101,7 +104,8 @@ public final class Placement {
 
   private static Optional<String> unreachable(PlacementRequest request, Candidate candidate) {
     return reject(!candidate.node().reachable(), UNREACHABLE)
-        .or(() -> reject(candidate.node().cutOff(), CUT_OFF));
+        .or(() -> reject(candidate.node().cutOff(), CUT_OFF))
+        .or(() -> reject(candidate.node().stalled(), STALLED));
   }
 
   private static Optional<String> cordoned(PlacementRequest request, Candidate candidate) {

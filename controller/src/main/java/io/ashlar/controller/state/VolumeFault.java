@@ -12,7 +12,9 @@ public record VolumeFault(Kind kind, String detail) {
     /** Blocks that another replica may repair. */
     CORRUPT_BLOCKS("CorruptBlocks"),
     /** A reachable node has not reported its replicas. */
-    UNVERIFIED("Unverified");
+    UNVERIFIED("Unverified"),
+    /** Its requests do not complete, or a disk under an in-sync replica hangs. */
+    STALLED("Stalled");
 
     private final String reason;
 

@@ -114,9 +114,11 @@ components:
         node: {type: string}
         id: {type: string, description: "Empty for a left-out path that holds none of the node's disks. A left-out disk with an id is missing or cannot be opened."}
         path: {type: string}
-        state: {enum: [in-use, draining, drained, failed, left-out]}
+        state: {enum: [in-use, draining, drained, failed, left-out, stalled]}
         totalBytes: {type: integer}
         freeBytes: {type: integer}
         shards: {type: integer}
-        detail: {type: string, description: "Why it failed, is left out or does not drain."}
+        detail: {type: string, description: "Why it failed, is left out or does not drain; a delay, and its SMART data."}
+        health: {enum: [healthy, failing, unknown], description: "From its SMART data."}
+        wearPercent: {type: integer, description: "Of its rated endurance, if it reports that."}
         diskClass: {type: string, description: "Empty if the id is."}

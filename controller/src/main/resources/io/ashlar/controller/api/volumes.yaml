@@ -87,7 +87,7 @@ components:
       content: {application/json: {schema: {$ref: "#/components/schemas/Volume"}}}
   schemas:
     VolumeState:
-      enum: [Creating, Deleting, Deleted, Fencing, Blocked, Degraded, OutOfSpace, DataLost, CorruptBlocks, Unverified, Healthy]
+      enum: [Creating, Deleting, Deleted, Fencing, Blocked, Degraded, OutOfSpace, DataLost, CorruptBlocks, Unverified, Stalled, Healthy]
     NewVolume:
       type: object
       additionalProperties: false
@@ -191,7 +191,7 @@ components:
       additionalProperties: false
       required: [kind, detail]
       properties:
-        kind: {enum: [DeadMount, OutOfSpace, DataLost, ReplicaMissing, CorruptBlocks, Unverified]}
+        kind: {enum: [DeadMount, OutOfSpace, DataLost, ReplicaMissing, CorruptBlocks, Unverified, Stalled]}
         detail: {type: string}
     Copy:
       type: object

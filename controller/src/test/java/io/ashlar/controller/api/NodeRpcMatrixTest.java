@@ -17,6 +17,8 @@ import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.IssueRequest;
 import io.ashlar.control.v1.ListPeersRequest;
+import io.ashlar.control.v1.LockoutReport;
+import io.ashlar.control.v1.LockoutsGrpc;
 import io.ashlar.control.v1.NodesGrpc;
 import io.ashlar.control.v1.PeerNames;
 import io.ashlar.control.v1.RecordFormatRequest;
@@ -65,6 +67,8 @@ final class NodeRpcMatrixTest {
   }
 
   private enum Access {
+    /** Needs no certificate, and tells only the time. */
+    ANYONE,
     /** The holder of the name's token or certificate, which is the member. */
     PROVED_NAME,
     /** Any node, in its own name; the requests name the member. */
@@ -168,6 +172,10 @@ final class NodeRpcMatrixTest {
         VolumePeers.newBuilder().putVolumes(volume, PeerNames.getDefaultInstance()).build();
     return List.of(
         row(
+            LockoutsGrpc.getReportMethod(),
+            Access.ANYONE,
+            LockoutReport.newBuilder().setNodeId("member").build()),
+        row(
             CertificatesGrpc.getIssueMethod(),
             Access.PROVED_NAME,
             IssueRequest.newBuilder()
@@ -264,8 +272,12 @@ final class NodeRpcMatrixTest {
             Object outcome = row.call.apply(channel);
             assertThat(isServed(row, outcome))
                 .as("%s as %s: %s", row.method.getFullMethodName(), caller, outcome)
-                .isEqualTo(caller == Caller.MEMBER && row.access != Access.CONTROLLERS);
-            if (caller == Caller.DELETED && row.access != Access.PROVED_NAME) {
+                .isEqualTo(
+                    row.access == Access.ANYONE
+                        || (caller == Caller.MEMBER && row.access != Access.CONTROLLERS));
+            if (caller == Caller.DELETED
+                && row.access != Access.PROVED_NAME
+                && row.access != Access.ANYONE) {
               assertThat(((Status) outcome).getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
             }
           });

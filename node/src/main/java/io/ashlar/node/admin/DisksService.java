@@ -21,18 +21,28 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** {@link DiskChanges} by gRPC; runs on threads that may wait. */
 public final class DisksService extends DisksGrpc.DisksImplBase {
   private static final int ID_DIGITS = 16;
 
   private final DiskRouter disks;
+  private final UnaryOperator<Disk> health;
 
   public DisksService(DiskChanges disks) {
     this(DiskClasses.only(disks));
   }
 
   public DisksService(DiskClasses classes) {
+    this(classes, UnaryOperator.identity());
+  }
+
+  /**
+   * @param health adds to each listed disk
+   */
+  public DisksService(DiskClasses classes, UnaryOperator<Disk> health) {
+    this.health = health;
     this.disks = new DiskRouter(classes);
   }
 
@@ -42,7 +52,7 @@ public final class DisksService extends DisksGrpc.DisksImplBase {
   }
 
   public List<Disk> all() throws InterruptedException {
-    return disks.list().stream().map(DisksService::disk).toList();
+    return disks.list().stream().map(DisksService::disk).map(health).toList();
   }
 
   @Override

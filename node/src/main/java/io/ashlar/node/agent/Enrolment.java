@@ -101,8 +101,7 @@ public final class Enrolment implements AutoCloseable, HeartbeatListener {
     this.tls = new Tls(known.isPresent() ? known.get() : firstIdentity());
     use(tls.identity());
     var _ =
-        timer.scheduleWithFixedDelay(
-            this::renewIfDue, 0, CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+        timer.scheduleWithFixedDelay(this::check, 0, CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS);
   }
 
   public Tls tls() {
@@ -161,7 +160,10 @@ public final class Enrolment implements AutoCloseable, HeartbeatListener {
             .build();
   }
 
-  /** What an earlier start has left, if it is ours, signed by whom we believe, and not over. */
+  /**
+   * This node's certificate from an earlier start. Its dates are not checked: the clock may not be
+   * set yet, and an expired one is renewed in the background.
+   */
   private Optional<TlsIdentity> keptIdentity() throws IOException {
     if (!Files.exists(kept)) {
       return Optional.empty();
@@ -171,7 +173,6 @@ public final class Enrolment implements AutoCloseable, HeartbeatListener {
       String text = Files.readString(kept);
       int key = Math.max(0, text.indexOf(Pem.KEY_BEGIN));
       List<X509Certificate> chain = Pem.certificates(text.substring(0, key));
-      chain.getFirst().checkValidity();
       if (!Tls.isSignedBy(chain.getFirst(), authorities)) {
         throw new GeneralSecurityException("it is from another authority");
       }
@@ -198,6 +199,7 @@ public final class Enrolment implements AutoCloseable, HeartbeatListener {
           LOG.warn("event=not_enrolled reason=\"{}\" it is tried again", failed.getMessage());
           told = true;
         }
+        new LockoutReporter(options, channels).report(TlsIdentity.stranger(trust.authorities()));
         Thread.sleep(AGAIN.toMillis());
       }
     }
@@ -277,6 +279,25 @@ public final class Enrolment implements AutoCloseable, HeartbeatListener {
     PrivateFiles.replace(kept, text.getBytes(StandardCharsets.US_ASCII));
   }
 
+  private void check() {
+    if (System.nanoTime() - answeredNanos > CHECK_INTERVAL.toNanos()) {
+      new LockoutReporter(options, channels).report(tls.identity());
+      reloadTrust();
+    }
+    renewIfDue();
+  }
+
+  /**
+   * An operator ends a lockout by replacing the configured authority and deleting the learned ones.
+   */
+  private void reloadTrust() {
+    try {
+      trust = NodeTrust.read(stateDir, options.authorities());
+    } catch (IOException failed) {
+      RARE.warn("trust", "event=trust_not_read reason=\"{}\"", failed.getMessage());
+    }
+  }
+
   /** One that is not good yet is of a controller whose clock was ahead. */
   private void renewIfDue() {
     X509Certificate current = tls.identity().chain().getFirst();
@@ -285,7 +306,11 @@ public final class Enrolment implements AutoCloseable, HeartbeatListener {
     Duration third = Duration.between(begin, end).dividedBy(3);
     Instant now = Instant.now();
     boolean urgent =
-        refused || now.isBefore(begin) || !now.isBefore(end) || !trust.isCurrent(current);
+        refused
+            || now.isBefore(begin)
+            || !now.isBefore(end)
+            || !trust.isCurrent(current)
+            || !Tls.isSignedBy(current, trust.authorities());
     boolean due =
         !now.isBefore(end.minus(third))
             || System.nanoTime() - answeredNanos > SILENCE_MAX.toNanos();

@@ -1,11 +1,14 @@
 package io.ashlar.node.agent;
 
 import io.ashlar.control.v1.StoreAge;
+import io.ashlar.internal.progress.Dependencies;
+import io.ashlar.internal.progress.DependencyProblem;
 import io.ashlar.node.disk.SmallFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -14,13 +17,18 @@ import org.slf4j.LoggerFactory;
 /**
  * The highest age of the controllers' store that this node has heard of, kept in a file. It is what
  * shows controllers that their store was restored from a backup. Safe to call from any thread;
- * blocks only with a higher one, while that is written.
+ * blocks only with a higher one, for up to a second.
  */
 public final class SeenStoreAge implements UnaryOperator<StoreAge> {
   private static final Logger LOG = LoggerFactory.getLogger(SeenStoreAge.class);
   private static final Comparator<StoreAge> ORDER =
       Comparator.comparingInt(StoreAge::getEra).thenComparingLong(StoreAge::getTicks);
 
+  /** A hung state directory must not stop the heartbeats, which would fail the node's pods over. */
+  private static final Duration WRITE_WAIT = Duration.ofSeconds(1);
+
+  private final Dependencies dependencies;
+  private Thread writer;
   private final Path file;
   private volatile StoreAge highest = StoreAge.getDefaultInstance();
 
@@ -28,6 +36,12 @@ public final class SeenStoreAge implements UnaryOperator<StoreAge> {
    * @throws IOException if there is a file that cannot be read
    */
   public SeenStoreAge(Path file) throws IOException {
+    this(file, new Dependencies(System::nanoTime));
+  }
+
+  /** The file changes every ten seconds, so its writes also probe the state directory. */
+  public SeenStoreAge(Path file, Dependencies dependencies) throws IOException {
+    this.dependencies = dependencies;
     this.file = file;
     if (Files.exists(file)) {
       String text = Files.readString(file).strip();
@@ -55,10 +69,26 @@ public final class SeenStoreAge implements UnaryOperator<StoreAge> {
   private synchronized void note(StoreAge heard) {
     if (ORDER.compare(heard, highest) > 0) {
       highest = heard;
+      if (writer == null || !writer.isAlive()) {
+        writer = Thread.ofPlatform().name("store-age").daemon().start(() -> write(heard));
+        try {
+          var _ = writer.join(WRITE_WAIT);
+        } catch (InterruptedException stopping) {
+          Thread.currentThread().interrupt();
+        }
+      }
+    }
+  }
+
+  private void write(StoreAge age) {
+    try (Dependencies.Call call =
+        dependencies.begin(
+            DependencyProblem.Kind.STATE_DIRECTORY, String.valueOf(file.getParent()), "write")) {
       try {
-        String text = heard.getEra() + " " + heard.getTicks() + "\n";
+        String text = age.getEra() + " " + age.getTicks() + "\n";
         SmallFile.replace(file, text.getBytes(StandardCharsets.US_ASCII));
       } catch (IOException failed) {
+        call.fail(String.valueOf(failed.getMessage()));
         LOG.warn("event=store_age_not_noted file={} reason=\"{}\"", file, failed.toString());
       }
     }

@@ -34,6 +34,7 @@ public final class VolumeProblems {
   private final Map<VolumeId, Report> outOfSpace = new ConcurrentSkipListMap<>();
   private final Map<VolumeId, Report> dataLost = new ConcurrentSkipListMap<>();
 
+  private final Map<VolumeId, Report> stalled = new ConcurrentSkipListMap<>();
   private volatile Duration lossRetention = UNRECORDED_LOSS_RETENTION;
 
   public VolumeProblems(Clock clock) {
@@ -52,6 +53,11 @@ public final class VolumeProblems {
     dataLost.put(volume, report(problem(volume, Kind.DATA_LOST, detail), lossRetention));
   }
 
+  /** To be repeated every second while it lasts. */
+  public void stalled(VolumeId volume, String detail) {
+    stalled.put(volume, report(problem(volume, Kind.STALLED, detail), Duration.ofSeconds(3)));
+  }
+
   private Report report(VolumeProblem problem, Duration retention) {
     return new Report(problem, clock.nanos() + retention.toNanos());
   }
@@ -62,7 +68,7 @@ public final class VolumeProblems {
         new TreeMap<>(deadMounts)
             .entrySet().stream()
                 .map(mount -> problem(mount.getKey(), Kind.DEAD_MOUNT, mount.getValue()));
-    return Stream.of(unexpired(dataLost), mounts, unexpired(outOfSpace))
+    return Stream.of(unexpired(dataLost), mounts, unexpired(outOfSpace), unexpired(stalled))
         .flatMap(kind -> kind.limit(PER_KIND_MAX))
         .toList();
   }

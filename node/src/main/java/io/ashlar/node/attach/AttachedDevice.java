@@ -32,6 +32,7 @@ final class AttachedDevice implements BlockDevice {
 
   private volatile BlockDevice behind;
   private volatile DeviceGeometry lastGeometry = new DeviceGeometry(0, 4096, 1 << 20);
+  private final RequestAges ages = new RequestAges();
   private long sessions;
   private boolean over;
 
@@ -53,6 +54,15 @@ final class AttachedDevice implements BlockDevice {
   /** Whether its size can be told: a coordinator has served it. */
   boolean isKnown() {
     return geometry().sizeBytes() > 0;
+  }
+
+  /** Call every second. */
+  boolean sampleStall(long now) {
+    return ages.sample(now, behind == null && !waiting.isEmpty());
+  }
+
+  long oldestRequestNanos() {
+    return ages.oldestNanos();
   }
 
   /** A coordinator serves: what waited goes on. */
@@ -151,6 +161,7 @@ final class AttachedDevice implements BlockDevice {
     if (request.payload() != null) {
       request.payload().retain();
     }
+    int generation = ages.started();
     return new BlockRequest(
         effectiveKind(request),
         request.offsetBytes(),
@@ -158,6 +169,7 @@ final class AttachedDevice implements BlockDevice {
         request.fua(),
         request.payload(),
         (status, data) -> {
+          ages.finished(generation);
           if (isRetried(status) && !over && inner.containsKey(session)) {
             waiting.add(new Waiting(session, request));
             return;

@@ -2,6 +2,8 @@ package io.ashlar.node.attach;
 
 import io.ashlar.block.BlockDevice;
 import io.ashlar.block.BlockRequest;
+import io.ashlar.control.v1.ReplicaTiming;
+import io.ashlar.control.v1.VolumeTiming;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Blocks;
@@ -16,6 +18,7 @@ import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.qos.FairDevice;
 import io.ashlar.node.qos.FairScheduler;
 import io.ashlar.node.qos.ThrottledDevice;
+import io.ashlar.protocol.internal.LinkTiming;
 import io.ashlar.runtime.CrossLoopDevice;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.runtime.internal.CoordinatorRoute;
@@ -23,6 +26,7 @@ import io.ashlar.seal.VolumeKey;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -30,6 +34,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -123,6 +128,9 @@ final class Attachment {
 
   private volatile boolean leaving;
 
+  /** The device that applies the limits now. Loop thread only. */
+  private ThrottledDevice limiting;
+
   /** Null while no coordinator serves. Loop thread only. */
   private VolumeCoordinator coordinator;
 
@@ -149,6 +157,7 @@ final class Attachment {
     this.exported =
         loop.equals(context.storeLoop) ? fair : new CrossLoopDevice(fair, loop, context.storeLoop);
     this.throttled = new ThrottledDevice(fair, this::limits, context.clock, loop);
+    this.limiting = throttled;
     this.key = key;
     this.deviceWaits = deviceWaits;
     this.whenFenced = whenFenced;
@@ -236,11 +245,13 @@ final class Attachment {
 
     @Override
     public BlockDevice deviceOf(VolumeCoordinator local) {
-      return new ThrottledDevice(
-          new MeteredDevice(local, context.metrics.volume(volume), context.clock),
-          () -> local.machine().view().orElseThrow().limits(),
-          context.clock,
-          loop);
+      limiting =
+          new ThrottledDevice(
+              new MeteredDevice(local, context.metrics.volume(volume), context.clock),
+              () -> local.machine().view().orElseThrow().limits(),
+              context.clock,
+              loop);
+      return limiting;
     }
 
     @Override
@@ -289,6 +300,47 @@ final class Attachment {
     return waitingForRemote()
         .map(it -> it.isEmpty() ? "its coordinator on another node" : it)
         .orElseGet(() -> context.waitingFor(volume));
+  }
+
+  /** Calls the listener on the loop if requests do not complete. Does not block. */
+  void findStall(BiConsumer<VolumeId, String> listener) {
+    loop.execute(
+        () -> {
+          if (device.sampleStall(context.clock.nanos())) {
+            String cause =
+                coordinators
+                    .find(volume)
+                    .map(it -> it.machine().waitingFor())
+                    .orElse("no coordinator runs on this node");
+            listener.accept(
+                volume, "requests do not complete" + (cause.isEmpty() ? "" : " (" + cause + ")"));
+          }
+        });
+  }
+
+  /** Does not block. */
+  CompletableFuture<VolumeTiming> timing() {
+    return CompletableFuture.supplyAsync(this::timingNow, loop);
+  }
+
+  private VolumeTiming timingNow() {
+    VolumeTiming.Builder timing =
+        VolumeTiming.newBuilder()
+            .setLimitNanos(limiting.waitedNanos())
+            .setFairQueueNanos(fair.waitedNanos())
+            .setOldestRequestNanos(device.oldestRequestNanos());
+    Optional<VolumeCoordinator> local = coordinators.find(volume);
+    local.ifPresent(it -> timing.setWaitingFor(it.machine().waitingFor()));
+    for (LinkTiming link : local.map(it -> it.machine().linkTimings()).orElse(List.of())) {
+      timing.putReplicas(
+          link.member().replica(),
+          ReplicaTiming.newBuilder()
+              .setRequests(link.requests())
+              .setRequestNanos(link.requestNanos())
+              .setRoundTripNanos(link.roundTripNanos())
+              .build());
+    }
+    return timing.build();
   }
 
   /** The coordinator closed unasked: the record says whether the attachment is over. */

@@ -1,6 +1,7 @@
 package io.ashlar.node.attach;
 
 import io.ashlar.block.BlockRequest;
+import io.ashlar.control.v1.VolumeTiming;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.guard.RareLog;
 import io.ashlar.keys.KeyException;
@@ -23,15 +24,19 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -368,6 +373,19 @@ public final class Attachments implements AutoCloseable {
   /** Whether the volume has an attachment here, or may have a device of the previous daemon. */
   public boolean has(VolumeId volume) {
     return resuming.contains(volume) || attached.containsKey(volume);
+  }
+
+  /** Call every second. The listener gets each stalled volume with the cause, on its loop. */
+  public void findStalls(BiConsumer<VolumeId, String> listener) {
+    attached.values().forEach(it -> it.findStall(listener));
+  }
+
+  /** By volume id. Blocks. */
+  public Map<String, VolumeTiming> timings() {
+    Map<String, CompletableFuture<VolumeTiming>> asked = new HashMap<>();
+    attached.forEach((volume, it) -> asked.put(volume.value(), it.timing()));
+    return asked.entrySet().stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, it -> it.getValue().join()));
   }
 
   public Set<VolumeId> volumes() {

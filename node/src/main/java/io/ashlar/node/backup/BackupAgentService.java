@@ -20,6 +20,8 @@ import io.ashlar.control.v1.ReadImageReply;
 import io.ashlar.control.v1.ReadImageRequest;
 import io.ashlar.control.v1.ReadManifestRequest;
 import io.ashlar.control.v1.TargetAccess;
+import io.ashlar.internal.progress.Dependencies;
+import io.ashlar.internal.progress.DependencyProblem;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
@@ -29,9 +31,16 @@ import java.util.function.Consumer;
 public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBase
     implements AutoCloseable {
   private final DataMover mover;
-  private final Jobs jobs = new Jobs();
+  private final Dependencies dependencies;
+  private final Jobs jobs;
 
   public BackupAgentService(DataMover mover) {
+    this(mover, new Dependencies(System::nanoTime));
+  }
+
+  public BackupAgentService(DataMover mover, Dependencies dependencies) {
+    this.dependencies = dependencies;
+    this.jobs = new Jobs(this::isStalled);
     this.mover = mover;
   }
 
@@ -41,7 +50,8 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
         observer,
         () -> {
           Meter meter = new Meter(spec.getTarget().getBytesPerSecond());
-          jobs.startUnlessKnown(spec, new Job(spec.getId(), meter, () -> mover.run(spec, meter)));
+          jobs.startUnlessKnown(
+              spec, new Job(spec.getId(), meter, () -> mover.run(spec, meter, dependencies)));
           observer.onNext(jobs.poll(spec.getId()));
         });
   }
@@ -129,12 +139,20 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
                     .readImage(request.getFromBlock())));
   }
 
-  private static void withStore(
+  private boolean isStalled(String target) {
+    return dependencies.isStalled(DependencyProblem.Kind.TARGET, target);
+  }
+
+  private void withStore(
       TargetAccess target, StreamObserver<?> observer, Consumer<ObjectStore> action) {
     respond(
         observer,
         () -> {
-          try (ObjectStore store = DataMover.open(target)) {
+          if (isStalled(
+              ObservedTarget.nameOf(target))) { // or each request would hold another thread
+            throw BackupException.retryable("the target does not respond");
+          }
+          try (ObjectStore store = new ObservedTarget(target, dependencies, () -> {})) {
             action.accept(store);
           }
         });

@@ -22,6 +22,8 @@ import io.ashlar.control.v1.RestoreJob;
 import io.ashlar.control.v1.TargetAccess;
 import io.ashlar.control.v1.VolumeAccess;
 import io.ashlar.control.v1.VolumeView;
+import io.ashlar.internal.progress.Dependencies;
+import io.ashlar.internal.progress.DependencyProblem;
 import io.ashlar.keys.KeySources;
 import io.ashlar.keys.Keyring;
 import io.ashlar.keys.WrappedKey;
@@ -43,6 +45,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -113,7 +116,7 @@ public final class DataMover {
     };
   }
 
-  Outcome run(JobSpec job, Meter meter) {
+  Outcome run(JobSpec job, Meter meter, Dependencies dependencies) {
     if (job.hasImportImage()) {
       write(job.getImportImage(), (writer, _) -> serveImport(job.getId(), writer));
       return Outcome.done(Optional.empty(), Map.of());
@@ -125,7 +128,14 @@ public final class DataMover {
     if (job.hasCheckFileSystem()) {
       return check(job.getCheckFileSystem());
     }
-    try (ObjectStore store = open(job.getTarget())) {
+    String name =
+        job.getWorkCase().name().toLowerCase(Locale.ROOT)
+            + " job "
+            + job.getId()
+            + " for "
+            + ObservedTarget.nameOf(job.getTarget());
+    try (Dependencies.Call work = dependencies.begin(DependencyProblem.Kind.JOB, name, "run");
+        ObjectStore store = new ObservedTarget(job.getTarget(), dependencies, work::progress)) {
       Repository repository = Repository.open(store);
       if (job.hasBackup()) {
         Manifest made = backUp(repository, job.getBackup(), meter);

@@ -8,12 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
-/** The queues of the data mover. They bound its memory, and start their threads on first use. */
+/** The queues of the data mover. They bound its memory. */
 final class Jobs implements AutoCloseable {
   /** Outlasts a controller failover. */
   private static final Duration LEASE = Duration.ofMinutes(5);
@@ -21,18 +19,27 @@ final class Jobs implements AutoCloseable {
   private final Map<String, Job> jobs = new ConcurrentHashMap<>();
 
   // Separate, so that a restore never waits for backups.
-  private final ExecutorService backups = Executors.newFixedThreadPool(2, threads("backup"));
-  private final ExecutorService restores = Executors.newFixedThreadPool(2, threads("restore"));
-  private final ExecutorService deletions = Executors.newSingleThreadExecutor(threads("prune"));
-  private final ExecutorService checks = Executors.newSingleThreadExecutor(threads("check"));
-  private final ExecutorService imports = Executors.newCachedThreadPool(threads("import"));
+  private final JobQueue backups;
+  private final JobQueue restores;
+  private final JobQueue deletions;
+  private final JobQueue checks = new JobQueue("check", 1, _ -> false);
+  private final JobQueue imports = new JobQueue("import", Integer.MAX_VALUE, _ -> false);
 
-  private static ThreadFactory threads(String name) {
-    return Thread.ofPlatform().name(name).daemon().factory();
+  /**
+   * @param stalled whether the target of this name hangs
+   */
+  Jobs(Predicate<String> stalled) {
+    backups = new JobQueue("backup", 2, stalled);
+    restores = new JobQueue("restore", 2, stalled);
+    deletions = new JobQueue("prune", 1, stalled);
+  }
+
+  private List<JobQueue> queues() {
+    return List.of(backups, restores, deletions, checks, imports);
   }
 
   void startUnlessKnown(JobSpec spec, Job job) {
-    ExecutorService queue =
+    JobQueue queue =
         switch (spec.getWorkCase()) {
           case BACKUP, VERIFY -> backups;
           case RESTORE -> restores;
@@ -42,7 +49,7 @@ final class Jobs implements AutoCloseable {
           case WORK_NOT_SET -> throw new IllegalArgumentException("unknown kind of job");
         };
     if (jobs.putIfAbsent(spec.getId(), job) == null) {
-      queue.execute(job);
+      queue.add(ObservedTarget.nameOf(spec.getTarget()), job);
       expire(spec.getId(), job);
     }
   }
@@ -55,10 +62,12 @@ final class Jobs implements AutoCloseable {
     } else {
       job.cancel();
       jobs.remove(id, job);
+      queues().forEach(it -> it.remove(job));
     }
   }
 
   JobStatus poll(String id) {
+    queues().forEach(JobQueue::dispatch);
     return Optional.ofNullable(jobs.get(id)).map(Job::poll).orElse(JobStatus.getDefaultInstance());
   }
 
@@ -68,6 +77,6 @@ final class Jobs implements AutoCloseable {
 
   @Override
   public void close() {
-    List.of(backups, restores, deletions, checks, imports).forEach(ExecutorService::shutdownNow);
+    queues().forEach(JobQueue::close);
   }
 }

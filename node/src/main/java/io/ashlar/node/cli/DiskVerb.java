@@ -94,7 +94,9 @@ abstract class DiskVerb implements Callable<Integer> {
   }
 
   private static String state(Disk disk) {
-    return disk.getState().name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return disk.getStalled()
+        ? "stalled"
+        : disk.getState().name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /** Takes a disk into use. */

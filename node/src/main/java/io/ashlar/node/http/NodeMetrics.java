@@ -4,6 +4,7 @@ import io.ashlar.block.BlockRequest;
 import io.ashlar.control.v1.IoTotals;
 import io.ashlar.control.v1.VolumeIo;
 import io.ashlar.model.Blocks;
+import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.DiskClass;
@@ -38,6 +39,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 
 /**
  * What a node measures. I/O is counted on the data loop with plain meters of the volume; states of
@@ -54,6 +56,7 @@ public final class NodeMetrics {
   private final Map<String, DiskMeters> disks = new ConcurrentHashMap<>();
   private final Map<VolumeId, VolumeMeters> volumes = new ConcurrentHashMap<>();
   private final Map<VolumeId, ReplicaMeters> replicas = new ConcurrentHashMap<>();
+  private final Map<NodeId, Timer> links = new ConcurrentHashMap<>();
   // By disk class.
   private final Map<String, Integer> resyncsActive = new ConcurrentHashMap<>();
   private final Map<String, Integer> resyncsQueued = new ConcurrentHashMap<>();
@@ -275,6 +278,51 @@ public final class NodeMetrics {
           disk.tags.and("pool", diskClass),
           () -> 1);
     }
+  }
+
+  /** Registers a disk's progress gauges, and returns the timer for its requests. */
+  public Timer watchDisk(String id, Supplier<Number> oldestSeconds, Supplier<Number> wear) {
+    Tags tags = Tags.of("disk", id);
+    gauge(
+        "ashlar_disk_oldest_request_seconds",
+        "Age of the oldest unfinished request.",
+        tags,
+        oldestSeconds);
+    gauge(
+        "ashlar_disk_wear_ratio",
+        "Share of the rated endurance that is used; NaN if unknown.",
+        tags,
+        wear);
+    return histogram("ashlar_disk_io", "Request latency of the device.", tags);
+  }
+
+  /** Records a heartbeat to a replica on another node. */
+  public void roundTrip(NodeId peer, long nanos) {
+    links
+        .computeIfAbsent(
+            peer,
+            _ ->
+                histogram(
+                    "ashlar_link_round_trip",
+                    "Heartbeat latency on the replication connections to a peer.",
+                    Tags.of("peer", peer.value())))
+        .record(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  public void forgetPeer(NodeId peer) {
+    Optional.ofNullable(links.remove(peer)).ifPresent(registry::remove);
+  }
+
+  /** With buckets that double, from 50 microseconds to 13 seconds. */
+  private Timer histogram(String name, String help, Tags tags) {
+    return Timer.builder(name)
+        .tags(tags)
+        .description(help)
+        .serviceLevelObjectives(
+            IntStream.range(0, 19)
+                .mapToObj(it -> Duration.ofNanos(50_000L << it))
+                .toArray(Duration[]::new))
+        .register(registry);
   }
 
   /** A disk that is not used any more is not told of any more. */

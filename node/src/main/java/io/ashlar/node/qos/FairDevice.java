@@ -28,7 +28,7 @@ public final class FairDevice implements BlockDevice {
    */
   record Totals(long completed, long depthSum) {}
 
-  private record Queued(long session, BlockRequest request) {}
+  private record Queued(long session, BlockRequest request, long atNanos) {}
 
   private final BlockDevice device;
   private final Timers loop;
@@ -42,6 +42,7 @@ public final class FairDevice implements BlockDevice {
   private long outstanding;
 
   private boolean dispatchDue;
+  private long waitedNanos;
 
   public FairDevice(BlockDevice device, Timers loop) {
     this.device = device;
@@ -74,8 +75,13 @@ public final class FairDevice implements BlockDevice {
     if (queue.isEmpty() && inFlight < limit) {
       start(session, request);
     } else {
-      queue.add(new Queued(session, request));
+      queue.add(new Queued(session, request, System.nanoTime()));
     }
+  }
+
+  /** The time that all requests so far have waited here. */
+  public long waitedNanos() {
+    return waitedNanos;
   }
 
   private static long units(BlockRequest request) {
@@ -112,6 +118,7 @@ public final class FairDevice implements BlockDevice {
     dispatchDue = false;
     while (!queue.isEmpty() && inFlight < limit) {
       Queued next = queue.remove();
+      waitedNanos += System.nanoTime() - next.atNanos;
       start(next.session, next.request);
     }
   }

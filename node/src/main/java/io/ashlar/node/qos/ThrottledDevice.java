@@ -21,7 +21,7 @@ public final class ThrottledDevice implements BlockDevice {
   /** How soon queued requests notice changed limits. */
   private static final long SLEEP_NANOS_MAX = 20_000_000;
 
-  private record Queued(long session, BlockRequest request) {}
+  private record Queued(long session, BlockRequest request, long atNanos) {}
 
   private final BlockDevice device;
   private final Supplier<IoLimits> currentLimits;
@@ -33,6 +33,7 @@ public final class ThrottledDevice implements BlockDevice {
   private RateLimiter limiter;
   private boolean readsFirst;
   private boolean timerSet;
+  private long waitedNanos;
 
   public ThrottledDevice(
       BlockDevice device, Supplier<IoLimits> currentLimits, Clock clock, Timers timers) {
@@ -50,8 +51,14 @@ public final class ThrottledDevice implements BlockDevice {
       device.submit(session, request);
       return;
     }
-    (request.kind() == BlockRequest.Kind.READ ? reads : writes).add(new Queued(session, request));
+    (request.kind() == BlockRequest.Kind.READ ? reads : writes)
+        .add(new Queued(session, request, clock.nanos()));
     dispatch();
+  }
+
+  /** The time that all requests so far have waited here. */
+  public long waitedNanos() {
+    return waitedNanos;
   }
 
   private boolean isIdle() {
@@ -74,6 +81,7 @@ public final class ThrottledDevice implements BlockDevice {
       boolean read = readWait <= 0 && (readsFirst || writeWait > 0);
       readsFirst = !read;
       Queued next = (read ? reads : writes).remove();
+      waitedNanos += now - next.atNanos();
       limiter.take(next.request(), now);
       device.submit(next.session(), next.request());
     }

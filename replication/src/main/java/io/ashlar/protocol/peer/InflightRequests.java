@@ -19,7 +19,12 @@ final class InflightRequests {
    * @param window null for a request without blocks
    */
   private record Entry(
-      long sentAt, boolean timed, ResponseHandler handler, AdaptiveWindow window, int blocks) {}
+      long sentAt,
+      boolean timed,
+      ResponseHandler handler,
+      AdaptiveWindow window,
+      int blocks,
+      boolean io) {}
 
   /** In blocks: at least one part of a request. */
   final AdaptiveWindow reads = new AdaptiveWindow(TARGET_NANOS, 128, 256, 16_384);
@@ -30,12 +35,18 @@ final class InflightRequests {
   /** When the request that was then the oldest got its response. */
   private long advancedAt = Long.MIN_VALUE;
 
+  /** Of reads, writes and syncs; cumulative. */
+  long ioResponses;
+
+  long ioNanos;
+
   void add(Message request, boolean timed, ResponseHandler handler, long now) {
     Entry entry =
         switch (request) {
-          case Message.Read read -> new Entry(now, timed, handler, reads, read.count());
-          case Message.Write write -> new Entry(now, timed, handler, writes, write.run().count());
-          default -> new Entry(now, timed, handler, null, 0);
+          case Message.Read read -> new Entry(now, timed, handler, reads, read.count(), true);
+          case Message.Write write ->
+              new Entry(now, timed, handler, writes, write.run().count(), true);
+          default -> new Entry(now, timed, handler, null, 0, request instanceof Message.Sync);
         };
     byId.put(request.request(), entry);
     if (entry.window != null) {
@@ -56,6 +67,10 @@ final class InflightRequests {
     }
     if (entry.window != null) {
       entry.window.completed(entry.blocks, now - entry.sentAt);
+    }
+    if (entry.io) {
+      ioResponses++;
+      ioNanos += now - entry.sentAt;
     }
     entry.handler.onResponse(response, now);
   }

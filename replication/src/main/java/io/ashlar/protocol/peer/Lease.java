@@ -11,6 +11,8 @@ public final class Lease {
   private long expiresAt;
   private long renewedAt;
   private boolean renewing;
+  private long roundTrip;
+  private long previousRoundTrip;
 
   public boolean isValid(long now) {
     return now < expiresAt;
@@ -49,6 +51,16 @@ public final class Lease {
   void renewed(long sentAt, Timing timing) {
     renewing = false;
     expiresAt = Math.max(expiresAt, sentAt + timing.lease());
+  }
+
+  void roundTripTook(long nanos) {
+    previousRoundTrip = roundTrip;
+    roundTrip = nanos;
+  }
+
+  /** The shorter of the last two, which discounts a pause of either process. */
+  long roundTripNanos() {
+    return Math.min(roundTrip, previousRoundTrip);
   }
 
   void cancelRenewal() {

@@ -4,6 +4,7 @@ import io.ashlar.env.Link;
 import io.ashlar.model.Member;
 import io.ashlar.protocol.Timing;
 import io.ashlar.protocol.internal.DiskProgress;
+import io.ashlar.protocol.internal.LinkTiming;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Refused;
 import io.ashlar.wire.Message.Sealed;
@@ -89,6 +90,14 @@ public final class MemberLink {
 
   public SlowReplicaDetector latency() {
     return latency;
+  }
+
+  public LinkTiming timing(long now) {
+    return new LinkTiming(
+        member,
+        inflight.ioResponses,
+        inflight.ioNanos,
+        lease.isValid(now) ? lease.roundTripNanos() : 0);
   }
 
   // ---- connection

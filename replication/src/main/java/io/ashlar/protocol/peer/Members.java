@@ -239,6 +239,7 @@ public final class Members {
           public void onResponse(Message response, long at) {
             if (response instanceof Done done) {
               member.lease().renewed(now, timing);
+              member.lease().roundTripTook(at - now);
               member.credit().renewed();
               member.credit().granted(done.granted());
               if (done.detail() > 0) {

@@ -1,9 +1,11 @@
 package io.ashlar.store.internal;
 
+import io.ashlar.env.Clock;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.function.LongConsumer;
 
 /**
  * Observes whether a device makes progress. It lies below the write-back cache, whose completions
@@ -38,10 +40,18 @@ public final class MonitoredDisk extends ForwardingDisk {
   private long completedAt;
   private boolean ticking;
   private boolean closed;
+  private Clock clock = () -> 0;
+  private LongConsumer latencies = _ -> {};
 
   public MonitoredDisk(Disk disk, Timers timers) {
     super(disk);
     this.timers = timers;
+  }
+
+  /** Reports the latency of each later request. Nothing in the store depends on this clock. */
+  public void timeRequests(Clock precise, LongConsumer listener) {
+    clock = precise;
+    latencies = listener;
   }
 
   /** The age of the oldest unfinished request; 0 if there is none. */
@@ -74,7 +84,10 @@ public final class MonitoredDisk extends ForwardingDisk {
     Cohort cohort = cohorts.getLast();
     cohort.unfinished++;
     keepTicking();
+    long startedAt = clock.nanos();
+    LongConsumer listener = latencies;
     return errno -> {
+      listener.accept(clock.nanos() - startedAt);
       completedAt = now;
       if (--cohort.unfinished == 0) {
         cohorts.remove(cohort);

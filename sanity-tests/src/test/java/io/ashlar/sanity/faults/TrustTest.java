@@ -27,7 +27,7 @@ final class TrustTest {
 
   /** NodeRpcMatrixTest calls these on a controller. */
   private static final Set<String> SERVED_BY_CONTROLLERS =
-      Set.of("Nodes", "Certificates", "Volumes", "ShareDirectory", "ControllerReports");
+      Set.of("Nodes", "Certificates", "Lockouts", "Volumes", "ShareDirectory", "ControllerReports");
 
   @TempDir Path folder;
   private final Ledger ledger = new Ledger(BYTES / Ledger.BLOCK_BYTES);

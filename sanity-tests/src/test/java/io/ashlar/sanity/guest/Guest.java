@@ -40,14 +40,23 @@ public final class Guest implements AutoCloseable {
    *
    * @param name nodeN, with a number that the cluster does not use
    * @param shared host directories that appear at the same paths; changes stay in the guest
+   * @param hardware further arguments for QEMU
    */
   public static Guest boot(
-      DevCluster cluster, String name, GuestImage image, List<Path> shared, String kernelArguments)
+      DevCluster cluster,
+      String name,
+      GuestImage image,
+      List<Path> shared,
+      String kernelArguments,
+      String... hardware)
       throws IOException, InterruptedException {
     Guest guest = new Guest(cluster, name);
     try {
       guest.createHardware();
-      guest.spawn(guest.emulator(image, shared, kernelArguments));
+      guest.spawn(
+          Stream.concat(
+                  guest.emulator(image, shared, kernelArguments).stream(), Stream.of(hardware))
+              .toList());
       guest.awaitBoot();
       return guest;
     } catch (IOException | InterruptedException | RuntimeException failed) {

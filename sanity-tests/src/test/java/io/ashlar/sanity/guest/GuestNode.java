@@ -31,7 +31,12 @@ public final class GuestNode implements AutoCloseable {
 
   /** Boots the machine. Call {@link #start} next. */
   public static GuestNode boot(
-      Path top, DevCluster cluster, String name, GuestImage image, String kernelArguments)
+      Path top,
+      DevCluster cluster,
+      String name,
+      GuestImage image,
+      String kernelArguments,
+      String... hardware)
       throws IOException, InterruptedException {
     var _ =
         Commands.run(
@@ -43,7 +48,7 @@ public final class GuestNode implements AutoCloseable {
       shared.add(cluster.folder("nfs").toRealPath().getParent());
     }
     return new GuestNode(
-        cluster, name, home, Guest.boot(cluster, name, image, shared, kernelArguments));
+        cluster, name, home, Guest.boot(cluster, name, image, shared, kernelArguments, hardware));
   }
 
   public Guest guest() {

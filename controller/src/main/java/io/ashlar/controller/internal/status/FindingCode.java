@@ -7,6 +7,12 @@ import com.google.common.base.CaseFormat;
  * Codes are part of the API: add, and never rename.
  */
 public enum FindingCode {
+  AUTHORITY_MISMATCH(
+      "A node's certificate is from an authority that the controllers do not have: the metadata"
+          + " store was restored to before a rotation, or the node missed one.",
+      "Give the node a new join token and `ca.crt`, then delete the file `trust` in its state"
+          + " directory.",
+      "certificates.md#a-node-is-locked-out"),
   AUTHORITY_ROTATING(
       "The certificate authority is being replaced, and a daemon has yet to follow.",
       "Start the nodes that are down, or revoke those that are lost.",
@@ -20,6 +26,15 @@ public enum FindingCode {
       "Read its message in `ashlar backup target list`, and check its address, mount and"
           + " credentials.",
       "troubleshooting.md#backups-are-overdue"),
+  BACKUP_TARGET_UNHEALTHY(
+      "A node's requests to a backup target are slow, hang or fail.",
+      "Repair the share or bucket. Jobs continue by themselves, and other targets are not"
+          + " affected.",
+      "troubleshooting.md#something-is-slow-or-stuck"),
+  CERTIFICATE_EXPIRED(
+      "A node was off or cut off until its certificate expired.",
+      "Give it a new join token with `ashlar node token NODE DIR`. No data is lost.",
+      "certificates.md#a-node-is-locked-out"),
   CERTIFICATE_EXPIRING(
       "The authority has under 90 days left, or another certificate under 14.",
       "Replace the authority or the API's certificate. For a daemon's, check its clock and log.",
@@ -29,6 +44,11 @@ public enum FindingCode {
       "Create the claim again and choose them, or keep its data with `ashlar volume"
           + " acknowledge-fork`.",
       "history.md#choose-at-a-fork"),
+  CLOCK_SKEW(
+      "A node's clock differs from the controller's by over a minute. A large difference makes"
+          + " certificates invalid.",
+      "Set the wrong clock, and enable time synchronization. The node joins by itself.",
+      "certificates.md#a-node-is-locked-out"),
   COMPUTE_NODE_CUT_OFF(
       "A node without disks cannot reach the storage network.",
       "Connect it if its pods are to use volumes.",
@@ -62,6 +82,10 @@ public enum FindingCode {
       "A disk returned an error for a write or a sync.",
       "Add a replacement, then remove the failed disk.",
       "troubleshooting.md#a-disk-fails-or-corrupts-data"),
+  DISK_FAILING(
+      "A disk's SMART data predicts a failure, or 90% of its rated endurance is used.",
+      "Add a replacement, and drain the disk while it still works.",
+      "nodes-and-disks.md#disk-health"),
   DISK_FULL(
       "A disk is 95% full, although its pool has space.",
       "Let balancing move shards, grow the disk, or add a larger one.",
@@ -70,6 +94,15 @@ public enum FindingCode {
       "One of a node's disks was not found at its start.",
       "Reattach it and restart the node daemon. Remove it only if it is lost for good.",
       "nodes-and-disks.md#renamed-and-missing-disks"),
+  DISK_SLOW(
+      "A data disk has taken over half a second a request for 20 seconds.",
+      "Check its health, its load, and any limit of its provider.",
+      "troubleshooting.md#something-is-slow-or-stuck"),
+  DISK_STALLED(
+      "A data disk has not completed a request for 15 seconds.",
+      "Check the device, its cable or network, and the kernel log. Its pool's replicas are rebuilt"
+          + " elsewhere after the grace period.",
+      "troubleshooting.md#something-is-slow-or-stuck"),
   DISK_UNUSED(
       "A configured device is not blank, or cannot be opened.",
       "None, unless it is meant for Ashlar; `ashlar disk list` gives the reason.",
@@ -106,6 +139,18 @@ public enum FindingCode {
       "A node's kernel or settings rule out the preferred block device front-end.",
       "Use Linux 6.1 or newer with the `nbd` module, and the front-end `auto`.",
       ""),
+  JOB_STALLED(
+      "A running backup, restore, verification or deletion has made no progress for five minutes.",
+      "Check the other findings of its node, its target and its volume.",
+      "troubleshooting.md#something-is-slow-or-stuck"),
+  KEY_SERVICE_UNHEALTHY(
+      "Requests to Vault are slow, hang or are refused. Attached volumes keep working.",
+      "Check that Vault is reachable and unsealed, and that the token or role is valid.",
+      "encryption.md#errors"),
+  LINK_SLOW(
+      "Round trips from a node to a peer have taken over 100 ms for 20 seconds.",
+      "Check the network between them for congestion and packet loss.",
+      "troubleshooting.md#something-is-slow-or-stuck"),
   LOSS_ACKNOWLEDGED(
       "An operator accepted the loss of some blocks.",
       "Overwrite them; until then, reading them fails.",
@@ -114,6 +159,12 @@ public enum FindingCode {
       "A node's map cache is full and misses a fifth of its lookups.",
       "Raise `node.mapCache`.",
       ""),
+  METADATA_STORE_UNHEALTHY(
+      "Requests to the metadata store are slow, hang or fail. Steady I/O continues; provisioning,"
+          + " attaching and failover wait.",
+      "Free space on the store's disk, or repair etcd or the API server. The controller recovers by"
+          + " itself.",
+      "troubleshooting.md#something-is-slow-or-stuck"),
   NO_SPACE_TO_REBUILD(
       "The other nodes lack the space to rebuild after the loss of a node or zone.",
       "Add a disk or a node, or free space.",
@@ -231,6 +282,11 @@ public enum FindingCode {
       "A standby cannot apply newer backups.",
       "Fix the cause that `ashlar backup restores` gives.",
       "troubleshooting.md#a-standby-is-old-or-stuck"),
+  STATE_DIRECTORY_UNHEALTHY(
+      "Writes to a node's state directory are slow, hang or fail. Attached volumes keep working;"
+          + " attaching others may not.",
+      "Free space on that file system, or repair its disk.",
+      "troubleshooting.md#something-is-slow-or-stuck"),
   STORAGE_ADDRESS_MISSING(
       "A node has no address in the configured storage network.",
       "Configure the interface, or correct `node.storageNetwork`.",
@@ -282,6 +338,11 @@ public enum FindingCode {
       "troubleshooting.md#a-pod-does-not-start"),
   VOLUME_RESYNCING(
       "A replica is catching up.", "None. `ashlar volume get VOLUME --wait` follows it.", ""),
+  VOLUME_STALLED(
+      "A volume's requests have not completed for 15 seconds, or a disk hangs under its only"
+          + " in-sync replica.",
+      "`ashlar volume diagnose VOLUME` names the cause. I/O continues once that is repaired.",
+      "troubleshooting.md#something-is-slow-or-stuck"),
   VOLUME_UNAVAILABLE(
       "No in-sync replica of a volume is reachable.",
       "Bring back a node that has one.",

@@ -50,7 +50,7 @@ final class NodePoolFindings {
     return findings;
   }
 
-  private static String names(List<NodeId> nodes) {
+  static String names(List<NodeId> nodes) {
     return nodes.stream().limit(NAMED_MAX).map(NodeId::value).collect(Collectors.joining(", "))
         + (nodes.size() > NAMED_MAX ? " and %d more".formatted(nodes.size() - NAMED_MAX) : "");
   }

@@ -17,11 +17,13 @@ import io.ashlar.model.NodeId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -39,7 +41,8 @@ public final class StatusService {
   private final Optional<BackupContext> backups;
   private final Supplier<List<NodeId>> unguarded;
   private final Supplier<List<VolumeRecord>> filling;
-  private volatile Supplier<List<Finding>> certificates = List::of;
+  private final List<Supplier<List<Finding>>> sources = new CopyOnWriteArrayList<>();
+  private volatile Predicate<NodeId> lockedOut = _ -> false;
 
   /**
    * @param lookups gives a new lookup for each report
@@ -64,8 +67,13 @@ public final class StatusService {
   }
 
   /** Call before the first report. */
-  public void includeCertificates(Supplier<List<Finding>> findings) {
-    certificates = findings;
+  public void include(Supplier<List<Finding>> findings) {
+    sources.add(findings);
+  }
+
+  /** Names the unreachable nodes whose absence an included finding explains. */
+  public void explainLockouts(Predicate<NodeId> nodes) {
+    lockedOut = nodes;
   }
 
   public Status report() {
@@ -84,7 +92,9 @@ public final class StatusService {
     Severity worst = worst(findings);
     return new Status(
         health(worst),
-        summary(findings, volumes),
+        isOnlyTheStore(findings)
+            ? "Volumes cannot be created, attached or failed over."
+            : summary(findings, volumes),
         count(volumes),
         new Status.Nodes(nodes.size(), nodes.stream().filter(NodeStatus::reachable).count()),
         capacity(nodes, records),
@@ -123,6 +133,14 @@ public final class StatusService {
         List.copyOf(namespaces));
   }
 
+  private static boolean isOnlyTheStore(List<Finding> findings) {
+    return findings.stream()
+        .filter(it -> it.severity() == Severity.CRITICAL)
+        .map(Finding::kind)
+        .toList()
+        .equals(List.of(FindingCode.METADATA_STORE_UNHEALTHY));
+  }
+
   private static Severity worst(List<Finding> sorted) {
     return sorted.isEmpty() ? Severity.INFO : sorted.getFirst().severity();
   }
@@ -159,7 +177,20 @@ public final class StatusService {
         cluster.health().assess(volume),
         !cluster.nodes().haveSpoken() || cluster.isSure(volume),
         space.isStalled(volume.id()),
-        network.on(volume));
+        network.on(volume),
+        causes(volume));
+  }
+
+  private Set<VolumeFindings.Cause> causes(VolumeRecord volume) {
+    Set<VolumeFindings.Cause> causes = EnumSet.noneOf(VolumeFindings.Cause.class);
+    if (volume.replicas().stream().anyMatch(it -> it.inSync() && lockedOut.test(it.node()))) {
+      causes.add(VolumeFindings.Cause.LOCKOUT);
+    }
+    if (volume.replicas().stream().anyMatch(cluster.nodes().dependencies()::isStalled)
+        && volume.replicas().stream().anyMatch(cluster.health()::isIntact)) {
+      causes.add(VolumeFindings.Cause.HUNG_DISK);
+    }
+    return causes;
   }
 
   private List<Finding> findings(
@@ -180,10 +211,12 @@ public final class StatusService {
     backups.ifPresent(it -> all.addAll(BackupFindings.of(it, records, now)));
     backups.ifPresent(it -> all.addAll(new HistoryFindings(cluster, it, records, name).all()));
     RecoveredSnapshotFindings.of(records, name, samples.values()).ifPresent(all::add);
-    nodes.forEach(
-        node -> all.addAll(Findings.ofNode(node, !cluster.volumesOn(node.id()).isEmpty())));
+    nodes.stream()
+        .filter(node -> !lockedOut.test(node.id()))
+        .forEach(
+            node -> all.addAll(Findings.ofNode(node, !cluster.volumesOn(node.id()).isEmpty())));
     all.addAll(network.all());
-    all.addAll(certificates.get());
+    sources.forEach(it -> all.addAll(it.get()));
     all.addAll(NodePoolFindings.of(nodes, unguarded.get(), this::holdsReplicas));
     samples.forEach(
         (node, sample) -> {
@@ -226,7 +259,11 @@ public final class StatusService {
         || volumes.stream().anyMatch(it -> it.health().has(VolumeFault.Kind.UNVERIFIED))) {
       return "The state of the replicas is not known yet.";
     }
-    if (volumes.stream().anyMatch(it -> it.health().available() < it.health().copies())) {
+    if (volumes.stream()
+        .anyMatch(
+            it ->
+                it.health().available() < it.health().copies()
+                    || it.health().has(VolumeFault.Kind.STALLED))) {
       return "No data is lost, but redundancy is reduced.";
     }
     if (volumes.stream().anyMatch(it -> it.health().has(VolumeFault.Kind.CORRUPT_BLOCKS))) {

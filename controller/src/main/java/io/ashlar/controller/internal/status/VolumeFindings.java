@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,6 +17,14 @@ import java.util.stream.Stream;
 /** Groups volumes by their most serious problem. Pure. */
 final class VolumeFindings {
   private static final String INSPECT = "ashlar volume get VOLUME";
+
+  /** What another finding already explains, so that this one must not suggest giving up data. */
+  enum Cause {
+    /** A node with an in-sync replica runs, but cannot authenticate. */
+    LOCKOUT,
+    /** A disk hangs under one replica, and another replica is intact. */
+    HUNG_DISK
+  }
 
   /**
    * @param verified false while the record may predate a restore of the metadata store
@@ -26,9 +35,10 @@ final class VolumeFindings {
       VolumeHealth assessed,
       boolean verified,
       boolean stalled,
-      NetworkFindings.Impact network) {
+      NetworkFindings.Impact network,
+      Set<Cause> causes) {
     Volume(Finding.Subject subject, VolumeHealth assessed, boolean verified, boolean stalled) {
-      this(subject, assessed, verified, stalled, NetworkFindings.Impact.NONE);
+      this(subject, assessed, verified, stalled, NetworkFindings.Impact.NONE, Set.of());
     }
 
     Volume(Finding.Subject subject, VolumeHealth assessed, boolean verified) {
@@ -86,6 +96,13 @@ final class VolumeFindings {
           new Rule(
               Severity.CRITICAL,
               FindingCode.VOLUME_UNAVAILABLE,
+              it -> it.health().available() == 0 && it.causes().contains(Cause.LOCKOUT),
+              "in-sync replicas on nodes that are locked out",
+              "No data is lost. Follow the finding about those nodes' certificates or clocks.",
+              INSPECT),
+          new Rule(
+              Severity.CRITICAL,
+              FindingCode.VOLUME_UNAVAILABLE,
               it -> it.health().available() == 0,
               "no reachable in-sync replica",
               "Bring back a node with an in-sync replica. If none can return, 'ashlar volume"
@@ -135,6 +152,21 @@ final class VolumeFindings {
               "a dead mount",
               "Restart the pod, or unmount the volume and mount it again.",
               INSPECT),
+          new Rule(
+              Severity.WARNING,
+              FindingCode.VOLUME_DEGRADED,
+              it -> it.causes().contains(Cause.HUNG_DISK),
+              "a replica on a disk that hangs",
+              "Repair the disk. Otherwise replicas are rebuilt on spare nodes after the grace"
+                  + " period.",
+              INSPECT),
+          new Rule(
+              Severity.CRITICAL,
+              FindingCode.VOLUME_STALLED,
+              it -> it.health().has(VolumeFault.Kind.STALLED),
+              "I/O that cannot complete",
+              "No data is lost, and I/O continues once the cause is repaired. To find it:",
+              "ashlar volume diagnose VOLUME"),
           new Rule(
               Severity.WARNING,
               FindingCode.VOLUME_FENCING,
@@ -254,7 +286,8 @@ final class VolumeFindings {
     return of(volumes).stream()
         .map(
             it ->
-                it.command().startsWith("ashlar volume get ")
+                Stream.of("ashlar volume get ", "ashlar volume diagnose ")
+                        .anyMatch(it.command()::startsWith)
                     ? it
                     : new Finding(
                         it.severity(),

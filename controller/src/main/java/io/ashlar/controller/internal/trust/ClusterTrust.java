@@ -137,8 +137,22 @@ public final class ClusterTrust {
                           .setNotBeforeSeconds(it.getValue().getEpochSecond())
                           .build())
               .toList();
+    } else if (stored.latest() == revocations.latest()) {
+      revocations = stored; // a node may have rejoined
     }
     return revocations;
+  }
+
+  /** See {@link Revocations#excluded}. Does not block. */
+  Map<String, Long> excluded() {
+    return revocations.excluded();
+  }
+
+  void noteRejoined(String node, long issued) {
+    records
+        .flatMap(it -> it.update(KEY, old -> old.withRejoined(node, issued)))
+        .map(Versioned::value)
+        .ifPresent(this::learn);
   }
 
   void revoke(NodeId node, boolean tokensOnly) {

@@ -7,12 +7,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The record of revoked nodes. Pure. Times are in seconds since 1970; 0 is never. */
 public record Revocations(@StoredAs(value = "nodes", since = Revocations.LEVEL) List<Entry> nodes) {
   public static final int LEVEL = 3;
+  static final int REJOINED_LEVEL = 4;
   static final Revocations NONE = new Revocations(List.of());
 
   /** Also covers what a controller issues whose clock is ahead, or that has yet to hear of it. */
@@ -24,11 +26,13 @@ public record Revocations(@StoredAs(value = "nodes", since = Revocations.LEVEL) 
   /**
    * @param certificates those issued up to this time are revoked
    * @param tokens only tokens that carry this value are valid
+   * @param rejoined present once the node has used a later certificate
    */
   record Entry(
       @StoredAs(value = "node", identity = true) String node,
       @StoredAs("certificates") long certificates,
-      @StoredAs("tokens") long tokens) {}
+      @StoredAs("tokens") long tokens,
+      @StoredAs(value = "rejoined", since = REJOINED_LEVEL) Optional<Boolean> rejoined) {}
 
   public Revocations {
     nodes = nodes == null ? List.of() : List.copyOf(nodes);
@@ -38,7 +42,7 @@ public record Revocations(@StoredAs(value = "nodes", since = Revocations.LEVEL) 
     return nodes.stream()
         .filter(it -> it.node().equals(node))
         .findFirst()
-        .orElse(new Entry(node, 0, 0));
+        .orElse(new Entry(node, 0, 0, Optional.empty()));
   }
 
   /**
@@ -46,10 +50,34 @@ public record Revocations(@StoredAs(value = "nodes", since = Revocations.LEVEL) 
    */
   Revocations with(String node, boolean tokensOnly, Instant now) {
     long time = Math.max(now.plus(MARGIN).getEpochSecond(), latest() + 1);
-    Entry entry = new Entry(node, tokensOnly ? of(node).certificates() : time, time);
+    Entry entry =
+        new Entry(
+            node,
+            tokensOnly ? of(node).certificates() : time,
+            time,
+            of(node).rejoined().filter(_ -> tokensOnly));
     return new Revocations(
         Stream.concat(nodes.stream().filter(it -> !it.node().equals(node)), Stream.of(entry))
             .toList());
+  }
+
+  /** Unchanged unless the certificate was issued after the node's revocation. */
+  Revocations withRejoined(String node, long issued) {
+    return new Revocations(
+        nodes.stream()
+            .map(
+                it ->
+                    it.node().equals(node) && issued > it.certificates()
+                        ? new Entry(node, it.certificates(), it.tokens(), Optional.of(true))
+                        : it)
+            .toList());
+  }
+
+  /** The nodes that have no valid certificate, with the time of their revocation. */
+  Map<String, Long> excluded() {
+    return nodes.stream()
+        .filter(it -> it.certificates() > 0 && it.rejoined().isEmpty())
+        .collect(Collectors.toMap(Entry::node, Entry::certificates, Math::max));
   }
 
   long latest() {

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 public final class TrustService {
   private final ClusterTrust trust;
   private final Cluster cluster;
+  private final Lockouts lockouts;
   private final LongFunction<List<String>> controllersBehind;
   private final Map<NodeId, TrustReport> reports = new ConcurrentHashMap<>();
 
@@ -32,11 +33,16 @@ public final class TrustService {
       ClusterTrust trust, Cluster cluster, LongFunction<List<String>> controllersBehind) {
     this.trust = trust;
     this.cluster = cluster;
+    this.lockouts = new Lockouts(cluster.nodes(), cluster.platform(), trust::authorities);
     this.controllersBehind = controllersBehind;
   }
 
   public ClusterTrust trust() {
     return trust;
+  }
+
+  public Lockouts lockouts() {
+    return lockouts;
   }
 
   public Authorities authorities() {
@@ -70,6 +76,9 @@ public final class TrustService {
   public void step(boolean leads) {
     trust.refresh();
     reports.keySet().removeIf(node -> cluster.nodes().find(node).isEmpty());
+    if (leads) {
+      recordRejoins();
+    }
     Authorities now = trust.authorities();
     boolean ready = leads && now.isRotating() && behind(now).isEmpty();
     if (ready && followed == now.generation()) {
@@ -78,14 +87,42 @@ public final class TrustService {
     followed = ready ? now.generation() : -1;
   }
 
-  /** The daemons that have yet to follow. After the last step, only reachable nodes count. */
+  /** So that a rotation waits for such a node again, also after a restart of the controllers. */
+  private void recordRejoins() {
+    trust
+        .excluded()
+        .forEach(
+            (node, revoked) -> {
+              long issued = issuedAt(new NodeId(node));
+              if (issued > revoked && cluster.volumes().allowsLevel(Revocations.REJOINED_LEVEL)) {
+                trust.noteRejoined(node, issued);
+              }
+            });
+  }
+
+  /** Of the certificate that the node last reported; negative if it has reported none. */
+  private long issuedAt(NodeId node) {
+    return reports.getOrDefault(node, TrustReport.getDefaultInstance()).getExpiresSeconds()
+        - CertificateAuthority.VALID.toSeconds();
+  }
+
+  /**
+   * The daemons that have yet to follow. A revoked node cannot, and after the last step only
+   * reachable nodes count.
+   */
   public List<String> behind(Authorities now) {
     if (now.generation() == 0) {
       return List.of();
     }
+    Map<String, Long> excluded = trust.excluded();
     Stream<String> nodes =
         cluster.nodes().all().stream()
             .filter(it -> it.reachable() || now.isRotating())
+            .filter(
+                it ->
+                    it.reachable()
+                        || issuedAt(it.id())
+                            > excluded.getOrDefault(it.id().value(), Long.MIN_VALUE))
             .filter(
                 it ->
                     reports.getOrDefault(it.id(), TrustReport.getDefaultInstance()).getGeneration()

@@ -50,6 +50,7 @@ public final class MoveProgress {
     return !target.leaving()
         && target.state() != ReplicaState.FAILED
         && !nodes.hasFailedPool(target)
+        && !nodes.dependencies().isStalled(target)
         && nodes.find(target.node()).flatMap(PlacementRules.of(record.spec())::violation).isEmpty();
   }
 }

@@ -135,6 +135,7 @@ public final class ReplicaEviction {
         + (cluster.nodes().isReachable(member.node())
                 && !cluster.nodes().isCordoned(member.node())
                 && !cluster.nodes().connectivity().isCutOff(member.node())
+                && !cluster.nodes().dependencies().isStalled(member)
             ? 4
             : 0)
         + (misplaced ? 0 : 2)

@@ -7,6 +7,7 @@ import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
+import io.ashlar.internal.progress.DependencyProblem;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Rebuilds replicas whose node has been unreachable for a grace period; a returning node only needs
  * a delta resync. There is no grace period when writes are blocked or all disks of its pool have
  * failed. An out-of-sync replica on a node that is cut off from the storage network is treated
- * alike.
+ * alike, and so is a replica in a pool with a hung disk.
  *
  * <p>The lost replica is marked as leaving and kept until its replacement is in sync. If its node
  * returns first, it is reinstated and gets one more grace period to resync. Runs on the volume's
@@ -63,7 +64,13 @@ public final class ReplicaReplacement {
    * detached volume's record still lists them as in sync.
    */
   private boolean isLost(VolumeRecord record, Member member) {
-    Duration silent = cluster.nodes().unreachableFor(member.node());
+    Duration silent =
+        cluster
+            .nodes()
+            .dependencies()
+            .stalledDisk(member)
+            .map(DependencyProblem::duration)
+            .orElseGet(() -> cluster.nodes().unreachableFor(member.node()));
     boolean broken =
         cluster.nodes().hasFailedPool(member) || cluster.nodes().isDeleted(member.node());
     if (member.inSync()) {
@@ -106,6 +113,7 @@ public final class ReplicaReplacement {
         && !cluster.nodes().isDraining(member.node())
         && !DrainPolicy.isEvacuating(cluster.nodes(), member.node())
         && !cluster.nodes().hasFailedPool(member)
+        && !cluster.nodes().dependencies().isStalled(member)
         && (member.inSync() || !cannotResync(member));
   }
 

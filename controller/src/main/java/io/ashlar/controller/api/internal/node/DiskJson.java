@@ -1,5 +1,6 @@
 package io.ashlar.controller.api.internal.node;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.control.v1.Disk;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.model.NodeId;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** A data disk; nodes.yaml describes the fields. */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 record DiskJson(
     String node,
     String id,
@@ -17,18 +19,31 @@ record DiskJson(
     long freeBytes,
     int shards,
     String detail,
-    String diskClass) {
+    String diskClass,
+    String health,
+    Integer wearPercent) {
   static DiskJson of(NodeId node, Disk disk) {
     return new DiskJson(
         node.value(),
         disk.getDiskId(),
         disk.getPath(),
-        disk.getState().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+        disk.getStalled()
+            ? "stalled"
+            : disk.getState().name().toLowerCase(Locale.ROOT).replace('_', '-'),
         disk.getTotalBytes(),
         disk.getFreeBytes(),
         disk.getShards(),
         disk.getDetail(),
-        disk.getDiskId().isEmpty() ? "" : DiskClass.orDefault(disk.getPool()));
+        disk.getDiskId().isEmpty() ? "" : DiskClass.orDefault(disk.getPool()),
+        health(disk),
+        disk.getSmart().hasWearPercent() ? disk.getSmart().getWearPercent() : null);
+  }
+
+  private static String health(Disk disk) {
+    if (!disk.hasSmart()) {
+      return "unknown";
+    }
+    return disk.getSmart().getWarning().isEmpty() ? "healthy" : "failing";
   }
 
   static List<DiskJson> allOf(NodeId node, NodeStatsReply stats) {

@@ -52,6 +52,7 @@ public final class VolumesResource implements Resource {
                       VolumeFault.Kind.OUT_OF_SPACE,
                       VolumeFault.Kind.DATA_LOST,
                       VolumeFault.Kind.CORRUPT_BLOCKS,
+                      VolumeFault.Kind.STALLED,
                       VolumeFault.Kind.UNVERIFIED)
                   .map(VolumeFault.Kind::reason))
           .toList();

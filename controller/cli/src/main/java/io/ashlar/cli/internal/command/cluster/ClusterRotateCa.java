@@ -15,8 +15,8 @@ import picocli.CommandLine.Command;
     description = {
       "Replaces the certificate authority and every daemon's certificate, without interrupting"
           + " I/O.",
-      "It waits for every node, and continues if the command is interrupted. Join tokens and copies"
-          + " of ca.crt from before stop working."
+      "It waits for every node that is not revoked, and continues if the command is interrupted."
+          + " Join tokens and copies of ca.crt from before stop working."
     })
 final class ClusterRotateCa extends Verb {
   @Override

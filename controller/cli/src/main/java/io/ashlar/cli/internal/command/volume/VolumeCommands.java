@@ -26,6 +26,7 @@ import picocli.CommandLine.Option;
     subcommands = {
       VolumeCommands.Listing.class,
       VolumeGet.class,
+      VolumeDiagnose.class,
       VolumeCreate.class,
       VolumeResize.class,
       VolumeSet.class,

@@ -1,0 +1,112 @@
+package io.ashlar.controller.internal.status;
+
+import io.ashlar.controller.internal.health.ReportedDependencies;
+import io.ashlar.controller.internal.status.Finding.Severity;
+import io.ashlar.internal.progress.Dependencies;
+import io.ashlar.internal.progress.DependencyProblem;
+import io.ashlar.internal.progress.DependencyProblem.Condition;
+import io.ashlar.internal.progress.DependencyProblem.Kind;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Dependencies that are slow, hang or fail. No remedy here removes anything. Pure. */
+public final class DependencyFindings {
+  private DependencyFindings() {}
+
+  /**
+   * @param node that observes the problem; empty for this controller
+   */
+  public record Observed(String node, DependencyProblem problem) {
+    public FindingCode code() {
+      return switch (problem.kind()) {
+        case DISK ->
+            switch (problem.condition()) {
+              case SLOW -> FindingCode.DISK_SLOW;
+              case FAILING -> FindingCode.DISK_FAILING;
+              case STALLED -> FindingCode.DISK_STALLED;
+            };
+        case LINK -> FindingCode.LINK_SLOW;
+        case STATE_DIRECTORY -> FindingCode.STATE_DIRECTORY_UNHEALTHY;
+        case METADATA_STORE -> FindingCode.METADATA_STORE_UNHEALTHY;
+        case KEY_SERVICE -> FindingCode.KEY_SERVICE_UNHEALTHY;
+        case TARGET -> FindingCode.BACKUP_TARGET_UNHEALTHY;
+        case JOB -> FindingCode.JOB_STALLED;
+        case CLOCK -> FindingCode.CLOCK_SKEW;
+      };
+    }
+
+    public boolean isStoreOutage() {
+      return problem.kind() == Kind.METADATA_STORE && problem.condition() != Condition.SLOW;
+    }
+
+    public String message() {
+      String observer = node.isEmpty() ? "the controller" : "node " + node;
+      String subject =
+          switch (problem.kind()) {
+            case DISK -> "Disk " + problem.name() + " of " + observer;
+            case LINK -> "The link from " + observer + " to " + problem.name();
+            case STATE_DIRECTORY -> "The state directory " + problem.name() + " of " + observer;
+            case METADATA_STORE -> "The metadata store";
+            case KEY_SERVICE -> "For " + observer + ", the key service " + problem.name();
+            case TARGET -> "For " + observer + ", the backup target " + problem.name();
+            case JOB -> "On " + observer + ", the " + problem.name();
+            case CLOCK -> "The clock of " + observer;
+          };
+      String state =
+          switch (code()) {
+            case DISK_FAILING -> "may fail soon: " + problem.reason();
+            case CLOCK_SKEW ->
+                "differs from the controller's by " + problem.duration().toSeconds() + " s";
+            default -> problem.describe();
+          };
+      return subject + " " + state + ".";
+    }
+
+    private String command() {
+      return switch (problem.kind()) {
+        case DISK -> "ashlar disk list --node " + node;
+        case LINK, STATE_DIRECTORY, CLOCK -> "ashlar node get " + node;
+        case METADATA_STORE, KEY_SERVICE -> "ashlar status";
+        case TARGET -> "ashlar backup target list";
+        case JOB -> "ashlar backup list";
+      };
+    }
+
+    /** Equal for all observers of a shared dependency. */
+    private List<Object> subject() {
+      boolean local = problem.kind() == Kind.DISK || problem.kind() == Kind.STATE_DIRECTORY;
+      return List.of(code(), problem.name(), local ? node : "");
+    }
+  }
+
+  public static List<Observed> observed(Dependencies own, ReportedDependencies reported) {
+    List<Observed> all = new ArrayList<>();
+    own.problems().forEach(it -> all.add(new Observed("", it)));
+    reported
+        .all()
+        .forEach(
+            (node, problems) -> problems.forEach(it -> all.add(new Observed(node.value(), it))));
+    return all;
+  }
+
+  public static List<Finding> of(List<Observed> all) {
+    return all.stream()
+        .collect(Collectors.groupingBy(Observed::subject, LinkedHashMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .map(DependencyFindings::finding)
+        .toList();
+  }
+
+  private static Finding finding(List<Observed> same) {
+    Observed first = same.getFirst();
+    return new Finding(
+        first.isStoreOutage() ? Severity.CRITICAL : Severity.WARNING,
+        first.code(),
+        first.message() + (same.size() > 1 ? " Daemons that report it: " + same.size() + "." : ""),
+        first.code().remedy,
+        first.command());
+  }
+}

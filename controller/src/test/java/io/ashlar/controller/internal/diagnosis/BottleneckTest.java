@@ -1,0 +1,60 @@
+package io.ashlar.controller.internal.diagnosis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.controller.internal.diagnosis.Diagnosis.Competitor;
+import io.ashlar.controller.internal.diagnosis.Diagnosis.Device;
+import io.ashlar.controller.internal.diagnosis.Diagnosis.Measurement;
+import io.ashlar.controller.internal.diagnosis.Diagnosis.Replica;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class BottleneckTest {
+  private static final long MILLI = 1_000_000;
+
+  /** A hundred requests of 20 ms in two seconds. Times are in milliseconds. */
+  @ParameterizedTest
+  @CsvSource({
+    "limit,      18,  0,  0,  2,  2,    0, false",
+    "link,        0,  0, 18,  2,  2, 9000, false",
+    "disk,        0,  0,  1, 19, 19,  100, false",
+    "disk,        0,  0,  1, 19, 19,  900, true",
+    "neighbour,   0,  0,  1, 19, 19,  900, false",
+    "neighbour,   0, 18,  0,  2,  1,    0, false",
+    "background,  0,  0,  1, 19, 19, 9000, true",
+    "none,        0,  0,  0, 20,  1, 9000, false"
+  })
+  void namesTheLargestShare(
+      String expected,
+      long limit,
+      long fair,
+      long link,
+      long store,
+      long disk,
+      long otherRequests,
+      boolean background) {
+    Replica fast = new Replica("node1", 100, 0, MILLI, List.of(), List.of());
+    Replica slow =
+        new Replica(
+            "node2",
+            100,
+            link * MILLI,
+            store * MILLI,
+            List.of(new Device("/dev/sdb", 100, disk * MILLI, 0)),
+            List.of(new Competitor("other", background, otherRequests, 0)));
+    Measurement seen =
+        new Measurement(
+            2000 * MILLI,
+            100,
+            409_600,
+            20 * MILLI,
+            limit * MILLI,
+            fair * MILLI,
+            0,
+            0,
+            List.of(fast, slow));
+    assertThat(Bottleneck.of(seen).bottleneck()).isEqualTo(expected);
+    assertThat(Bottleneck.of(seen).summary()).doesNotContain("node1");
+  }
+}

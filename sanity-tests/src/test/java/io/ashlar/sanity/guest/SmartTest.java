@@ -1,0 +1,57 @@
+package io.ashlar.sanity.guest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.sanity.cluster.Commands;
+import io.ashlar.sanity.cluster.DevCluster;
+import io.ashlar.testing.Eventually;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The real smartctl reads two of QEMU's NVMe devices, of which one has a critical warning. */
+@Tag("server")
+final class SmartTest {
+  private static final int RELIABILITY_DEGRADED = 4;
+
+  @Test
+  void healthAndWearReachTheDiskListTheStatusAndTheMetrics(@TempDir Path folder) throws Exception {
+    Path top = Path.of(System.getProperty("ashlar.top", "..")).toRealPath();
+    GuestImage image = GuestImage.of(top, "6.1", "amd64");
+    List<String> hardware = new ArrayList<>();
+    for (int warning : List.of(0, RELIABILITY_DEGRADED)) {
+      String id = "nvme" + warning;
+      Commands.run(60, List.of("truncate", "-s", "2G", folder.resolve(id).toString()));
+      hardware.addAll(
+          List.of(
+              "-drive",
+              "if=none,format=raw,cache=unsafe,id=%s,file=%s".formatted(id, folder.resolve(id)),
+              "-device",
+              "nvme,drive=%s,serial=%s,smart_critical_warning=%d".formatted(id, id, warning)));
+    }
+    try (DevCluster cluster = DevCluster.up(top, folder.resolve("c"), 0);
+        GuestNode node =
+            GuestNode.boot(top, cluster, "node1", image, "", hardware.toArray(String[]::new))) {
+      node.guest().run("modprobe nvme");
+      node.guest().await("[ -b /dev/nvme0n1 -a -b /dev/nvme1n1 ]");
+      node.start("--disk /dev/nvme0n1 --disk /dev/nvme1n1");
+
+      Eventually.await(
+          () ->
+              cluster
+                  .cli(top, "status", "-o", "wide")
+                  .contains("may fail soon: its reliability is degraded. [DiskFailing]"));
+      Eventually.await(
+          () ->
+              cluster
+                  .cli(top, "disk", "list", "--node", "node1")
+                  .contains("SMART: healthy, wear 0%"));
+      assertThat(node.metrics()).containsPattern("ashlar_disk_wear_ratio\\S+ 0.0");
+      assertThat(cluster.exec("controller", "curl", "-s", "http://10.77.0.100:7432/metrics"))
+          .containsOnlyOnce("code=\"DiskFailing\"");
+    }
+  }
+}

@@ -1,0 +1,272 @@
+package io.ashlar.sanity.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.compat.Release;
+import io.ashlar.sanity.health.FaultyCluster.Undo;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Makes each dependency slow, hung, full or refusing. The status must name it, an unrelated volume
+ * must keep working, and no daemon may need a restart. -Dashlar.cells=REGEX selects cells. {@link
+ * LockoutTest} covers the clock.
+ */
+@Tag("server")
+final class DependencyFaultsTest {
+  private static final String SLOW = "delay_enter=2500ms";
+  private static final String HUNG = "delay_enter=600s";
+  private static final String FULL = "error=ENOSPC";
+  private static final String REFUSING = "error=EROFS";
+  private static final String COMMITS = "--rw=randwrite --fsync=1 --rate_iops=5";
+
+  @TempDir static Path work;
+  private static FaultyCluster cluster;
+  private static CsiVolume sole;
+  private static CsiVolume replicated;
+  private static CsiVolume unrelated;
+  private static List<Long> daemons;
+  private static final List<String> backups = new ArrayList<>();
+
+  interface Step {
+    void run() throws Exception;
+  }
+
+  record Cell(String name, Callable<Undo> fault, String code, String words, Step meanwhile) {
+    Cell(String name, Callable<Undo> fault, String code, String words) {
+      this(name, fault, code, words, () -> {});
+    }
+
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+
+  static Stream<Cell> cells() {
+    String state = "StateDirectoryUnhealthy";
+    String store = "MetadataStoreUnhealthy";
+    String target = "BackupTargetUnhealthy";
+    return Stream.of(
+            new Cell(
+                "link slow",
+                () -> cluster.fault("heal", "delay", "node1", "70"),
+                "LinkSlow",
+                "node1"),
+            new Cell("link hung", () -> firewall("drop"), "StorageNetworkDown", "node1"),
+            new Cell(
+                "link refusing",
+                () -> firewall("reject with tcp reset"),
+                "StorageNetworkDown",
+                "node1"),
+            new Cell(
+                "disk hung",
+                () -> underLoad(cluster.fault("mend", "hang", "node1")),
+                "DiskStalled",
+                "node1/disk",
+                DependencyFaultsTest::checkHungDisk),
+            new Cell("disk slow", () -> underLoad(slowDisk()), "DiskSlow", "node1/disk"),
+            new Cell("state slow", () -> stateDirectory(SLOW), state, "node1 is slow"),
+            new Cell("state hung", () -> stateDirectory(HUNG), state, "no progress"),
+            new Cell("state full", () -> stateDirectory(FULL), state, "No space left"),
+            new Cell("state refusing", () -> stateDirectory(REFUSING), state, "Read-only"),
+            new Cell("store slow", () -> store("fsync,fdatasync", SLOW), store, "is slow"),
+            new Cell("store hung", () -> store("fsync,fdatasync", HUNG), store, "no progress"),
+            new Cell("store full", () -> store("pwrite64,write", FULL), store, "disk is full"),
+            new Cell("store refusing", () -> store("pwrite64,write", REFUSING), store, "I/O error"),
+            new Cell(
+                "target slow",
+                () -> target("ashlar-repository.json", "openat", "delay_enter=11s"),
+                target,
+                "is slow"),
+            new Cell(
+                "target hung",
+                () -> target("ashlar-repository.json", "openat", HUNG),
+                target,
+                "no progress",
+                () -> awaitBackup(backUp("third", "other"))),
+            new Cell(
+                "target full", () -> target("", "fsync,fdatasync", FULL), target, "No space left"),
+            new Cell(
+                "target refusing",
+                () -> target("", "fsync,fdatasync", REFUSING),
+                target,
+                "Read-only"),
+            new Cell(
+                "keys refusing",
+                DependencyFaultsTest::absentVault,
+                "KeyServiceUnhealthy",
+                "127.0.0.1:8200"))
+        .filter(it -> it.name.matches(System.getProperty("ashlar.cells", ".*")));
+  }
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = new FaultyCluster(work, "faults", 3, "--frail-disks", "--disk-size", "1G");
+    cluster.machines.upgrade("controller", Release.checkout(), "--replace-grace=30s");
+    cluster.awaitFeatureLevel();
+    sole = cluster.volume("sole", "node1", 0);
+    cluster.write(sole, "node1");
+    cluster.volume("second", "node1", 0);
+    cluster.volume("third", "node1", 0);
+    replicated = cluster.volume("replicated", "node1", 1);
+    unrelated = cluster.volume("unrelated", "node3", 0);
+    for (String name : List.of("share", "other")) {
+      cluster.request(
+          "PUT",
+          "/backup-targets/" + name,
+          "{'url':'file://" + Files.createDirectory(work.resolve(name)) + "'}");
+      cluster.await("/backup-targets/" + name, it -> it.path("state").asText().equals("available"));
+    }
+    cluster.awaitOk();
+    daemons = cluster.machines.daemons();
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("cells")
+  void theStatusNamesTheDependency(Cell cell) throws Exception {
+    try (Undo _ = cell.fault.call()) {
+      cluster.awaitFinding(cell.code, cell.words);
+      cluster.write(unrelated, "node3");
+      cell.meanwhile.run();
+    }
+    while (!backups.isEmpty()) {
+      awaitBackup(backups.removeLast());
+    }
+    cluster.awaitOk();
+    cluster.write(sole, "node1");
+    cluster.write(replicated, "node1");
+    assertThat(cluster.machines.daemons()).isEqualTo(daemons);
+  }
+
+  private static Undo underLoad(Undo fault) throws IOException {
+    List<Undo> all =
+        List.of(
+            fault,
+            cluster.load(sole, "node1", COMMITS),
+            cluster.load(replicated, "node1", COMMITS));
+    return () -> {
+      for (Undo each : all) {
+        each.close();
+      }
+    };
+  }
+
+  private static void checkHungDisk() throws Exception {
+    cluster.await("/volumes/sole", it -> it.path("state").asText().equals("Stalled"));
+    cluster.await("/disks?node=node1", it -> it.at("/items/0/state").asText().equals("stalled"));
+    assertThat(cluster.cli("volume diagnose sole"))
+        .contains("node1/disk of node1 has made no progress");
+    assertThat(cluster.cli("status -o wide")).contains("[DiskStalled]", "[VolumeStalled]");
+    cluster.await(
+        "/volumes/replicated",
+        it ->
+            it.path("state").asText().equals("Healthy")
+                && it.path("copies")
+                    .findValuesAsText("node")
+                    .containsAll(List.of("node2", "node3")));
+  }
+
+  private static Undo slowDisk() throws Exception {
+    Path data = cluster.machines.folder("node1").resolve("frail/data");
+    long server =
+        ProcessHandle.allProcesses()
+            .filter(
+                it ->
+                    it.info().command().orElse("").endsWith("/nbdkit")
+                        && it.info().commandLine().orElse("").contains(data + " "))
+            .findFirst()
+            .orElseThrow()
+            .pid();
+    return cluster.inject(server, data, "pread64,pwrite64,fdatasync", "delay_enter=600ms");
+  }
+
+  private static Undo firewall(String verdict) throws Exception {
+    cluster.machines.exec(
+        "node1",
+        "nft",
+        "table inet fault { chain out { type filter hook output priority 0; tcp dport 7434 "
+            + verdict
+            + "; }; }");
+    return () ->
+        new ProcessBuilder(
+                cluster.machines.execCommand("node1", List.of("nft", "delete table inet fault")))
+            .start()
+            .onExit()
+            .join();
+  }
+
+  private static Undo stateDirectory(String fault) throws Exception {
+    return cluster.inject(
+        cluster.machines.daemon("node1"),
+        cluster.machines.folder("node1").resolve("state/store-age.new"),
+        "write",
+        fault);
+  }
+
+  private static Undo store(String calls, String fault) throws Exception {
+    return cluster.inject(
+        cluster.machines.daemon("controller"),
+        cluster.machines.folder("controller").resolve("state/cluster.db-wal"),
+        calls,
+        fault);
+  }
+
+  /** Two backups take all of the node's slots. */
+  private static Undo target(String file, String calls, String fault) throws Exception {
+    Undo undo =
+        cluster.inject(
+            cluster.machines.daemon("node1"), work.resolve("share").resolve(file), calls, fault);
+    backups.addAll(List.of(backUp("sole", "share"), backUp("second", "share")));
+    return undo;
+  }
+
+  private static String backUp(String volume, String target) throws Exception {
+    String name = volume + "-" + System.nanoTime();
+    cluster.cli(
+        "backup create %s --volume %s --target %s --no-wait".formatted(name, volume, target));
+    return name;
+  }
+
+  private static void awaitBackup(String name) throws Exception {
+    cluster.await("/backups/" + name, it -> it.path("state").asText().equals("ready"));
+  }
+
+  /** Nothing listens there, in the controller's own network namespace. */
+  private static Undo absentVault() throws Exception {
+    Path secret =
+        Files.writeString(
+            work.resolve("vault"),
+            "vault-address=http://127.0.0.1:8200\nvault-token=test\nvault-key=test\n");
+    assertThat(
+            cluster
+                .request(
+                    "POST",
+                    "/imports",
+                    "{'name':'sealed','token':'t','sizeBytes':1048576,'keySecret':'"
+                        + secret
+                        + "','parameters':{'ashlar.io/encryption':'true'}}")
+                .toString())
+        .contains("Vault");
+    return () -> {};
+  }
+}

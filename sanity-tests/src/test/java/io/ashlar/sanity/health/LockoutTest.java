@@ -1,0 +1,130 @@
+package io.ashlar.sanity.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.sanity.cluster.CsiVolume;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Nodes that run but cannot authenticate are named, and return without a restart. One cluster, in
+ * order.
+ */
+@Tag("server")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class LockoutTest {
+  private static final String CONTROLLER = "controller";
+
+  @TempDir static Path work;
+  private static FaultyCluster cluster;
+  private static CsiVolume volume;
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = new FaultyCluster(work, "lockout", 2, "--tls", "--disk-size", "1G");
+    cluster.awaitFeatureLevel();
+    volume = CsiVolume.create(cluster.machines, "data", 16 << 20, 1, CsiVolume.BLOCK);
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  @Test
+  @Order(1)
+  void aNodeThatBootsBeforeItsClockIsSetKeepsItsCertificate() throws Exception {
+    cluster.cli("node revoke node1 --tokens-only --yes");
+    cluster.machines.act("shutdown", "node1");
+    cluster.start("node1", clock("-400d"));
+    cluster.awaitFinding("ClockSkew", "node1");
+    assertThat(cluster.machines.folder("node1").resolve("log"))
+        .content()
+        .contains("event=clock_skew");
+    clock("+0d");
+    cluster.awaitOk();
+  }
+
+  @Test
+  @Order(2)
+  void aRotationSkipsARevokedNodeAndARestoreBeforeItIsNamed() throws Exception {
+    Path state = cluster.machines.folder(CONTROLLER).resolve("state/cluster.db");
+    cluster.machines.act("shutdown", CONTROLLER);
+    Path backup = Files.copy(state, work.resolve("backup.db"));
+    cluster.machines.act("start", CONTROLLER);
+    cluster.machines.act("poweroff", "node2");
+    cluster.awaitFeatureLevel();
+    cluster.cli("node revoke node2 --yes");
+    String old = cluster.request("GET", "/authority", "").path("certificates").asText();
+    cluster.request("POST", "/authority/rotate", "");
+    cluster.await(
+        "/authority",
+        it ->
+            it.path("state").asText().equals("stable")
+                && it.path("waitsFor").isEmpty()
+                && !it.path("certificates").asText().equals(old));
+
+    cluster.machines.act("shutdown", CONTROLLER);
+    Files.copy(backup, state, StandardCopyOption.REPLACE_EXISTING);
+    cluster.machines.act("start", CONTROLLER);
+    cluster.machines.act("start", "node2");
+    cluster.await(
+        "/status",
+        it ->
+            it.findValuesAsText("code").stream()
+                .noneMatch(code -> code.matches("NodeUnreachable|ControllerStarting")));
+    cluster.awaitFinding("AuthorityMismatch", "node1");
+    newToken("node1");
+    Files.delete(cluster.machines.folder("node1").resolve("state/trust"));
+    cluster.awaitOk();
+  }
+
+  @Test
+  @Order(3)
+  void certificatesThatExpiredWhileEverythingWasOffAreNamed() throws Exception {
+    List<String> machines = List.of("node1", "node2", CONTROLLER);
+    for (String machine : machines) {
+      cluster.machines.act("poweroff", machine);
+    }
+    for (String machine : machines) {
+      cluster.start(machine, clock("+120d"));
+    }
+    cluster.await("/status", it -> it.findValuesAsText("code").contains("VolumeUnavailable"));
+    cluster.awaitFinding("CertificateExpired", "node1, node2");
+    newToken("node1");
+    newToken("node2");
+    cluster.awaitOk();
+    volume.attach("node1");
+    volume.mount("node1");
+    cluster.write(volume, "node1");
+  }
+
+  private static void newToken(String node) throws Exception {
+    cluster.cli("node token " + node + " " + cluster.machines.folder(node).resolve("join"));
+  }
+
+  /** Sets the wall clock of the machines that are started with the returned variables. */
+  private static List<String> clock(String offset) throws IOException {
+    return List.of(
+        "LD_PRELOAD=/usr/$LIB/faketime/libfaketime.so.1",
+        "FAKETIME_TIMESTAMP_FILE=" + Files.writeString(work.resolve("clock"), offset),
+        "FAKETIME_CACHE_DURATION=1",
+        "FAKETIME_DONT_FAKE_MONOTONIC=1",
+        "FAKETIME_FORCE_MONOTONIC_FIX=0",
+        "FAKETIME_DISABLE_SHM=1",
+        "NO_FAKE_STAT=1");
+  }
+}
