@@ -6,6 +6,7 @@ import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.DiskClass;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,6 +68,9 @@ final class MixedRun {
       timeline.note(verb.getKey(), "");
       verb.getValue().run();
       claims.forEach(ClaimLife::checkTrash);
+    }
+    if (random.nextInt(3) == 0) {
+      hangDisk();
     }
     claims.stream().filter(it -> it.deleted).forEach(ClaimLife::bringBack);
     passDays(2);
@@ -179,6 +183,30 @@ final class MixedRun {
       east.call(() -> new Backups(east.backups()).verify(backup));
       timeline.run(Duration.ofSeconds(30));
     }
+  }
+
+  /** Comes last, because it adds a spare node. Whatever the verbs have left must move there. */
+  private void hangDisk() {
+    ModelNode node = east.world.pick(east.world.nodes.values());
+    ModelPool pool = node.pools.get(DiskClass.DEFAULT);
+    east.world.addNode(node.zone, ModelSite.POOL_BYTES);
+    timeline.note("hung_disks", node);
+    pool.hungSinceNanos = Optional.of(east.world.loop.now());
+    timeline.run(Duration.ofSeconds(30));
+    Violation.require(
+        east.client().findingCodes().contains("DiskStalled"), "a hung disk is not reported");
+    east.await(
+        "the rebuild from a hung disk",
+        () ->
+            east.world.records().stream()
+                .filter(it -> it.visible() && it.spec().copies() > 1)
+                .allMatch(
+                    volume ->
+                        volume.replicas().stream()
+                                .filter(it -> it.inSync() && !it.node().equals(node.id))
+                                .count()
+                            == volume.spec().copies()));
+    pool.hungSinceNanos = Optional.empty();
   }
 
   private void jumpClock() {

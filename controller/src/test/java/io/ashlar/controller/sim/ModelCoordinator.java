@@ -163,7 +163,8 @@ final class ModelCoordinator {
   private Optional<ModelReplica> reach(Member member) {
     return Optional.ofNullable(world.nodes.get(member.node()))
         .filter(node::reaches)
-        .flatMap(it -> it.find(volume.id, member));
+        .flatMap(it -> it.find(volume.id, member))
+        .filter(it -> it.pool.hungSinceNanos.isEmpty());
   }
 
   private List<Member> inSync() {

@@ -1,6 +1,7 @@
 package io.ashlar.controller.sim;
 
 import io.ashlar.control.v1.CatalogEntry;
+import io.ashlar.control.v1.DependencyReport;
 import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.control.v1.NetworkReport;
@@ -200,6 +201,7 @@ final class ModelNode {
               .setInventoryVersion(version)
               .setClockMillis(world.loop.epochMillis())
               .setNetwork(probePeers())
+              .addAllDependencies(hungDisks())
               .setPeersVersion(peersVersions.getOrDefault(controller, 0L))
               .build();
       HeartbeatReply reply =
@@ -216,6 +218,20 @@ final class ModelNode {
     } catch (RefusedException | ClusterStore.StoreException failed) {
       registeredWith.remove(controller);
     }
+  }
+
+  private List<DependencyReport> hungDisks() {
+    return pools.values().stream()
+        .filter(it -> it.hungSinceNanos.isPresent())
+        .map(
+            it ->
+                DependencyReport.newBuilder()
+                    .setKind("DISK")
+                    .setCondition("STALLED")
+                    .setPool(it.diskClass)
+                    .setMillis(world.loop.since(it.hungSinceNanos.orElseThrow()).toMillis())
+                    .build())
+        .toList();
   }
 
   boolean reaches(ModelNode other) {

@@ -2,6 +2,7 @@ package io.ashlar.controller.sim;
 
 import io.ashlar.control.v1.Pool;
 import io.ashlar.model.VolumeId;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -13,6 +14,9 @@ final class ModelPool {
 
   /** Its disks are unplugged: the node reports it as failed, and none of its replicas. */
   boolean unplugged;
+
+  /** Since when a disk completes no request. The node still lists its replicas. */
+  Optional<Long> hungSinceNanos = Optional.empty();
 
   private long usedBytes = -1;
 
