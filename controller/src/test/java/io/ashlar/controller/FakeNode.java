@@ -429,13 +429,21 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
     resync = progress;
   }
 
+  /** What its coordinators report. A snapshot's version is its number. */
+  public volatile long lastVersion;
+
   @Override
   public void volumeStatus(
       VolumeStatusRequest request, StreamObserver<VolumeStatusReply> observer) {
     handle(
         "status",
         observer,
-        () -> VolumeStatusReply.newBuilder().setCoordinatorHere(true).addResyncs(resync).build());
+        () ->
+            VolumeStatusReply.newBuilder()
+                .setCoordinatorHere(true)
+                .addResyncs(resync)
+                .setLastVersion(lastVersion)
+                .build());
   }
 
   @Override

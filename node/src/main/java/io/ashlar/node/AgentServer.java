@@ -52,11 +52,12 @@ final class AgentServer implements AutoCloseable {
     this.backups =
         new BackupAgentService(
             new DataMover(
-                replicas,
-                coordinators,
-                cluster.controller,
-                devices.keySources,
-                mounts.local::checkFileSystem),
+                    replicas,
+                    coordinators,
+                    cluster.controller,
+                    devices.keySources,
+                    mounts.local::checkFileSystem)
+                .following(node.level::current),
             node.dependencies);
     this.service =
         new AgentService(replicas, coordinators, devices.attachments::resized, node.clock::nanos);

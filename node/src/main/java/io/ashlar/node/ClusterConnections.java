@@ -24,7 +24,7 @@ final class ClusterConnections implements AutoCloseable {
   final StorageNetwork network;
   private final Optional<Enrolment> enrolment;
 
-  ClusterConnections(NodeResources node, Telemetry telemetry, String version)
+  ClusterConnections(NodeResources node, Telemetry telemetry, NodeMemory memory, String version)
       throws IOException, InterruptedException {
     this.setup = new ControlPlaneSetup(node.config, node.stateDir);
     this.enrolment = setup.enrolment();
@@ -48,6 +48,7 @@ final class ClusterConnections implements AutoCloseable {
             telemetry
                 .status
                 .and(telemetry.claims)
+                .and(memory)
                 .and(telemetry.progress)
                 .and(network)
                 .and(enrolment.isPresent() ? enrolment.get() : HeartbeatListener.NONE));

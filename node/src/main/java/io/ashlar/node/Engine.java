@@ -60,7 +60,6 @@ final class Engine implements AutoCloseable {
                     node.level::current,
                     this::replicas,
                     controller::peers));
-    awaitPools();
   }
 
   /**

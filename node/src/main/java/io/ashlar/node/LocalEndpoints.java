@@ -27,6 +27,7 @@ final class LocalEndpoints implements AutoCloseable {
       String version,
       SharedNodeService mounts,
       DisksService disks,
+      Probes http,
       Telemetry telemetry)
       throws IOException {
     makeSocketFolder(config.csiEndpoint().path().getParent());
@@ -36,7 +37,7 @@ final class LocalEndpoints implements AutoCloseable {
                 List.of(new IdentityService(version, () -> ready), mounts),
                 new CallInterceptor(new StatusMapper(), telemetry.metrics::csiCall))
             .start();
-    this.http = new Probes(config, telemetry);
+    this.http = http;
     http.started();
     ready = true;
     this.kubelet = config.kubelet().map(KubeletRegistration::new);

@@ -41,14 +41,16 @@ final class NodeDaemon implements AutoCloseable {
     Opening<String> codecs = Opening.begin("codecs-loading", NativeCodecs::load);
     this.node = new NodeResources(config);
     Telemetry telemetry = new Telemetry(node);
+    Probes probes = new Probes(config, telemetry);
     PendingDisks pendingDisks = new PendingDisks(node);
-    this.cluster = new ClusterConnections(node, telemetry, VERSION);
+    this.cluster = new ClusterConnections(node, telemetry, pendingDisks.memory, VERSION);
     this.engine =
         new Engine(node, cluster, pendingDisks.await(cluster.controller), telemetry.problems);
     this.devices = new VolumeDevices(node, cluster.controller, engine, telemetry.metrics);
     cluster.network.start(engine::listen, cluster.controller::advertise);
     LOG.info("event=codecs_loaded {}", codecs.result());
     devices.attachments.resume(RESUME_TIMEOUT);
+    engine.awaitPools();
 
     // I/O does not wait for anything below.
     DisksService disks = new DisksService(engine.pools, telemetry.progress::describe);
@@ -59,7 +61,7 @@ final class NodeDaemon implements AutoCloseable {
     cluster.controller.reportNow();
     telemetry.startSampling(engine, agent.service);
     telemetry.watch(devices.attachments);
-    this.endpoints = new LocalEndpoints(config, VERSION, mounts.csi, disks, telemetry);
+    this.endpoints = new LocalEndpoints(config, VERSION, mounts.csi, disks, probes, telemetry);
     telemetry.status.started(mounts.local::deadMounts);
     devices.frontEnds.report();
     LOG.info("event=ready node={}", config.node());

@@ -1,7 +1,11 @@
 package io.ashlar.node;
 
+import io.ashlar.control.v1.HeartbeatReply;
+import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.env.Clock;
 import io.ashlar.internal.memory.NodeSizing;
+import io.ashlar.internal.progress.DependencyProblem;
+import io.ashlar.node.agent.HeartbeatListener;
 import io.ashlar.node.pool.DiskSettings;
 import io.ashlar.store.internal.NodeBudget;
 import io.ashlar.store.pool.DiskPool;
@@ -12,6 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
@@ -19,7 +24,7 @@ import java.util.function.IntSupplier;
  * cache gets the heap that they leave. Once they exceed their part, the node refuses what would add
  * to them. Thread-safe.
  */
-final class NodeMemory implements NodeBudget {
+final class NodeMemory implements NodeBudget, HeartbeatListener {
   /** Cached pages take up to a seventh of their size in heap. */
   private static final int CACHE_PER_HEAP = 7;
 
@@ -27,6 +32,8 @@ final class NodeMemory implements NodeBudget {
 
   /** A replica's machine and meters, and a coordinator for it. */
   private static final long REPLICA_BYTES = 64 << 10;
+
+  private static final int WARNING_PERCENT = 85;
 
   private static final int LEVEL = 4;
 
@@ -76,14 +83,33 @@ final class NodeMemory implements NodeBudget {
   }
 
   @Override
+  public Consumer<HeartbeatReply> sending(HeartbeatRequest.Builder request) {
+    long needed = neededHeapBytes();
+    if (needed > heapBytes / 100 * WARNING_PERCENT) {
+      request
+          .addDependenciesBuilder()
+          .setKind(DependencyProblem.Kind.MEMORY.name())
+          .setCondition(
+              (needed > heapBytes
+                      ? DependencyProblem.Condition.FAILING
+                      : DependencyProblem.Condition.SLOW)
+                  .name())
+          .setReason("it needs " + shortage(needed));
+    }
+    return _ -> {};
+  }
+
+  private String shortage(long needed) {
+    return "a heap of %d MiB and has %d MiB; %s"
+        .formatted(Math.ceilDiv(needed, 1 << 20), heapBytes >> 20, NodeSizing.remedy(needed));
+  }
+
+  @Override
   public Optional<String> refusalOfDisk(long diskBytes) {
     long needed = NodeSizing.heapFor(liveBytes + NodeSizing.liveBytesFor(diskBytes));
     return needed <= heapBytes
         ? Optional.empty()
-        : Optional.of(
-            "the node would need a heap of %d MiB, but has %d MiB: %s"
-                .formatted(
-                    Math.ceilDiv(needed, 1 << 20), heapBytes >> 20, NodeSizing.remedy(needed)));
+        : Optional.of("with this disk the node would need " + shortage(needed));
   }
 
   @Override

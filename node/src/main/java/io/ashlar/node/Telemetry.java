@@ -41,6 +41,7 @@ final class Telemetry {
   void startSampling(Engine engine, AgentService agent) {
     sampler.start(engine.pools, engine.coordinators, agent::sampleInventory);
     metrics.node(node.level::current);
+    metrics.heap(engine.pools.memory::heapBytes, engine.pools.memory::neededHeapBytes);
   }
 
   /** Reports the attached volumes whose requests do not complete, from now on. */

@@ -186,6 +186,13 @@ public final class CoordinatorMachine {
         && members.areIdle(context.now());
   }
 
+  /** The version that a snapshot would have now; empty unless the volume is being served. */
+  public OptionalLong lastVersion() {
+    return state() == CoordinatorState.SERVING
+        ? OptionalLong.of(writes.lastVersion())
+        : OptionalLong.empty();
+  }
+
   /** Takes ownership of a front-end request. */
   public void submit(long session, BlockRequest request, long time) {
     status.setNow(time);

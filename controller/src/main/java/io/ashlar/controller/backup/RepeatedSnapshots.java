@@ -55,8 +55,22 @@ final class RepeatedSnapshots {
                 && hasSameBlocks(new SnapshotContent(volume, newer, next), base)));
   }
 
+  /** Whether a snapshot of the attached volume would now repeat this one. */
+  boolean wouldRepeat(VolumeRecord volume, VolumeSnapshot newest) {
+    Optional<Snapshot> base = volume.membership().snapshot(newest.number());
+    return base.isPresent()
+        && newest.sizeBytes() == volume.spec().sizeBytes()
+        && context.services().snapshots().currentVersion(volume, context.deadline()).stream()
+            .anyMatch(
+                version ->
+                    version == base.get().version()
+                        || compared
+                            .asMap()
+                            .getOrDefault(List.of(volume.id(), base.get(), version), false));
+  }
+
   private boolean hasSameBlocks(SnapshotContent newer, Snapshot base) {
-    List<Object> pair = List.of(newer.volume().id(), base, newer.snapshot());
+    List<Object> pair = List.of(newer.volume().id(), base, newer.snapshot().version());
     Boolean known = compared.getIfPresent(pair);
     if (known != null) {
       return known;

@@ -7,6 +7,7 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.RestoreChanges;
@@ -15,6 +16,7 @@ import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.model.Membership;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -181,10 +183,16 @@ final class ScheduleRunner {
   }
 
   /**
-   * Of an attached volume, only the snapshot itself shows whether it has changed. A detached one
-   * would need a coordinator for that, but it cannot change without a new attachment.
+   * Of an attached volume, the coordinator knows whether it has changed. A detached one would need
+   * a coordinator for that, but it cannot change without a new attachment.
    */
   private boolean isUnchanged(String schedule, VolumeRecord volume) {
+    if (volume.membership().inUse()) {
+      return RunNames.snapshotsOf(schedule, volume)
+          .max(Comparator.comparingInt(VolumeSnapshot::number))
+          .filter(newest -> repeats.wouldRepeat(volume, newest))
+          .isPresent();
+    }
     Detached last = detached.getIfPresent(List.of(schedule, volume.id().value()));
     return last != null
         && Detached.of(volume, last.snapshot()).equals(Optional.of(last))

@@ -30,6 +30,7 @@ import io.ashlar.control.v1.ShareReport;
 import io.ashlar.control.v1.SyncRequest;
 import io.ashlar.control.v1.TakeSnapshotRequest;
 import io.ashlar.control.v1.VerifyBlocksRequest;
+import io.ashlar.control.v1.VolumeStatusReply;
 import io.ashlar.control.v1.VolumeStatusRequest;
 import io.ashlar.control.v1.internal.PowerLossGrpc;
 import io.ashlar.control.v1.internal.StopWaitingRequest;
@@ -59,6 +60,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -366,6 +368,14 @@ public final class GrpcNodeAgents implements NodeAgents, AutoCloseable {
             .build();
     return call(coordinator.node(), "releasing answers", stub -> stub.releaseAnswers(request))
         .getHeld();
+  }
+
+  @Override
+  public OptionalLong lastVersion(NodeId node, VolumeId volume) throws AgentException {
+    VolumeStatusRequest request =
+        VolumeStatusRequest.newBuilder().setVolumeId(volume.value()).build();
+    VolumeStatusReply reply = call(node, "asking for changes", stub -> stub.volumeStatus(request));
+    return reply.hasLastVersion() ? OptionalLong.of(reply.getLastVersion()) : OptionalLong.empty();
   }
 
   @Override

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * What the controller asks of nodes. Every call is idempotent, blocks until the answer or its
@@ -193,4 +194,9 @@ public interface NodeAgents {
 
   /** What the volume's coordinator is copying, if it is there. */
   List<Resync> resyncs(NodeId node, VolumeId volume) throws AgentException;
+
+  /** The version that a snapshot would have now, if the node's coordinator can tell. */
+  default OptionalLong lastVersion(NodeId node, VolumeId volume) throws AgentException {
+    return OptionalLong.empty();
+  }
 }

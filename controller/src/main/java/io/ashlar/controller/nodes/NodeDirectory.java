@@ -472,7 +472,8 @@ public final class NodeDirectory implements NodeLiveness {
         isReachable(known),
         machine(node.id()).map(Machine::labels).orElse(Map.of()),
         connectivity.isCutOff(node.id()),
-        dependencies.stalledPools(node.id()));
+        dependencies.stalledPools(node.id()),
+        dependencies.memoryShortage(node.id()).isPresent());
   }
 
   private boolean isReachable(Heard known) {

@@ -17,16 +17,18 @@ import java.util.Set;
  * @param labels from the orchestrator
  * @param cutOff it sends heartbeats, but is cut off from the storage network
  * @param stalledPools the disk classes in which a disk hangs
+ * @param lacksMemory its memory budget is exceeded
  */
 public record NodeStatus(
     NodeRecord record,
     boolean reachable,
     Map<String, String> labels,
     boolean cutOff,
-    Set<String> stalledPools) {
+    Set<String> stalledPools,
+    boolean lacksMemory) {
   public NodeStatus(
       NodeRecord record, boolean reachable, Map<String, String> labels, boolean cutOff) {
-    this(record, reachable, labels, cutOff, Set.of());
+    this(record, reachable, labels, cutOff, Set.of(), false);
   }
 
   public NodeStatus(NodeRecord record, boolean reachable, Map<String, String> labels) {
@@ -38,7 +40,7 @@ public record NodeStatus(
   }
 
   public NodeStatus withRecord(NodeRecord other) {
-    return new NodeStatus(other, reachable, labels, cutOff, stalledPools);
+    return new NodeStatus(other, reachable, labels, cutOff, stalledPools, lacksMemory);
   }
 
   public NodeId id() {

@@ -105,7 +105,8 @@ public final class Placement {
   private static Optional<String> unreachable(PlacementRequest request, Candidate candidate) {
     return reject(!candidate.node().reachable(), UNREACHABLE)
         .or(() -> reject(candidate.node().cutOff(), CUT_OFF))
-        .or(() -> reject(candidate.node().stalled(), STALLED));
+        .or(() -> reject(candidate.node().stalled(), STALLED))
+        .or(() -> reject(candidate.node().lacksMemory(), "its memory budget is exceeded"));
   }
 
   private static Optional<String> cordoned(PlacementRequest request, Candidate candidate) {

@@ -276,6 +276,25 @@ final class BackupApiTest {
   }
 
   @Test
+  void anAttachedVolumeIsSkippedUntilItIsWritten() throws Exception {
+    volume("quiet");
+    publish("quiet");
+    cluster.node(1).openCoordinator(api.get("/volumes/quiet").text("id"));
+    cluster.node(1).lastVersion = 1;
+    ok(
+        "PUT",
+        "/schedules/quiet",
+        "{'cron':'@every 1s','volumes':['quiet'],'keep':9,'skipUnchanged':true}");
+    Set<String> runs = new HashSet<>();
+    await(() -> runs.add(api.get("/schedules/quiet").text("lastRunAt")) && runs.size() > 3);
+    assertThat(snapshots("quiet")).hasSize(1);
+
+    cluster.node(1).lastVersion = 0;
+    await(() -> snapshots("quiet").size() > 1);
+    ok("DELETE", "/schedules/quiet", "");
+  }
+
+  @Test
   void liftingNamespaceIsolationIsAudited() throws Exception {
     ok("PUT", "/backup-targets/nfs", "{'url':'file:///backup','allowCrossNamespaceRestore':true}");
     awaitField("/backup-targets/nfs", "state", "available");

@@ -27,6 +27,7 @@ import io.ashlar.internal.progress.DependencyProblem;
 import io.ashlar.keys.KeySources;
 import io.ashlar.keys.Keyring;
 import io.ashlar.keys.WrappedKey;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.agent.ControllerClient;
@@ -51,6 +52,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +66,7 @@ public final class DataMover {
   private final ControllerClient controller;
   private final KeySources keys;
   private final FileSystemChecker checker;
+  private IntSupplier featureLevel = () -> FeatureLevel.FIRST;
   private final Map<String, VolumeWriter> imports = new ConcurrentHashMap<>();
 
   public DataMover(
@@ -107,6 +110,12 @@ public final class DataMover {
     this.keys = keys;
   }
 
+  /** Lets backups store what the cluster's feature level allows. Call before the first job. */
+  public DataMover following(IntSupplier level) {
+    featureLevel = level;
+    return this;
+  }
+
   static ObjectStore open(TargetAccess target) {
     URI url = URI.create(target.getUrl());
     return switch (String.valueOf(url.getScheme())) {
@@ -136,7 +145,7 @@ public final class DataMover {
             + ObservedTarget.nameOf(job.getTarget());
     try (Dependencies.Call work = dependencies.begin(DependencyProblem.Kind.JOB, name, "run");
         ObjectStore store = new ObservedTarget(job.getTarget(), dependencies, work::progress)) {
-      Repository repository = Repository.open(store);
+      Repository repository = Repository.open(store).atLevel(featureLevel.getAsInt());
       if (job.hasBackup()) {
         Manifest made = backUp(repository, job.getBackup(), meter);
         return Outcome.done(Optional.of(made), findDamaged(repository, made.volume().id(), meter));

@@ -183,6 +183,20 @@ public final class NodeMetrics {
     return Gauge.builder(name, value).tags(tags).description(help).register(registry);
   }
 
+  /** Registers the gauges of the memory budget. */
+  public void heap(Supplier<Number> limit, Supplier<Number> needed) {
+    gauge(
+        "ashlar_node_heap_limit_bytes",
+        "The most heap that the daemon may take.",
+        Tags.empty(),
+        limit);
+    gauge(
+        "ashlar_node_heap_needed_bytes",
+        "The heap that its disks and snapshots need.",
+        Tags.empty(),
+        needed);
+  }
+
   /** Registers the gauges of the node as a whole. */
   public void node(Supplier<Number> featureLevel) {
     Tags none = Tags.empty();

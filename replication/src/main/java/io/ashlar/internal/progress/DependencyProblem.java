@@ -25,6 +25,8 @@ public record DependencyProblem(
     /** One request can carry many megabytes. */
     TARGET(10_000, 30),
     JOB(300_000, 300),
+    /** A node's heap budget: SLOW when it is nearly used up, FAILING when it is exceeded. */
+    MEMORY(0, 0),
     /** Judged by the controller, with {@link #isSkewed}. */
     CLOCK(60_000, 60);
 

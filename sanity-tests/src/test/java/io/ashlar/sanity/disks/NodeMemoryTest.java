@@ -8,12 +8,14 @@ import io.ashlar.sanity.cluster.DevCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Loads that once exhausted the smallest default heap, on a real daemon with eight disks. */
@@ -21,24 +23,27 @@ import org.junit.jupiter.api.io.TempDir;
 final class NodeMemoryTest {
   private static final Path TOP = Path.of(System.getProperty("ashlar.top"));
   private static final String NODE = "node1";
+  private static final String EVERY_ROOT =
+      "for i in $(seq 0 4 4092); do echo \"%s -q -P %d ${i}G 4k\"; done | qemu-io -f raw -t none"
+          + " $1";
 
-  @TempDir static Path work;
-  private static DevCluster cluster;
+  @TempDir Path work;
+  private DevCluster cluster;
 
-  @BeforeAll
-  static void start() throws Exception {
-    assertThat(System.getenv("ASHLAR_HEAP")).as("set by the check").isEqualTo("256m");
-    cluster = DevCluster.up(TOP, work.resolve("cluster"), 1, "--disks", "8");
+  private void start(String heap, String... options) throws Exception {
+    assertThat(System.getenv("ASHLAR_HEAP")).as("set by the check").isEqualTo(heap);
+    cluster = DevCluster.up(TOP, work.resolve("cluster"), 1, options);
   }
 
-  @AfterAll
-  static void stop() throws Exception {
+  @AfterEach
+  void stop(TestInfo test) throws Exception {
     try (DevCluster ending = cluster) {
-      ending.keepLogs(TOP.resolve("target/node-memory-logs"));
+      ending.keepLogs(
+          TOP.resolve("target/node-memory-logs/" + test.getTestMethod().orElseThrow().getName()));
     }
   }
 
-  private static CsiVolume mount(String name, long bytes, String compression) throws Exception {
+  private CsiVolume mount(String name, long bytes, String compression) throws Exception {
     CsiVolume volume =
         CsiVolume.create(
             cluster, name, bytes, 0, CsiVolume.BLOCK, Map.of("ashlar.io/compression", compression));
@@ -48,31 +53,70 @@ final class NodeMemoryTest {
   }
 
   /** The script finds the device in $1. */
-  private static String run(CsiVolume volume, String script) throws Exception {
+  private String run(CsiVolume volume, String script) throws Exception {
     return Commands.run(
         600,
         cluster.execCommand(
             NODE, List.of("sh", "-ec", script, "_", volume.target(NODE).toString())));
   }
 
-  private static List<String> log(String part) throws IOException {
+  private List<String> log(String part) throws IOException {
     return Files.readAllLines(cluster.folder(NODE).resolve("log")).stream()
         .filter(it -> it.contains(part))
         .toList();
   }
 
-  private static void restart(String signal) throws Exception {
+  private static void await(String what, Callable<Boolean> condition) throws Exception {
+    for (int tries = 0; !condition.call(); tries++) {
+      assertThat(tries).as(what).isLessThan(400);
+      Thread.sleep(300);
+    }
+  }
+
+  /** The body and status code, from within the node. */
+  private String probe(String path) throws Exception {
+    return cluster.exec(
+        NODE,
+        "sh",
+        "-c",
+        "curl -s -m 20 -w '%{http_code}' \"$0\" || true",
+        "http://" + DevCluster.address(NODE) + ":7435" + path);
+  }
+
+  private String api(String path, String... options) throws Exception {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "curl",
+                "-sS",
+                "--unix-socket",
+                cluster.apiSocket().toString(),
+                "-H",
+                "content-type:application/json",
+                "http://localhost/api/v1" + path));
+    command.addAll(List.of(options));
+    return Commands.run(120, command);
+  }
+
+  private String snapshot(String name) throws Exception {
+    return api("/snapshots", "-d", "{\"volume\":\"wide\",\"name\":\"%s\"}".formatted(name));
+  }
+
+  private void restart(String signal) throws Exception {
     int starts = log("event=ready").size();
     cluster.act("kill", NODE, signal);
-    for (int tries = 0; log("event=ready").size() == starts; tries++) {
-      assertThat(tries).as("the daemon is back").isLessThan(900);
-      Thread.sleep(200);
-    }
+    await("the daemon is back", () -> log("event=ready").size() > starts);
     assertThat(log("OutOfMemoryError")).isEmpty();
   }
 
   @Test
-  void compressedZerosOnEveryDisk() throws Exception {
+  void theSmallestDefaultHeapSuffices() throws Exception {
+    start("256m", "--disks", "8");
+    compressedZerosOnEveryDisk();
+    snapshotsOfFourTebibytes();
+  }
+
+  private void compressedZerosOnEveryDisk() throws Exception {
     CsiVolume volume = mount("zeros", 32L << 30, "lz4");
     String eachShard = "for at in $(seq 0 4096 28672); do %s status=none; done";
     run(
@@ -94,21 +138,48 @@ final class NodeMemoryTest {
     assertThat(run(volume, checksum)).isEqualTo(written);
   }
 
-  @Test
-  void snapshotsOfFourTebibytes() throws Exception {
+  private void snapshotsOfFourTebibytes() throws Exception {
     CsiVolume volume = mount("wide", 4L << 40, "none");
-    String everyRoot =
-        "for i in $(seq 0 4 4092); do echo \"%s -q -P %d ${i}G 4k\"; done | qemu-io -f raw -t none"
-            + " $1";
+
     for (int round = 1; round <= 115; round++) {
       volume.takeSnapshot("s" + round);
-      run(volume, everyRoot.formatted("aio_write", round));
+      run(volume, EVERY_ROOT.formatted("aio_write", round));
     }
 
     restart("KILL");
-    assertThat(run(volume, everyRoot.formatted("read", 115))).doesNotContain("failed");
-    assertThat(cluster.metric(NODE, "ashlar_replica_snapshot_bytes", volume.id()))
-        .hasValue(114.0 * 1024 * 4096);
-    assertThat(cluster.cli(TOP, "status")).doesNotContain("heap");
+    assertThat(run(volume, EVERY_ROOT.formatted("read", 115))).doesNotContain("failed");
+    await(
+        "the snapshots hold their blocks",
+        () ->
+            cluster.metric(NODE, "ashlar_replica_snapshot_bytes", volume.id()).orElse(0)
+                == 114.0 * 1024 * 4096);
+    assertThat(api("/status")).doesNotContain("NodeMemoryLow");
+  }
+
+  @Test
+  void aNodeBeyondItsBudgetRefusesMoreAndStartsAgain() throws Exception {
+    start("128m", "--disks", "7", "--frail-disks");
+    CsiVolume volume = mount("wide", 4L << 40, "none");
+    int taken = 0;
+    while (!snapshot("s" + taken).contains("no memory for another snapshot")) {
+      run(volume, EVERY_ROOT.formatted("aio_write", ++taken));
+      assertThat(taken).isLessThan(60);
+    }
+    assertThat(api("/status")).contains("NodeMemoryLow", "has 128 MiB; set node.heap");
+
+    int starts = log("event=ready").size();
+    cluster.act("hang", NODE);
+    cluster.act("kill", NODE);
+    await("a slow start answers", () -> probe("/healthz?starting=ok").contains("starting\n200"));
+    assertThat(probe("/readyz")).contains("503");
+    cluster.act("mend", NODE);
+    await("the daemon is back", () -> log("event=ready").size() > starts);
+    assertThat(run(volume, EVERY_ROOT.formatted("read", taken))).doesNotContain("failed");
+
+    for (int i = 0; i < taken; i++) {
+      api("/snapshots/s" + i, "-X", "DELETE");
+    }
+    await("snapshots are taken again", () -> snapshot("again").contains(volume.id() + "@"));
+    assertThat(log("OutOfMemoryError")).isEmpty();
   }
 }

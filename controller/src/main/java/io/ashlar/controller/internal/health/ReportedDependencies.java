@@ -82,6 +82,17 @@ public final class ReportedDependencies {
             .toList();
   }
 
+  /** What a node says if its memory budget is exceeded. */
+  public Optional<String> memoryShortage(NodeId node) {
+    List<DependencyProblem> problems = byNode.get(node);
+    return problems == null || !reachable.test(node)
+        ? Optional.empty()
+        : problems.stream()
+            .filter(it -> it.kind() == Kind.MEMORY && it.condition() == Condition.FAILING)
+            .map(DependencyProblem::reason)
+            .findFirst();
+  }
+
   /** One hung disk stalls its whole pool, because syncs and metadata go to every disk. */
   public Set<String> stalledPools(NodeId node) {
     List<DependencyProblem> disks = stalledDisks(node);

@@ -91,6 +91,7 @@ public final class GroupSnapshotService {
       List<VolumeRecord> volumes =
           volumeIds.stream().map(id -> records.require(id).value()).toList();
       volumes.forEach(this::requireIndependent);
+      volumes.forEach(snapshots::requireMemory);
       if (attempt == 0) {
         SnapshotSync.run(cluster, volumes, deadline);
       }

@@ -18,11 +18,14 @@ import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.SnapshotTerms;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.CoordinatorRef;
+import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -137,6 +140,7 @@ public final class SnapshotService {
       return record;
     }
     requirePossible(record);
+    requireMemory(record);
     return SnapshotChanges.wanted(record, name, hidden, "", cluster.platform().epochMillis());
   }
 
@@ -146,6 +150,43 @@ public final class SnapshotService {
         .named(name, false)
         .map(snapshot -> SnapshotChanges.deleted(record, snapshot.number()))
         .orElse(record);
+  }
+
+  /** Each snapshot takes heap on every node with a replica. */
+  void requireMemory(VolumeRecord record) {
+    for (Member member : record.replicas()) {
+      Optional<String> shortage = cluster.nodes().dependencies().memoryShortage(member.node());
+      if (shortage.isPresent()) {
+        throw new RefusedException(
+            Kind.EXHAUSTED,
+            "node %s has no memory for another snapshot of volume %s: %s, or delete snapshots",
+            member.node(),
+            record.id(),
+            shortage.get());
+      }
+    }
+  }
+
+  /**
+   * Syncs an attached volume, and returns the version that a snapshot would then have. Writes no
+   * record. Empty if the coordinator cannot tell.
+   */
+  public OptionalLong currentVersion(VolumeRecord volume, Deadline deadline) {
+    Optional<NodeId> node =
+        volume
+            .membership()
+            .coordinator()
+            .map(CoordinatorRef::node)
+            .filter(cluster.nodes()::isReachable);
+    if (node.isEmpty()) {
+      return OptionalLong.empty();
+    }
+    SnapshotSync.run(cluster, List.of(volume), deadline);
+    try {
+      return cluster.agents().lastVersion(node.get(), volume.id());
+    } catch (AgentException unknown) {
+      return OptionalLong.empty();
+    }
   }
 
   /** Refuses if the volume cannot take another snapshot now. */

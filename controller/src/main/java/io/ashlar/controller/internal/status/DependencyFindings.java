@@ -33,6 +33,7 @@ public final class DependencyFindings {
         case KEY_SERVICE -> FindingCode.KEY_SERVICE_UNHEALTHY;
         case TARGET -> FindingCode.BACKUP_TARGET_UNHEALTHY;
         case JOB -> FindingCode.JOB_STALLED;
+        case MEMORY -> FindingCode.NODE_MEMORY_LOW;
         case CLOCK -> FindingCode.CLOCK_SKEW;
       };
     }
@@ -52,10 +53,16 @@ public final class DependencyFindings {
             case KEY_SERVICE -> "For " + observer + ", the key service " + problem.name();
             case TARGET -> "For " + observer + ", the backup target " + problem.name();
             case JOB -> "On " + observer + ", the " + problem.name();
+            case MEMORY -> "The memory budget of " + observer;
             case CLOCK -> "The clock of " + observer;
           };
       String state =
           switch (code()) {
+            case NODE_MEMORY_LOW ->
+                (problem.condition() == Condition.SLOW
+                        ? "is nearly used up: "
+                        : "is exceeded, so it takes no new snapshots or replicas: ")
+                    + problem.reason();
             case DISK_FAILING -> "may fail soon: " + problem.reason();
             case CLOCK_SKEW ->
                 "differs from the controller's by " + problem.duration().toSeconds() + " s";
@@ -67,7 +74,7 @@ public final class DependencyFindings {
     private String command() {
       return switch (problem.kind()) {
         case DISK -> "ashlar disk list --node " + node;
-        case LINK, STATE_DIRECTORY, CLOCK -> "ashlar node get " + node;
+        case LINK, STATE_DIRECTORY, MEMORY, CLOCK -> "ashlar node get " + node;
         case METADATA_STORE, KEY_SERVICE -> "ashlar status";
         case TARGET -> "ashlar backup target list";
         case JOB -> "ashlar backup list";
@@ -76,7 +83,10 @@ public final class DependencyFindings {
 
     /** Equal for all observers of a shared dependency. */
     private List<Object> subject() {
-      boolean local = problem.kind() == Kind.DISK || problem.kind() == Kind.STATE_DIRECTORY;
+      boolean local =
+          problem.kind() == Kind.MEMORY
+              || problem.kind() == Kind.DISK
+              || problem.kind() == Kind.STATE_DIRECTORY;
       return List.of(code(), problem.name(), local ? node : "");
     }
   }

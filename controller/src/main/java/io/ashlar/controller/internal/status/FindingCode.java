@@ -165,6 +165,10 @@ public enum FindingCode {
       "Free space on the store's disk, or repair etcd or the API server. The controller recovers by"
           + " itself.",
       "troubleshooting.md#something-is-slow-or-stuck"),
+  NODE_MEMORY_LOW(
+      "A node's disks and snapshots need over 85% of its heap. Past 100% it takes no new snapshots,"
+          + " replicas or disks.",
+      "Raise the node's heap, delete snapshots, or move replicas away.", ""),
   NO_SPACE_TO_REBUILD(
       "The other nodes lack the space to rebuild after the loss of a node or zone.",
       "Add a disk or a node, or free space.",

@@ -166,6 +166,7 @@ final class CoordinatorRequests {
               .ifPresent(
                   it -> {
                     reply.setCoordinatorHere(true).setState(it.state().name());
+                    it.machine().lastVersion().ifPresent(reply::setLastVersion);
                     reply.setMessage(it.machine().waitingFor());
                     it.machine().progress().ifPresent(at -> reply.addResyncs(progress(at)));
                   });
