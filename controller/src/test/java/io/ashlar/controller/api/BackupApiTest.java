@@ -364,4 +364,13 @@ final class BackupApiTest {
   void badInputIsExplained(String path, String body, String message) throws Exception {
     assertThat(ask("PUT", path, body).text("detail")).contains(message);
   }
+
+@Test
+void aRepeatThatCopiesNothingIsNoEvent() throws Exception {
+volume("repeated");
+for (int round = 0; round < 2; round++) {
+backUp("once", "repeated");
+ok("POST", "/restores", "{'name':'once-copy','backup':'once'}");
+awaitField("/restores/once-copy", "state", "done"); }
+assertThat(api.get("/events").body().toString()).containsOnlyOnce("Started backup once").containsOnlyOnce("Started a restore of backup once"); }
 }

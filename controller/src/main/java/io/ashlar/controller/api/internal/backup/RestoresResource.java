@@ -1,5 +1,6 @@
 package io.ashlar.controller.api.internal.backup;
 
+import io.ashlar.controller.state.backup.RestoreChanges;
 import static io.ashlar.model.Invariants.require;
 import static java.util.Objects.requireNonNullElse;
 
@@ -103,18 +104,16 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
             fileSystem.isEmpty() ? VolumeJson.RAW : fileSystem,
             wanted.shared(),
             wanted.parameters());
-    respond(
-        exchange,
-        wanted.claim() == null
+    VolumeRecord restored = wanted.claim() == null
             ? restores.create(request, backup, wanted.standby(), keySecret)
             : toClaim.restore(
                 request,
                 backup,
                 claim,
                 requireNonNullElse(wanted.storageClass(), ""),
-                wanted.standby(),
-                keySecret));
-  }
+                wanted.standby(), keySecret);
+if (RestoreChanges.active(restored).isEmpty()) { AuditLog.noteRoutine(exchange); }
+respond(exchange, restored); }
 
   /** A tenant gets what a claim with a data source would get, and no more. */
   private static void requireSelfService(NewRestore wanted, Scope scope) {
