@@ -8,6 +8,8 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.protocol.Timing;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.StoreProbe;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -45,6 +47,10 @@ final class EndingFaults {
       return;
     }
     SimNode victim = others.get(end.nextInt(others.size()));
+    if (!cluster.options().writeBack() && !cluster.options().tight()) {
+      cluster.loadFor(SimCluster.SECOND / 10); // so that no witness batch follows the last write
+      cluster.await("answered", () -> cluster.outstanding() == 0 && cluster.allWell());
+    }
     long blocks = cluster.options().blocks();
     List<Long> disks = StoreProbe.diskIds(storeOf(victim), blocks);
     boolean atRest =
@@ -52,7 +58,9 @@ final class EndingFaults {
     if (atRest) {
       cluster.events().runUntil(cluster.events().now() + 2 * Timing.DEFAULT.selfSync());
     }
-    long disk = disks.isEmpty() ? 0 : disks.get(end.nextInt(disks.size()));
+    boolean needsPeer = disks.size() > 1 && !cluster.options().writeBack() && !atRest;
+    long drawn = disks.isEmpty() ? 0 : disks.get(end.nextInt(disks.size()));
+    long disk = needsPeer ? withOldestTail(storeOf(victim), disks) : drawn;
     OptionalLong newest = StoreProbe.newestBlock(storeOf(victim), disk, blocks);
     if (newest.isEmpty()) {
       return;
@@ -63,9 +71,9 @@ final class EndingFaults {
     OptionalLong offset = StoreProbe.offset(storeOf(victim), block);
     SimMedium medium = victim.diskOf(block).medium();
     long version = StoreProbe.version(storeOf(victim), block);
+    long joinedBy = joinAttempt(victim);
     victim.kill();
     medium.flipBit(offset.orElseThrow(), 0);
-    boolean needsPeer = disks.size() > 1 && !cluster.options().writeBack() && !atRest;
     if (end.oneIn(2) && (!needsPeer || others.size() > 1)) {
       cluster.node(consumer).kill();
       cluster.node(consumer).start();
@@ -87,6 +95,31 @@ final class EndingFaults {
     cluster.events().runUntil(cluster.events().now() + 5 * SimCluster.SECOND);
     cluster.await("healed after a rotten end", cluster::allWell);
     cluster.checks().membersAreEqual("after a rotten end");
+    if (needsPeer && !cluster.options().tight() && joinAttempt(victim) == joinedBy) {
+      throw new SimFailure("I29: the tail of " + victim.id() + " was not compared with a peer");
+    }
+  }
+
+  private long joinAttempt(SimNode node) {
+    return cluster
+        .records()
+        .view()
+        .membership()
+        .memberOn(node.id())
+        .map(Member::joinAttempt)
+        .orElse(-1L);
+  }
+
+  /** A loss there does not show in the replica's highest version. */
+  private long withOldestTail(ReplicaStore store, List<Long> disks) {
+    return Collections.min(
+        disks,
+        Comparator.comparingLong(
+            disk ->
+                StoreProbe.newestBlock(store, disk, cluster.options().blocks()).stream()
+                    .map(block -> StoreProbe.version(store, block))
+                    .findFirst()
+                    .orElse(Long.MAX_VALUE)));
   }
 
   /** True after a discarded move, but not after a discarded write or repair. */

@@ -365,12 +365,16 @@ final class BackupApiTest {
     assertThat(ask("PUT", path, body).text("detail")).contains(message);
   }
 
-@Test
-void aRepeatThatCopiesNothingIsNoEvent() throws Exception {
-volume("repeated");
-for (int round = 0; round < 2; round++) {
-backUp("once", "repeated");
-ok("POST", "/restores", "{'name':'once-copy','backup':'once'}");
-awaitField("/restores/once-copy", "state", "done"); }
-assertThat(api.get("/events").body().toString()).containsOnlyOnce("Started backup once").containsOnlyOnce("Started a restore of backup once"); }
+  @Test
+  void aRepeatThatCopiesNothingIsNoEvent() throws Exception {
+    volume("repeated");
+    for (int round = 0; round < 2; round++) {
+      backUp("once", "repeated");
+      ok("POST", "/restores", "{'name':'once-copy','backup':'once'}");
+      awaitField("/restores/once-copy", "state", "done");
+    }
+    assertThat(api.get("/events").body().toString())
+        .containsOnlyOnce("Started backup once")
+        .containsOnlyOnce("Started a restore of backup once");
+  }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.controller.api.internal.backup;
 
-import io.ashlar.controller.state.backup.RestoreChanges;
 import static io.ashlar.model.Invariants.require;
 import static java.util.Objects.requireNonNullElse;
 
@@ -17,6 +16,7 @@ import io.ashlar.controller.backup.internal.RestoreToClaim;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
@@ -104,16 +104,21 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
             fileSystem.isEmpty() ? VolumeJson.RAW : fileSystem,
             wanted.shared(),
             wanted.parameters());
-    VolumeRecord restored = wanted.claim() == null
+    VolumeRecord restored =
+        wanted.claim() == null
             ? restores.create(request, backup, wanted.standby(), keySecret)
             : toClaim.restore(
                 request,
                 backup,
                 claim,
                 requireNonNullElse(wanted.storageClass(), ""),
-                wanted.standby(), keySecret);
-if (RestoreChanges.active(restored).isEmpty()) { AuditLog.noteRoutine(exchange); }
-respond(exchange, restored); }
+                wanted.standby(),
+                keySecret);
+    if (RestoreChanges.active(restored).isEmpty()) {
+      AuditLog.noteRoutine(exchange);
+    }
+    respond(exchange, restored);
+  }
 
   /** A tenant gets what a claim with a data source would get, and no more. */
   private static void requireSelfService(NewRestore wanted, Scope scope) {

@@ -26,7 +26,7 @@ import java.util.Set;
  * nothing of them can be changed.
  */
 public final class SnapshotsResource implements Resource {
-private static final long RETRY_MILLIS_MAX = 30_000;
+  private static final long RETRY_MILLIS_MAX = 30_000;
   private static final String SNAPSHOT = "snapshot";
 
   private final ApiServices context;
@@ -105,28 +105,41 @@ private static final long RETRY_MILLIS_MAX = 30_000;
       throw new RefusedException(Kind.INVALID, "volume is missing: want its id or name");
     }
     Scope scope = Scope.of(exchange);
-    TakenSnapshot taken = snapshots.create(
+    TakenSnapshot taken =
+        snapshots.create(
             volumeId(scope, wanted.volume),
             wanted.name,
             scope::sees,
-            context.services().deadline()); noteIfRepeated(exchange, taken); answer(exchange, taken); }
+            context.services().deadline());
+    noteIfRepeated(exchange, taken);
+    answer(exchange, taken);
+  }
 
-/** A recent snapshot may come from this client's previous request, which was still in progress. */
-private void noteIfRepeated(Context exchange, TakenSnapshot taken) {
-if (context.cluster().platform().epochMillis() - taken.snapshot().createdMillis() > RETRY_MILLIS_MAX) { AuditLog.noteRoutine(exchange); } }
+  /**
+   * A recent snapshot may come from this client's previous request, which was still in progress.
+   */
+  private void noteIfRepeated(Context exchange, TakenSnapshot taken) {
+    if (context.cluster().platform().epochMillis() - taken.snapshot().createdMillis()
+        > RETRY_MILLIS_MAX) {
+      AuditLog.noteRoutine(exchange);
+    }
+  }
 
-private void createGroup(Context exchange) {
+  private void createGroup(Context exchange) {
     NewGroup wanted = Json.read(exchange, NewGroup.class);
     VolumeRequests.requireName(wanted.name);
     if (wanted.volumes == null || wanted.volumes.contains(null)) {
       throw new RefusedException(Kind.INVALID, "volumes are missing: want their ids or names");
     }
     Scope scope = Scope.of(exchange);
-    List<TakenSnapshot> members = groups.create(
-                wanted.name,
-                wanted.volumes.stream().map(it -> volumeId(scope, it)).toList(),
-                scope::sees,
-                context.services().deadline()); members.forEach(it -> noteIfRepeated(exchange, it)); Json.respond(exchange, 200, Json.TYPE, new Listing(json(members), ""));
+    List<TakenSnapshot> members =
+        groups.create(
+            wanted.name,
+            wanted.volumes.stream().map(it -> volumeId(scope, it)).toList(),
+            scope::sees,
+            context.services().deadline());
+    members.forEach(it -> noteIfRepeated(exchange, it));
+    Json.respond(exchange, 200, Json.TYPE, new Listing(json(members), ""));
   }
 
   private void get(Context exchange) {
