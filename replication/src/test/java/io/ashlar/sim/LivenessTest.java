@@ -85,6 +85,29 @@ final class LivenessTest {
   }
 
   @Test
+  void aMissedTrimFreesTheDataAndLeavesItToAnOlderSnapshot() {
+    LiveCluster cluster = hardDisks.cluster(LEVEL, 0);
+    LiveVolume volume = cluster.volume(2);
+    LiveNode away = cluster.node(1);
+    Liveness.fill(volume, 3_000, 1);
+    volume.snapshot(1);
+    for (int i = 0; i < 2; i++) { // moves the durable version past the snapshot
+      Liveness.fill(volume, 1, 1);
+      cluster.pass(10);
+    }
+    away.kill();
+    volume.trim(0, 1 << 18);
+    volume.awaitRequests(10);
+
+    away.start();
+    cluster.await("the catch-up", 20, () -> volume.isInSync(away));
+
+    assertThat(cluster.extentsDescribed).isZero();
+    assertThat(volume.store(away).mappedBlocks()).isZero();
+    volume.verify();
+  }
+
+  @Test
   void aReadOnTheLastReplicasHungDiskIsNotRepeated() {
     LiveCluster cluster = hardDisks.cluster(LEVEL, 0);
     LiveVolume volume = cluster.volume(1);

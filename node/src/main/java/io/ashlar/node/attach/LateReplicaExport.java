@@ -17,11 +17,13 @@ import java.util.Optional;
 final class LateReplicaExport implements BlockDevice {
   private final ReplicaHost host;
   private final ReplicaMeta meta;
+  private final int snapshot;
 
   /** Empty if the replica was deleted meanwhile. */
   private Optional<ReplicaExport> export = Optional.empty();
 
-  LateReplicaExport(ReplicaHost host, ReplicaMeta meta) {
+  LateReplicaExport(ReplicaHost host, ReplicaMeta meta, int snapshot) {
+    this.snapshot = snapshot;
     this.host = host;
     this.meta = meta;
   }
@@ -37,7 +39,10 @@ final class LateReplicaExport implements BlockDevice {
         export.or(
             () ->
                 host.store(meta.volume())
-                    .map(it -> new ReplicaExport(it, host.ports().pool(), host.ports().timers())));
+                    .map(
+                        it ->
+                            new ReplicaExport(
+                                it, snapshot, host.ports().pool(), host.ports().timers())));
     return export.map(ReplicaExport::openSession).orElse(0L);
   }
 

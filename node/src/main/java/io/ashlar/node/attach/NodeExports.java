@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /**
  * What this node offers by NBD: attached volumes under their id, and the replicas of this node,
- * read-only and for inspection, as {@code replica/<volume id>}. Loop thread only.
+ * read-only and for inspection, as {@code replica/<volume or snapshot id>}. Loop thread only.
  */
 public final class NodeExports implements Exports {
   private static final String REPLICA = "replica/";
@@ -59,8 +59,9 @@ public final class NodeExports implements Exports {
   public Optional<Export> open(String name) {
     try {
       if (name.startsWith(REPLICA)) {
-        VolumeId volume = new VolumeId(name.substring(REPLICA.length()));
-        return replica(volume).map(it -> new Export(it, true));
+        String[] id = name.substring(REPLICA.length()).split("@", 2);
+        int snapshot = id.length == 1 ? 0 : Integer.parseInt(id[1]);
+        return replica(new VolumeId(id[0]), snapshot).map(it -> new Export(it, true));
       }
       return attachments.export(new VolumeId(name));
     } catch (IllegalArgumentException e) {
@@ -68,15 +69,15 @@ public final class NodeExports implements Exports {
     }
   }
 
-  private Optional<BlockDevice> replica(VolumeId volume) {
+  private Optional<BlockDevice> replica(VolumeId volume, int snapshot) {
     LocalReplicas.Pool home = replicas.current(volume);
     ReplicaHost host = home.replicas();
     return home.diskClass().equals(DiskClass.DEFAULT)
-        ? host.store(volume).map(it -> new ReplicaExport(it, pool, timers))
+        ? host.store(volume).map(it -> new ReplicaExport(it, snapshot, pool, timers))
         : host.published(volume)
             .map(
                 it ->
                     new CrossLoopDevice(
-                        new LateReplicaExport(host, it), host.ports().timers(), timers));
+                        new LateReplicaExport(host, it, snapshot), host.ports().timers(), timers));
   }
 }

@@ -50,6 +50,11 @@ public record ChangedExtents(List<Range> ranges, long end) {
         .flatMapToLong(range -> LongStream.range(range.first, range.end));
   }
 
+  /** A shorter page, if this one reaches beyond the extent. */
+  public ChangedExtents endingAt(long extent) {
+    return new ChangedExtents(below(extent).ranges, Math.min(end, extent));
+  }
+
   /** The part below an extent. If the page reaches that extent, it becomes the last page. */
   public ChangedExtents below(long extent) {
     return new ChangedExtents(

@@ -84,7 +84,7 @@ final class ExtentSweep {
                   new Sweep.ListChanges(id, context.status().promise(), base.version(), listedEnd),
               (_, changes) ->
                   transfer.afterStream(
-                      changes.highest(), () -> listOwn(own -> applyHoles(changes, own))))
+                      changes.highest(), () -> listOwn(own -> findHoles(changes, own))))
           .send();
     }
   }
@@ -108,13 +108,27 @@ final class ExtentSweep {
     store.changes(base.version(), listedEnd, transfer.ifOk(then));
   }
 
-  /** The tombstones also give the extents their versions, which a later resync relies on. */
-  private void applyHoles(Sweep.Changes changes, ChangedExtents own) {
+  /**
+   * With snapshots a trim visits every leaf with data, and live writes wait behind it. So the page
+   * then ends after one page of the target's data.
+   */
+  private void findHoles(Sweep.Changes changes, ChangedExtents own) {
     ChangedExtents missing =
-        changes
-            .page()
-            .merge(new ChangedExtents(List.of(), base.end()), (theirs, _) -> theirs)
-            .merge(own, ExtentSweep::missingHole);
+        changes.page().endingAt(base.end()).merge(own, ExtentSweep::missingHole);
+    if (missing.ranges().isEmpty()) {
+      enqueue(changes, own, missing.end());
+    } else if (store.snapshots().isEmpty()) {
+      applyHoles(changes, missing);
+    } else {
+      store.changes(
+          Version.NONE,
+          missing.ranges().getFirst().first(),
+          transfer.ifOk(held -> applyHoles(changes, missing.endingAt(held.end()))));
+    }
+  }
+
+  /** The tombstones also give the extents their versions, which a later resync relies on. */
+  private void applyHoles(Sweep.Changes changes, ChangedExtents missing) {
     long endBlock = Blocks.blocksIn(store.meta().sizeBytes());
     List<Consumer<ReplicaStore.Callback>> trims = new ArrayList<>();
     for (Range hole : missing.ranges()) {
@@ -123,10 +137,7 @@ final class ExtentSweep {
       long blocks = (end - EXTENT_BLOCKS < endBlock ? Math.min(end, endBlock) : end) - first;
       trims.add(done -> store.applyRangeIfNewer(first, blocks, hole.version(), done));
     }
-    if (trims.isEmpty()) {
-      enqueue(changes, own, missing.end());
-      return;
-    }
+
     // The trims have freed stale blocks or passed them to snapshots, so the target lists again.
     Consumer<Void> listAgain = _ -> listOwn(after -> enqueue(changes, after, missing.end()));
     transfer.apply(trims, result -> transfer.ifOk(listAgain).accept(result, null));

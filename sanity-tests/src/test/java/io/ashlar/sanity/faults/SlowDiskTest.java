@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -140,6 +141,10 @@ final class SlowDiskTest {
             last + 1,
             () ->
                 await("the rebuild", () -> new Copies(cluster, volume.id()).inSync("node3") == 2));
+    assertThat(Files.readString(cluster.folder("controller").resolve("log")))
+        .as("the schedule ran beside the rebuild")
+        .contains("snapshot taken volume=" + volume.id() + " number=7");
+    cli("schedule", "delete", "often");
     Report.say("rebuilt " + FILE_MIB + " MiB on " + profile + Report.after(began));
     assertThat(logged("node3", "resync_done")).as("the rebuild ended after the move").isPositive();
     assertThat(Load.check(cluster, "node3", volume.target("node3").resolve("load")))
@@ -147,14 +152,9 @@ final class SlowDiskTest {
     shell("node3", "cd %s && md5sum -c sums", volume.target("node3"));
     release(volume, "node3");
 
-    requireIdentical(
-        cluster.nbd("node1", "replica/" + volume.id()),
-        cluster.nbd("node3", "replica/" + volume.id()));
-    exportWithout("node3", volume, snapshots);
-    cluster.act("start", "node3");
-    exportWithout("node1", volume, snapshots);
-    for (int i = 0; i < snapshots.size(); i++) {
-      requireIdentical(image("node1", i), image("node3", i));
+    requireIdentical(volume.id());
+    for (String snapshot : snapshots) {
+      requireIdentical(snapshot);
     }
   }
 
@@ -185,26 +185,30 @@ final class SlowDiskTest {
     interruption.run();
   }
 
-  /** With one node off, the other's replica serves the export. */
-  private void exportWithout(String node, CsiVolume volume, List<String> snapshots)
-      throws Exception {
-    new ClusterView(cluster).awaitReplicas(volume.id(), "node1", "node3");
-    cluster.act("shutdown", node);
-    for (int i = 0; i < snapshots.size(); i++) {
-      cli("volume", "export", volume.id(), image(node, i), "--snapshot", snapshots.get(i));
+  /** Compares a volume or snapshot on its two replicas, through sparse copies. */
+  private void requireIdentical(String id) throws Exception {
+    List<String> compare =
+        new ArrayList<>(List.of("qemu-img", "compare", "-f", "raw", "-F", "raw"));
+    List<FutureTask<Void>> copies = new ArrayList<>();
+    for (String node : List.of("node1", "node3")) {
+      String image = folder.resolve(node + ".raw").toString();
+      compare.add(image);
+      copies.add(
+          Beside.begin(
+              () ->
+                  Commands.run(
+                      PATIENCE_SECONDS,
+                      List.of(
+                          "nbdcopy",
+                          "--request-size=1048576",
+                          "--requests=4",
+                          cluster.nbd(node, "replica/" + id),
+                          image))));
     }
-  }
-
-  private String image(String without, int index) {
-    return folder.resolve("without-" + without + "-" + index + ".raw").toString();
-  }
-
-  private static void requireIdentical(String one, String other) throws Exception {
-    assertThat(
-            Commands.run(
-                PATIENCE_SECONDS,
-                List.of("qemu-img", "compare", "-f", "raw", "-F", "raw", one, other)))
-        .contains("identical");
+    for (FutureTask<Void> copy : copies) {
+      copy.get();
+    }
+    assertThat(Commands.run(PATIENCE_SECONDS, compare)).as(id).contains("identical");
   }
 
   private CsiVolume mounted(String name, long sizeBytes, String use) throws Exception {

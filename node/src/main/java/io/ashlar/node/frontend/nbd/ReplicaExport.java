@@ -13,6 +13,7 @@ import io.ashlar.block.MappedRuns;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Timers;
+import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.Version;
 import io.ashlar.seal.Opener;
@@ -33,13 +34,22 @@ public final class ReplicaExport implements BlockDevice {
   private static final int REQUEST_BYTES_MAX = 32 << 20;
 
   private final ReplicaStore store;
+  private final int snapshot;
   private final PayloadPool pool;
   private final Timers timers;
   private final Opener opener;
   private long sessions;
 
   public ReplicaExport(ReplicaStore store, PayloadPool pool, Timers timers) {
+    this(store, 0, pool, timers);
+  }
+
+  /**
+   * @param snapshot its number, or 0 for the volume. Requests fail if the replica lacks it
+   */
+  public ReplicaExport(ReplicaStore store, int snapshot, PayloadPool pool, Timers timers) {
     this.store = store;
+    this.snapshot = snapshot;
     this.pool = pool;
     this.timers = timers;
     this.opener = Opener.ofCopies(pool);
@@ -88,7 +98,9 @@ public final class ReplicaExport implements BlockDevice {
 
   private boolean fits(long offset, long length) {
     long size = store.meta().sizeBytes();
-    return offset >= 0 && length > 0 && length <= size && offset <= size - length;
+    boolean exists =
+        snapshot == 0 || store.snapshots().stream().anyMatch(it -> it.number() == snapshot);
+    return exists && offset >= 0 && length > 0 && length <= size && offset <= size - length;
   }
 
   /** Reads the next piece from this block on; {@code data} is ours until the completion. */
@@ -100,10 +112,10 @@ public final class ReplicaExport implements BlockDevice {
     }
     int count = (int) Math.min(PIECE_BLOCKS, end - block);
     store.read(
-        block,
+        Address.of(snapshot, block),
         count,
         (result, stored) -> {
-          BlockRun run = result == Result.OK ? opener.open(stored) : null;
+          BlockRun run = result == Result.OK ? opener.open(stored.at(block)) : null;
           boolean good = run != null && isSound(run);
           if (good) {
             copy(run, request, data);
@@ -183,11 +195,12 @@ public final class ReplicaExport implements BlockDevice {
     long first = offsetBytes / BLOCK_BYTES;
     long end = Math.min(endBlock(offsetBytes + lengthBytes), first + MAPPED_BLOCKS);
     store.peek(
-        first,
+        Address.of(snapshot, first),
         (int) (end - first),
         (result, run) -> {
           if (result == Result.OK) {
-            done.done(Status.OK, MappedRuns.of(run, offsetBytes, offsetBytes + lengthBytes));
+            done.done(
+                Status.OK, MappedRuns.of(run.at(first), offsetBytes, offsetBytes + lengthBytes));
           } else {
             done.done(Status.IO_ERROR, List.of());
           }
