@@ -40,19 +40,14 @@ final class IdleBenchmark {
       Thread.sleep(PERIOD);
       Map<String, Long> before = cpuNanos(daemon);
       Thread.sleep(PERIOD);
-      cpuNanos(daemon)
-          .forEach(
-              (threads, nanos) ->
-                  System.out.printf(
-                      Locale.ROOT,
-                      "idle | %-20s | %5.2f%% of a core%n",
-                      threads,
-                      100.0 * (nanos - before.getOrDefault(threads, 0L)) / PERIOD.toNanos()));
-      assertThat(cluster.daemon("node1")).isEqualTo(daemon);
+      Map<String, Long> used = new TreeMap<>();
+cpuNanos(daemon).forEach((thread, nanos) -> used.merge(thread.replaceAll("-[0-9]+", ""), nanos - before.getOrDefault(thread, 0L), Long::sum));
+used.forEach((threads, nanos) -> System.out.printf(Locale.ROOT, "idle | %-20s | %5.2f%% of a core%n", threads, 100.0 * nanos / PERIOD.toNanos()));
+assertThat(cluster.daemon("node1")).isEqualTo(daemon);
     }
   }
 
-  /** By thread name, without numbers. */
+  /** By thread name and id. */
   private static Map<String, Long> cpuNanos(long process) throws IOException {
     Map<String, Long> nanos = new TreeMap<>();
     nanos.put(
@@ -62,7 +57,7 @@ final class IdleBenchmark {
       for (Path thread : threads.toList()) {
         try {
           nanos.merge(
-              Files.readString(thread.resolve("comm")).strip().replaceAll("-[0-9]+", ""),
+              Files.readString(thread.resolve("comm")).strip() + "-" + thread.getFileName(),
               Long.valueOf(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0]),
               Long::sum);
         } catch (IOException ended) {
