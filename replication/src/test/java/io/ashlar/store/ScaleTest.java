@@ -1,5 +1,6 @@
 package io.ashlar.store;
 
+import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.block.BlockKind;
@@ -124,6 +125,24 @@ final class ScaleTest {
       fixture.crash();
       fixture.open().pass(Duration.ofDays(2).toNanos());
     }
+  }
+
+  @Test
+  void aLongCheckpointHoldsTheStateAtItsStart() {
+    StoreFixture fixture = new StoreFixture(1, 200);
+    fixture.options = new StoreOptions(CACHE_BYTES, ScrubPlan.NEVER);
+    ReplicaStore replica = fixture.format().open().create("v");
+    int leaves = 1000;
+    for (long extent = 0; extent < leaves; extent++) {
+      replica.applyRangeIfNewer(extent * EXTENT_BLOCKS, 1, 1, _ -> {});
+    }
+    fixture.settle();
+    fixture.store.checkpoint();
+    fixture.write(replica, (leaves - 1L) * EXTENT_BLOCKS, 2); // its leaf is written last
+    fixture.reopen();
+
+    assertThat(fixture.replica("v").mappedBlocks()).isOne();
+    assertThat(fixture.store.segments().liveTotal()).isEqualTo(StoreProbe.liveUnits(fixture.store));
   }
 
   /** With over a thousand segments, the reserve and the replay bounds follow the dirty pages. */

@@ -16,10 +16,12 @@ final class ReplayCost {
   /** Keeps a slow disk from spending its time on checkpoints. */
   private static final int READS_MIN = 4096;
 
-  /** However fast the disk is at a high queue depth, a replay has few threads to read and decode. */
-private static final long PAGE_NANOS_MIN = 15_000;
+  /**
+   * However fast the disk is at a high queue depth, a replay has few threads to read and decode.
+   */
+  private static final long PAGE_NANOS_MIN = 15_000;
 
-private static final int SAMPLES_MIN = 64;
+  private static final int SAMPLES_MIN = 64;
   private static final int SAMPLES_MAX = 8192;
 
   private final NodeBudget clock;
@@ -44,11 +46,12 @@ private static final int SAMPLES_MIN = 64;
   }
 
   boolean isTooHigh() {
-    return bytes > bytesMax
-        || (reads > READS_MIN
-            && reads * pageNanos() > READ_NANOS_MAX); }
+    return bytes > bytesMax || (reads > READS_MIN && reads * pageNanos() > READ_NANOS_MAX);
+  }
 
-private long pageNanos() { return Math.max(PAGE_NANOS_MIN, samples < SAMPLES_MIN ? 0 : busyNanos / samples); }
+  private long pageNanos() {
+    return Math.max(PAGE_NANOS_MIN, samples < SAMPLES_MIN ? 0 : busyNanos / samples);
+  }
 
   void dirtied(Node page) {
     reads += NodeWord.isNode(page.word()) ? 1 : 0;

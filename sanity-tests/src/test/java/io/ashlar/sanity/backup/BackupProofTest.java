@@ -278,7 +278,9 @@ final class BackupProofTest extends BlockScenario {
     site.unschedule("idle");
   }
 
-  /** The first snapshot under a new coordinator exists for a moment, until it is found unchanged. */
+  /**
+   * The first snapshot under a new coordinator exists for a moment, until it is found unchanged.
+   */
   private static int awaitSnapshotsAfterRuns(Integer... expected) throws Exception {
     Set<String> runs = new HashSet<>();
     await(
