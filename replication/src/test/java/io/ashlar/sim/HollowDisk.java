@@ -129,7 +129,7 @@ public final class HollowDisk implements Disk {
   /** Latencies overlap as far as a real disk's threads let them. */
   @Override
   public Reading beginNow(long[] offsets, ByteBuffer[] into) {
-    blockedNanos += Math.ceilDiv(offsets.length, FileDisk.THREADS_DEFAULT) * profile.latencyNanos();
+    blockedNanos += Math.ceilDiv(offsets.length, FileDisk.REPLAY_THREADS) * profile.latencyNanos();
     for (int i = 0; i < offsets.length; i++) {
       blockedNanos += count(false, offsets[i], into[i].remaining());
       transfer(false, offsets[i], into[i]);

@@ -17,7 +17,7 @@ final class ReplayCost {
   private static final int READS_MIN = 4096;
 
   /**
-   * However fast the disk is at a high queue depth, a replay has few threads to read and decode.
+   * However fast the disk is at a high queue depth, one thread decodes and applies the pages.
    */
   private static final long PAGE_NANOS_MIN = 15_000;
 
