@@ -15,7 +15,6 @@ import io.ashlar.sys.AsyncIo.Operation;
 import io.ashlar.sys.Errno;
 import io.ashlar.sys.FileDescriptorIo;
 import io.ashlar.sys.SyscallException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -26,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
@@ -44,8 +44,8 @@ public final class FileDisk implements Disk {
   /** Enough for a queue of small requests; more only adds switches. */
   public static final int THREADS_DEFAULT = 4;
 
-/** The queue depth of {@link #beginNow}, on which the duration of a log replay depends. */
-public static final int REPLAY_THREADS = 16;
+  /** The queue depth of {@link #beginNow}, on which the duration of a log replay depends. */
+  public static final int REPLAY_THREADS = 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(FileDisk.class);
   private static final int ALIGNMENT_BYTES = 4096;
@@ -69,8 +69,15 @@ public static final int REPLAY_THREADS = 16;
   private final boolean direct;
   private final LinkedBlockingQueue<Runnable> calls = new LinkedBlockingQueue<>();
   private final List<Thread> threads = new ArrayList<>();
-  private final ThreadPoolExecutor replayThreads = new ThreadPoolExecutor(REPLAY_THREADS, REPLAY_THREADS, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Thread.ofPlatform().name("disk-replay").daemon().factory());
-private final AsyncTransfers.Fallback waiting = new Waiting();
+  private final ThreadPoolExecutor replayThreads =
+      new ThreadPoolExecutor(
+          REPLAY_THREADS,
+          REPLAY_THREADS,
+          1,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          Thread.ofPlatform().name("disk-replay").daemon().factory());
+  private final AsyncTransfers.Fallback waiting = new Waiting();
   private Optional<AsyncTransfers> transfers = Optional.empty();
   private boolean transfersTried;
   private long threadTransfers;
@@ -90,7 +97,8 @@ private final AsyncTransfers.Fallback waiting = new Waiting();
     this.device = device;
     this.sizeBytes = sizeBytes;
     this.loop = loop;
-    this.readiness = readiness; replayThreads.allowCoreThreadTimeOut(true);
+    this.readiness = readiness;
+    replayThreads.allowCoreThreadTimeOut(true);
     for (int i = 0; i < threads; i++) {
       Thread thread = new Thread(this::work, "disk-" + path.getFileName() + "-" + i);
       thread.setDaemon(true);
@@ -362,7 +370,9 @@ private final AsyncTransfers.Fallback waiting = new Waiting();
     CountDownLatch outstanding = new CountDownLatch(into.length);
     for (int i = 0; i < into.length; i++) {
       int index = i;
-      checkAligned(offsetsBytes[i], into[i]); check(!closed, "%s is closed", path); replayThreads.execute(
+      checkAligned(offsetsBytes[i], into[i]);
+      check(!closed, "%s is closed", path);
+      replayThreads.execute(
           () -> {
             outcomes[index] = FileDescriptorIo.read(fd, into[index], offsetsBytes[index]);
             outstanding.countDown();
@@ -404,7 +414,8 @@ private final AsyncTransfers.Fallback waiting = new Waiting();
       return;
     }
     closed = true;
-    replayThreads.close(); transfers.ifPresent(AsyncTransfers::close);
+    replayThreads.close();
+    transfers.ifPresent(AsyncTransfers::close);
     threads.forEach(ignored -> calls.add(END));
     boolean interrupted = false;
     for (Thread thread : threads) {

@@ -4,6 +4,7 @@ import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.model.VolumeId;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -46,11 +47,11 @@ final class RetentionChecks {
     return names.stream().filter(it -> it.matches(SCHEDULE + "-\\d{8}-\\d{6}.*")).toList();
   }
 
-  /** The last of each of the newest months. */
+  /** The run that was due last in each of the newest months. */
   private static List<String> monthly(List<String> oldestFirst) {
     Map<String, String> byMonth = new LinkedHashMap<>();
-    oldestFirst
-        .reversed()
+    oldestFirst.stream()
+        .sorted(Comparator.reverseOrder())
         .forEach(it -> byMonth.putIfAbsent(it.substring(0, (SCHEDULE + "-yyyymm").length()), it));
     return byMonth.values().stream().limit(MONTHS).toList();
   }
@@ -98,8 +99,11 @@ final class RetentionChecks {
             .filter(
                 it -> it.name().startsWith(SCHEDULE + "-2") && !SnapshotChanges.isTaken(record, it))
             .count();
+    List<String> names = ofSchedule(taken(record));
+    // A restored store repeats an older run. The tier then holds another snapshot than the newest.
+    boolean newestIsMonthly = names.isEmpty() || names.getLast().equals(Collections.max(names));
     Violation.require(
-        ofSchedule(taken(record)).size() <= keep + MONTHS - 1 && pending <= 1,
+        names.size() <= keep + MONTHS - (newestIsMonthly ? 1 : 0) && pending <= 1,
         "scheduled snapshots pile up: %s",
         record.snapshots());
   }

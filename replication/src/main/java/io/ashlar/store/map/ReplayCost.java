@@ -16,9 +16,7 @@ final class ReplayCost {
   /** Keeps a slow disk from spending its time on checkpoints. */
   private static final int READS_MIN = 4096;
 
-  /**
-   * However fast the disk is at a high queue depth, one thread decodes and applies the pages.
-   */
+  /** However fast the disk is at a high queue depth, one thread decodes and applies the pages. */
   private static final long PAGE_NANOS_MIN = 15_000;
 
   private static final int SAMPLES_MIN = 64;
