@@ -12,6 +12,7 @@ import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -141,5 +142,22 @@ final class HoldsTest {
     timeline.run(site.untilMidnight());
     site.await("a drill", () -> site.world.records().stream().anyMatch(RestoreChanges::isScratch));
     assertThat(site.world.records()).allMatch(it -> it.spec().diskClass().equals("bulk"));
+  }
+
+  @Test
+  void aStoreThatIsRestoredTwiceRepeatsNoSnapshotNumber() {
+    VolumeId volume = claim("db", Map.of());
+    SimStore.Backup backup = site.world.store.backup();
+    List<Integer> numbers = new ArrayList<>();
+    for (int restore = 0; restore < 2; restore++) {
+      timeline.runUntilCalm();
+      site.restartController();
+      site.world.store.restore(backup);
+      timeline.runUntilCalm();
+      var _ = site.snapshot(volume);
+      numbers.add(ModelSite.snapshots(site.record(volume)).getLast().number());
+      site.call(() -> site.client().deleteSnapshots(volume));
+    }
+    assertThat(numbers).isSorted().doesNotHaveDuplicates();
   }
 }

@@ -2,6 +2,7 @@ package io.ashlar.controller.state.internal;
 
 import io.ashlar.controller.state.RecordRecovered;
 import io.ashlar.controller.state.RecoveredRollback;
+import io.ashlar.controller.state.SnapshotBook;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.model.Membership;
@@ -59,12 +60,20 @@ public final class RecoveredIntent {
   }
 
   private static VolumeRecord adopted(VolumeRecord old, VolumeRecord saved) {
+    SnapshotBook book = old.snapshots();
     VolumeRecord next =
         old.withSpec(
                 saved
                     .spec()
                     .withSizeBytes(Math.max(old.spec().sizeBytes(), saved.spec().sizeBytes())))
             .withFormat(saved.format(), saved.fsType())
+            // A deleted snapshot's number lives on in its backup, and must not be given out again.
+            .withSnapshots(
+                new SnapshotBook(
+                    Math.max(book.lastNumber(), saved.snapshots().lastNumber()),
+                    book.all(),
+                    book.sourceDeleted(),
+                    book.deletionUntold()))
             .withTrash(old.trash().filter(_ -> saved.deleted()))
             .withHistory(VolumeHistory.of(saved))
             .withRollbackJob(saved.rollbackJob());
