@@ -129,6 +129,13 @@ final class ModelClones extends ModelAgents {
       replica.writes = -1;
       node.changed(replica);
       world.count("clones_lost_source");
+      if (world.records().stream()
+          .noneMatch(
+              it ->
+                  it.id().equals(replica.volume.id)
+                      && !it.membership().inSync().contains(replica.replica))) {
+        world.count("in_sync_clones_lost_source");
+      }
       return true;
     }
     if (!node.up) {

@@ -114,7 +114,7 @@ final class ModelSite {
     movers.step();
     clones.step();
     Violation.require(
-        !world.counters.containsKey("clones_lost_source"), "a clone has lost its source");
+        !world.counters.containsKey("in_sync_clones_lost_source"), "a clone has lost its source");
     for (VolumeRecord volume : world.records()) {
       Truth truth = world.truth(volume.id());
       truth.wanted = volume.visible() && !RestoreChanges.isScratch(volume);
