@@ -166,7 +166,7 @@ public record RewindResource(ApiServices context) implements Resource {
         switch (rewind.phase()) {
           case STOPPING -> "stopping";
           case SAVING -> "saving";
-          case STARTING -> unfinished ? "rolling-back" : "starting";
+          case STARTING -> RollbackJob.isRunning(volume) ? "rolling-back" : "starting";
           case ENDED -> unfinished ? "pending" : rewind.failure().isEmpty() ? "done" : "failed";
         };
     Json.respond(
