@@ -3,6 +3,7 @@ package io.ashlar.sanity.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.sanity.cluster.CsiVolume;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,6 +95,19 @@ final class ProtectionTest {
 
   private static List<String> findings(Site site) throws Exception {
     return site.get("/status").findValuesAsText("code");
+  }
+
+  /** The space of the previous test's volumes returns in the background. */
+  @BeforeEach
+  void awaitSpace() throws Exception {
+    for (Site site : List.of(east, west)) {
+      Site.await(
+          "free space",
+          () -> {
+            JsonNode pool = site.get("/status").path("capacity");
+            return pool.path("freeBytes").asLong() > 0.9 * pool.path("totalBytes").asLong();
+          });
+    }
   }
 
   @Test
@@ -242,15 +257,25 @@ final class ProtectionTest {
         CsiVolume.create(
             east.cluster,
             request("old", Math.round(82 * percent)).putParameters("ashlar.io/keep-deleted", "7d"));
-    CsiVolume busy = CsiVolume.create(east.cluster, request("busy", Math.round(40 * percent)));
+    CsiVolume busy =
+        CsiVolume.create(
+            east.cluster,
+            request("busy", Math.round(60 * percent))
+                .setVolumeCapabilities(0, CsiVolume.capability(CsiVolume.EXT4)));
     write(east, old, Math.round(82 * percent));
     old.delete();
-    write(east, busy, 1);
+    busy.attach(NODE);
+    busy.mount(NODE);
     Thread.sleep(3000);
     assertThat(east.field("/trash/old", "id")).isEqualTo(old.id());
 
-    write(east, busy, Math.round(40 * percent));
+    // This outruns the pool's reports, so the file system has to wait for the purge.
+    east.onNode(
+        "dd if=/dev/urandom of=%s/file bs=1M count=%d iflag=fullblock conv=fsync",
+        busy.target(NODE), Math.round(40 * percent));
     assertThat(east.get("/events").findValuesAsText("reason")).contains("TrashPurged");
+    busy.unmount(NODE);
+    busy.detach(NODE);
     busy.delete();
   }
 }
