@@ -43,6 +43,9 @@ final class PolicyChecks {
   /** What the policy before the last edit had promised, and a narrower one does not. */
   private final Map<VolumeId, List<Point>> inGrace = new HashMap<>();
 
+  /** Their deletion may be under way when an edit widens the policy. */
+  private final Map<VolumeId, List<Point>> expiredAtEdit = new HashMap<>();
+
   private long editedMillis;
 
   PolicyChecks(ModelSite site, ModelTarget target, boolean backsUp) {
@@ -84,6 +87,14 @@ final class PolicyChecks {
     Map<VolumeId, List<Point>> before = new HashMap<>();
     site.call(() -> site.backups()); // a controller responds
     points.forEach((volume, all) -> before.put(volume, promised(all)));
+    points.forEach(
+        (volume, all) ->
+            expiredAtEdit.put(
+                volume,
+                all.stream()
+                    .filter(
+                        it -> !before.get(volume).contains(it) && !heldByGrace(volume).contains(it))
+                    .toList()));
     daily = 4 - daily;
     drill = backsUp ? site.world.pick(List.of("", "verify", "restore")) : "";
     inGrace.clear();
@@ -92,6 +103,12 @@ final class PolicyChecks {
             inGrace.put(volume, all.stream().filter(it -> !promised(all).contains(it)).toList()));
     editedMillis = site.now();
     apply();
+  }
+
+  private List<Point> heldByGrace(VolumeId volume) {
+    return site.now() - editedMillis > GRACE.toMillis()
+        ? List.of()
+        : inGrace.getOrDefault(volume, List.of());
   }
 
   /** One point of each of the newest days. A restored store repeats a day's run. */
@@ -142,15 +159,18 @@ final class PolicyChecks {
     if (!now.containsAll(before)) {
       List<Point> all = Stream.concat(before.stream(), now.stream()).distinct().toList();
       Violation.require(
-          now.containsAll(promised(all)),
+          promised(all).stream()
+              .allMatch(
+                  it ->
+                      now.contains(it)
+                          || expiredAtEdit.getOrDefault(volume, List.of()).contains(it)),
           "schedule %s has deleted a point that it promises: %s has %s, and had %s",
           name,
           volume,
           now,
           before);
       Violation.require(
-          site.now() - editedMillis > GRACE.toMillis()
-              || now.containsAll(inGrace.getOrDefault(volume, List.of())),
+          now.containsAll(heldByGrace(volume)),
           "an edit of schedule %s has deleted points at once: %s has %s, and had %s",
           name,
           volume,
