@@ -23,6 +23,10 @@ record ReleaseFixtures(Path directory) {
     return !directory.endsWith("92c968b");
   }
 
+  boolean hasLevel3() {
+    return hasLevel2() && !directory.endsWith("ec534e11");
+  }
+
   byte[] database() throws IOException {
     return gunzip("cluster.db.gz");
   }

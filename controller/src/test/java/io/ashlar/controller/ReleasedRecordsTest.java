@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.backup.Manifest;
+import io.ashlar.controller.internal.trust.Revocations;
 import io.ashlar.controller.kubernetes.KubernetesClients;
 import io.ashlar.controller.nodes.ClusterIdentity;
 import io.ashlar.controller.state.ControllerRecord;
@@ -108,7 +109,10 @@ final class ReleasedRecordsTest {
     if (release.hasLevel2()) {
       expected.add("features");
     }
-    assertThat(keys(store, Collection.CLUSTER)).isEqualTo(expected);
+    if (release.hasLevel3()) {
+      expected.add("revocations");
+    }
+    assertThat(keys(store, Collection.CLUSTER)).containsExactlyInAnyOrderElementsOf(expected);
   }
 
   private void assertCommonRecords(ClusterStore store) throws Exception {
@@ -121,6 +125,12 @@ final class ReleasedRecordsTest {
       assertLevel2Volumes(volumes);
       assertBackupRecords(store);
       volumes.keySet().removeAll(List.of("claimed", "shared", "standby", "encrypted-restored"));
+    }
+    if (release.hasLevel3()) {
+      assertLevel3Records(store, volumes);
+      volumes
+          .keySet()
+          .removeAll(List.of("classed", "trashed", "rewound", "multi-attached", "demoted"));
     }
     assertVolumes(volumes);
     assertThat(readAll(store, Collection.NODES, NodeRecord.class))
@@ -187,9 +197,34 @@ final class ReleasedRecordsTest {
     assertThat(volumes.get("rolled-back").membership().rollbackUnstarted()).contains(true);
   }
 
-  private static void assertBackupRecords(ClusterStore store) throws IOException {
+  private static void assertLevel3Records(ClusterStore store, Map<String, VolumeRecord> volumes)
+      throws IOException {
+    assertThat(volumes.get("classed").replicas()).extracting(Member::pool).containsExactly("fast");
+    assertThat(volumes.get("trashed").trashed()).isTrue();
+    assertThat(volumes.get("rewound").rewind().orElseThrow().snapshotName()).isEqualTo("rewound-1");
+    assertThat(volumes.get("rewound").snapshots().bookmark(1)).isPresent();
+    assertThat(volumes.get("multi-attached").membership().multiAttachments()).hasSize(1);
+    assertThat(volumes.get("demoted").spec().restore().orElseThrow().demoted()).isTrue();
+    assertThat(readAll(store, Collection.BACKUPS, BackupRecord.class))
+        .anyMatch(it -> it.drill().isPresent())
+        .anyMatch(it -> !it.manifest().role().isEmpty());
+    assertThat(
+            read(store, Collection.SCHEDULES, "drilled", ScheduleRecord.class).spec().keepDaily())
+        .contains(3);
+    assertThat(
+            read(store, Collection.SCHEDULES, "thinned", ScheduleRecord.class)
+                .spec()
+                .skipUnchanged())
+        .contains(true);
+    assertThat(read(store, Collection.CLUSTER, "revocations", Revocations.class).nodes())
+        .hasSize(1);
+  }
+
+  private void assertBackupRecords(ClusterStore store) throws IOException {
     List<BackupRecord> records = readAll(store, Collection.BACKUPS, BackupRecord.class);
-    assertThat(records).hasSize(8).allMatch(backup -> backup.phase() == BackupRecord.Phase.READY);
+    assertThat(records)
+        .hasSize(release.hasLevel3() ? 10 : 8)
+        .allMatch(backup -> backup.phase() == BackupRecord.Phase.READY);
     Map<String, Manifest> backups =
         records.stream()
             .map(BackupRecord::manifest)

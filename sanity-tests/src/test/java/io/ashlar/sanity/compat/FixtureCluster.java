@@ -75,9 +75,19 @@ record FixtureCluster(DevCluster machines, Path tree, Path directory) implements
 
   /** The CLI's nouns whose listings are archived. */
   static List<String> listedKinds(Release release) {
+    if (release.hasLevel3()) {
+      return List.of("volume", "snapshot", "node", "backup", "backup target", "schedule", "trash");
+    }
     return release.hasLevel2()
         ? List.of("volume", "snapshot", "node", "backup", "backup target", "schedule")
         : List.of("volume", "snapshot", "node");
+  }
+
+  /** The archived disk files. */
+  static List<String> disks(Release release) {
+    return release.hasLevel3()
+        ? List.of("disk", "added-disk", Level3Workload.CLASS_DISK)
+        : List.of("disk", "added-disk");
   }
 
   String list(String kind) throws IOException, InterruptedException {

@@ -44,9 +44,21 @@ final class FixtureGenerator {
         Files.writeString(cluster.listingFile(kind), cluster.list(kind));
       }
       Files.writeString(cluster.expected("disks.txt"), cluster.disk("list"));
+      if (release
+          .hasLevel3()) { // the node needs its token once the archived certificate has expired
+        cluster
+            .machines()
+            .cli(
+                tree,
+                "node",
+                "token",
+                NODE,
+                cluster.machines().folder(NODE) + "/join",
+                "--ttl=never");
+      }
       cluster.machines().act("shutdown", NODE);
       cluster.machines().act("shutdown", "controller");
-      for (String disk : List.of("disk", "added-disk")) { // tar would store preallocated space
+      for (String disk : FixtureCluster.disks(release)) { // tar would store preallocated space
         run("fallocate", "--dig-holes", cluster.machines().folder(NODE).resolve(disk));
       }
       run("cp", "-a", cluster.machines().folder(NODE).resolve("state"), cluster.expected("state"));
@@ -120,7 +132,8 @@ final class FixtureGenerator {
         new ArrayList<>(List.of("tar", "-c", "-I", "xz -9 -T1", "--sparse", "--sort=name"));
     tar.addAll(List.of("--exclude=*.sock", "-f", release.fixture(FixtureCluster.ARCHIVE)));
     tar.addAll(List.of("-C", cluster.directory(), "controller/state", "node1/state", "node1/join"));
-    tar.addAll(List.of("node1/disk", "expected", "node1/added-disk"));
+    tar.add("expected");
+    FixtureCluster.disks(release).forEach(disk -> tar.add("node1/" + disk));
     if (release.hasLevel2()) {
       tar.add("node1/" + FixtureBackups.REPOSITORY);
     }

@@ -55,6 +55,9 @@ final class FixtureWorkload {
       new Level2Workload(cluster, this).populate();
     }
 
+    if (release.hasLevel3()) {
+      new Level3Workload(cluster, this).populate();
+    }
     // Leaves an outdated replica, a replica tombstone and an unfinished change in the records.
     cluster.machines().act("poweroff", "node2");
     write("attached", 2 * BLOCK);
@@ -63,6 +66,7 @@ final class FixtureWorkload {
         "PATCH", "/volumes/attached", Map.of("parameters", Map.of("ashlar.io/compression", "lz4")));
     Eventually.await(() -> !cluster.get("/nodes/node2").path("reachable").asBoolean());
     Eventually.await(() -> cluster.request("GET", "/volumes/deleted", Map.of()).has("code"));
+    copyMissingImages("/snapshots", "name");
   }
 
   /** The first snapshots are in a checkpoint; everything later has to be replayed from the log. */
@@ -150,7 +154,7 @@ final class FixtureWorkload {
     Files.delete(cluster.expected("orphan"));
   }
 
-  private void create(String name, long size, Map<String, String> parameters) throws Exception {
+  void create(String name, long size, Map<String, String> parameters) throws Exception {
     create(FixtureCluster.newVolume(name, size, CsiVolume.BLOCK, parameters), size);
   }
 
@@ -190,6 +194,15 @@ final class FixtureWorkload {
     for (String command : commands) {
       run("qemu-io", "-f", "raw", "-d", "unmap", "-c", command, export);
       run("qemu-io", "-f", "raw", "-d", "unmap", "-c", command, cluster.expected(name));
+    }
+  }
+
+  /** For backups and snapshots that the product named, before their volume is written again. */
+  void copyMissingImages(String listing, String key) throws Exception {
+    for (JsonNode item : cluster.get(listing).path("items")) {
+      if (Files.notExists(cluster.expected(item.path(key).asText()))) {
+        copyImage(item.path("volumeName").asText(), item.path(key).asText());
+      }
     }
   }
 }

@@ -46,7 +46,7 @@ final class Level2Workload {
     addTarget();
     writeBackups();
     runSchedule();
-    copyMissingImages("/snapshots", "name");
+    workload.copyMissingImages("/snapshots", "name");
   }
 
   private void writeClaim() throws Exception {
@@ -105,7 +105,7 @@ final class Level2Workload {
 
   private JsonNode backUp(String name, String... volumes) throws Exception {
     JsonNode backup = backups.create(name, volumes);
-    copyMissingImages("/backups", "id");
+    workload.copyMissingImages("/backups", "id");
     return backup;
   }
 
@@ -131,15 +131,6 @@ final class Level2Workload {
     for (JsonNode backup : backups.list()) {
       backups.awaitState("/backups/" + backup.path("id").asText(), "ready");
     }
-    copyMissingImages("/backups", "id");
-  }
-
-  /** For backups and snapshots that the product named, before their volume is written again. */
-  private void copyMissingImages(String listing, String key) throws Exception {
-    for (JsonNode item : cluster.get(listing).path("items")) {
-      if (Files.notExists(cluster.expected(item.path(key).asText()))) {
-        workload.copyImage(item.path("volumeName").asText(), item.path(key).asText());
-      }
-    }
+    workload.copyMissingImages("/backups", "id");
   }
 }

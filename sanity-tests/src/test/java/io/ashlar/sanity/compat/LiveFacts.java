@@ -37,6 +37,22 @@ record LiveFacts(FixtureCluster cluster, Release release) {
           .flatMap(line -> Stream.of(line.split(" ")))
           .toList();
 
+  private static final List<String> LEVEL_3_SETTINGS =
+      List.of(
+          "restore-from=none",
+          "keep-deleted=7d",
+          "keep-deleted=0",
+          "auto-expand=true",
+          "auto-expand=90",
+          "auto-expand-step=1Gi",
+          "auto-expand-step=10%",
+          "auto-expand-step=10pct",
+          "auto-expand-max=1Ti",
+          "locked=all",
+          "locked=iops-limit,replicas",
+          "disk-class=fast",
+          "disk-selector=class=fast");
+
   /** The served OpenAPI document, and which of its routes reach a handler. */
   Set<String> jsonApi() throws IOException, InterruptedException {
     JsonNode document = cluster.get("/openapi.json");
@@ -107,13 +123,21 @@ record LiveFacts(FixtureCluster cluster, Release release) {
       if (release.hasLevel2()) {
         probe(facts, prefix + "failure-tolerance", "/failureMode", "0");
         probe(facts, prefix + "failureMode", "/failureMode", "hard");
-        for (String setting : LEVEL_2_SETTINGS) {
-          String[] pair = setting.split("=", 2);
-          probe(facts, prefix + pair[0], "/settings", pair[1]);
-        }
+        probeSettings(facts, prefix, LEVEL_2_SETTINGS);
+      }
+      if (release.hasLevel3()) {
+        probeSettings(facts, prefix, LEVEL_3_SETTINGS);
       }
     }
     return facts;
+  }
+
+  private void probeSettings(Set<String> facts, String prefix, List<String> settings)
+      throws IOException, InterruptedException {
+    for (String setting : settings) {
+      String[] pair = setting.split("=", 2);
+      probe(facts, prefix + pair[0], "/settings", pair[1]);
+    }
   }
 
   private void probe(Set<String> facts, String key, String field, String... values)

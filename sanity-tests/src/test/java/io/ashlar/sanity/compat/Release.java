@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 /** The releases that this checkout stays compatible with, oldest first. */
 public enum Release {
   V0_1_0("92c968b", 1),
-  V0_2_0("ec534e11", 2);
+  V0_2_0("ec534e11", 2),
+  V0_3_0("94c827a4", 3);
 
   private static final long BUILD_SECONDS = 1800;
 
@@ -53,6 +54,11 @@ public enum Release {
   /** Whether it has backups, the recovery catalog and the other features of level 2. */
   public boolean hasLevel2() {
     return featureLevel >= 2;
+  }
+
+  /** Whether it has the trash, disk classes and the other features of level 3. */
+  boolean hasLevel3() {
+    return featureLevel >= 3;
   }
 
   /** The release's source tree, built on first use. */

@@ -4,6 +4,7 @@ import static io.ashlar.sanity.compat.FixtureCluster.JSON;
 import static io.ashlar.sanity.compat.FixtureCluster.NODE;
 import static io.ashlar.sanity.compat.FixtureCluster.run;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.sanity.cluster.CsiVolume;
@@ -45,6 +46,14 @@ final class ReleasedClusterTest {
   private static final Set<String> VOLATILE =
       Set.of("revision", "message", "version", "freeBytes", "totalBytes", "path");
 
+  /** These take no ordinary attachment. */
+  private static final Set<String> TESTED_SEPARATELY =
+      Set.of(
+          Level2Workload.STANDBY,
+          Level3Workload.TRASHED,
+          Level3Workload.DEMOTED,
+          Level3Workload.MULTI_ATTACHED);
+
   private static FixtureCluster cluster;
   private static FixtureBackups backups;
 
@@ -76,6 +85,17 @@ final class ReleasedClusterTest {
   @Order(1)
   @Test
   void cliListsWhatTheReleaseListed() throws Exception {
+    if (release.hasLevel3()) { // the node measures its snapshots in the background
+      Eventually.await(
+          () -> {
+            Thread.sleep(500);
+            return cluster
+                .get("/snapshots")
+                .path("items")
+                .valueStream()
+                .allMatch(it -> it.has("reclaimableBytes"));
+          });
+    }
     for (String kind : FixtureCluster.listedKinds(release)) {
       assertContains(kind, JSON.readTree(cluster.list(kind)), cluster.released(kind));
     }
@@ -88,15 +108,22 @@ final class ReleasedClusterTest {
       assertThat(state(file)).hasSameBinaryContentAs(cluster.expected("state/" + file));
     }
     assertThat(diskStates(cluster.disk("list")))
-        .hasSize(2)
+        .hasSameSizeAs(FixtureCluster.disks(release))
         .isEqualTo(diskStates(Files.readString(cluster.expected("disks.txt"))));
     assertThat(Files.readString(state("store-age")))
         .as("era: no restore from backup is detected")
         .startsWith("0 ");
+    assertResumed("attached");
+    if (release.hasLevel3()) {
+      assertResumed(Level3Workload.MULTI_ATTACHED);
+    }
+  }
+
+  private static void assertResumed(String volume) throws Exception {
     Path device =
-        cluster.machines().folder(NODE).resolve("dev").resolve(cluster.volume("attached").id());
+        cluster.machines().folder(NODE).resolve("dev").resolve(cluster.volume(volume).id());
     Eventually.await(() -> Files.exists(device)); // resumed without a CSI call
-    run("cmp", device, cluster.expected("attached"));
+    run("cmp", device, cluster.expected(volume));
   }
 
   /** The node renews the archived certificate as it ages; the issuer and token must stay valid. */
@@ -125,7 +152,7 @@ final class ReleasedClusterTest {
         .filter(volume -> volume.path("fileSystem").asText().equals("none"))
         .filter(volume -> !volume.path("state").asText().equals("Deleted"))
         .map(volume -> volume.path("name").asText())
-        .filter(name -> !name.equals(Level2Workload.STANDBY)); // cannot be attached yet
+        .filter(name -> !TESTED_SEPARATELY.contains(name));
   }
 
   @Order(2)
@@ -182,6 +209,7 @@ final class ReleasedClusterTest {
         .map(Named::getPayload)
         .filter(backup -> backup.path("incremental").asBoolean())
         .map(backup -> backup.path("volumeName").asText())
+        .filter(name -> !name.equals(Level3Workload.DEMOTED))
         .distinct();
   }
 
@@ -208,6 +236,17 @@ final class ReleasedClusterTest {
     cluster.call("POST", "/restores/" + name + "/promote", Map.of("now", false));
     backups.awaitState("/restores/" + name, "done");
     cluster.assertHolds(cluster.volume(name), "plain");
+  }
+
+  @Order(Integer.MAX_VALUE - 1)
+  @Test
+  void trashedAndDemotedVolumesReturn() throws Exception {
+    assumeTrue(release.hasLevel3());
+    cluster.machines().cli(cluster.tree(), "trash", "restore", Level3Workload.TRASHED);
+    cluster.machines().cli(cluster.tree(), "backup", "demote", "--cancel", Level3Workload.DEMOTED);
+    for (String name : List.of(Level3Workload.TRASHED, Level3Workload.DEMOTED)) {
+      cluster.assertHolds(cluster.volume(name), name);
+    }
   }
 
   private static void assertRestores(JsonNode backup, String image) throws Exception {
@@ -246,7 +285,7 @@ final class ReleasedClusterTest {
   @Test
   void disksPassInspection() throws Exception {
     cluster.machines().act("shutdown", NODE);
-    for (String disk : List.of("disk", "added-disk")) {
+    for (String disk : FixtureCluster.disks(release)) {
       assertThat(
               cluster
                   .machines()
@@ -255,7 +294,8 @@ final class ReleasedClusterTest {
                       "disk",
                       "inspect",
                       cluster.machines().folder(NODE).resolve(disk).toString()))
-          .contains(cluster.volume("wide").id());
+          .contains(
+              cluster.volume(disk.equals(Level3Workload.CLASS_DISK) ? "classed" : "wide").id());
     }
   }
 
