@@ -91,6 +91,7 @@ public final class Dependencies {
     private final Key key;
     private volatile long sinceNanos = nanos.getAsLong();
     private volatile boolean paused;
+    private volatile long longestNanos;
     private volatile String failure = "";
 
     private Call(Key key) {
@@ -99,6 +100,7 @@ public final class Dependencies {
 
     /** The caller is working, and not waiting for the dependency. */
     public void pause() {
+      longestNanos = Math.max(longestNanos, waitNanos());
       paused = true;
     }
 
@@ -119,13 +121,19 @@ public final class Dependencies {
 
     private DependencyProblem problem(Condition condition) {
       return new DependencyProblem(
-          key.kind, key.name, condition, Duration.ofNanos(waitNanos()), failure, "");
+          key.kind,
+          key.name,
+          condition,
+          Duration.ofNanos(condition == Condition.STALLED ? waitNanos() : longestNanos),
+          failure,
+          "");
     }
 
     @Override
     public void close() {
+      pause();
       // The end of a stall is a recovery, and says nothing about the latency from now on.
-      boolean slow = key.kind.isSlow(waitNanos()) && !key.kind.isStalled(waitNanos());
+      boolean slow = key.kind.isSlow(longestNanos) && !key.kind.isStalled(longestNanos);
       if (slow || !failure.isEmpty()) {
         DependencyProblem problem = problem(failure.isEmpty() ? Condition.SLOW : Condition.FAILING);
         bad.compute(

@@ -66,4 +66,19 @@ final class DependenciesTest {
     seconds += 60;
     assertThat(conditions()).isEmpty();
   }
+
+  @Test
+  void aStreamedCallIsAsSlowAsItsLongestWait() {
+    for (int calls = 0; calls < 2; calls++) {
+      try (Dependencies.Call call = begin("read")) {
+        seconds += 3;
+        call.pause();
+        seconds += 9;
+        call.progress();
+      }
+    }
+    assertThat(dependencies.problems())
+        .extracting(DependencyProblem::describe)
+        .containsExactly("is slow: requests take 3000 ms");
+  }
 }

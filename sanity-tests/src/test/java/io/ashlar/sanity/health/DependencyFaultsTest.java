@@ -88,7 +88,7 @@ final class DependencyFaultsTest {
             new Cell("store refusing", () -> store("pwrite64,write", REFUSING), store, "I/O error"),
             new Cell(
                 "target slow",
-                () -> target("ashlar-repository.json", "openat", "delay_enter=11s"),
+                () -> target("", "fsync,fdatasync", "delay_enter=11s"),
                 target,
                 "is slow"),
             new Cell(
