@@ -9,8 +9,10 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.sim.SimJournal;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class SnapshotMergeCrashTest {
   private static final int BLOCKS = 4;
 
@@ -39,7 +41,7 @@ final class SnapshotMergeCrashTest {
     fixture.settle();
 
     for (int point = 0; point <= journal.size(); point++) {
-      for (int outcome = 0; outcome < 12; outcome++) {
+      for (int outcome = 0; outcome < 40; outcome++) {
         StoreFixture after = new StoreFixture(1, journal.powerLossAt(point, fixture.rng)).open();
         BlockRun found = after.read(after.replica("v"), Address.of(1, 0), BLOCKS);
         assertThat(found.versions()).as("at point %s", point).isEqualTo(versions);
