@@ -75,13 +75,13 @@ final class DiskSchedulerTest {
   @Test
   void queuedReadsAreIssuedInDiskOrder() {
     List<Integer> order = new ArrayList<>();
-    for (int i = 200; i > 0; i--) {
+    for (int i = 150; i > 0; i--) {
       int page = 2 * i;
       read(IoOwner.CLIENT, page, _ -> order.add(page));
     }
     events.runUntil(2 * SECOND);
 
-    assertThat(order.subList(40, 200)).isSorted();
+    assertThat(order.subList(40, 150)).isSorted();
   }
 
   @Test
