@@ -4,9 +4,7 @@ import io.ashlar.controller.backup.internal.ClaimClass;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeUse;
-import io.fabric8.kubernetes.api.model.PersistentVolume;
-import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
-import io.fabric8.kubernetes.api.model.SecretReference;
+import io.ashlar.controller.state.internal.ClaimDocuments;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +28,7 @@ record ClassClaims(String ownNamespace, ClaimClass.Request request) {
         .removeIf(
             key -> key.startsWith(RESERVED) || key.matches("(.*/)?(restore-from|sector-size)"));
     return new ClaimClass(
-        ClaimManifest.templateOf(
-            persistentVolume(chosen), new KubernetesClaims.Metadata(Map.of(), Map.of())),
+        model(chosen).template(request.namespace(), request.name(), Map.of(), Map.of()),
         parameters);
   }
 
@@ -63,38 +60,23 @@ record ClassClaims(String ownNamespace, ClaimClass.Request request) {
     return storageClass.getMetadata().getName();
   }
 
-  private PersistentVolume persistentVolume(StorageClass chosen) {
+  private ClaimDocuments.Model model(StorageClass chosen) {
     VolumeUse use = request.use();
-    SecretReference own =
-        request.keySecret().isEmpty()
-            ? null
-            : new SecretReference(request.keySecret(), ownNamespace);
-    return new PersistentVolumeBuilder()
-        .withNewMetadata()
-        .addToAnnotations("pv.kubernetes.io/provisioned-by", Bindings.DRIVER)
-        .endMetadata()
-        .withNewSpec()
-        .withStorageClassName(name(chosen))
-        .withPersistentVolumeReclaimPolicy(
-            Objects.requireNonNullElse(chosen.getReclaimPolicy(), "Delete"))
-        .withAccessModes(use.multiNode() ? "ReadWriteMany" : "ReadWriteOnce")
-        .withVolumeMode(use.block() ? "Block" : "Filesystem")
-        .withMountOptions(use.block() ? List.of() : chosen.getMountOptions())
-        .withNewClaimRef()
-        .withNamespace(request.namespace())
-        .withName(request.name())
-        .endClaimRef()
-        .withNewCsi()
-        .withDriver(Bindings.DRIVER)
-        .withFsType(use.block() ? null : use.fsType())
-        .withNodeStageSecretRef(secret(chosen, "node-stage-").orElse(own))
-        .withNodePublishSecretRef(secret(chosen, "node-publish-").orElse(own))
-        .endCsi()
-        .endSpec()
-        .build();
+    Optional<String> own =
+        Optional.of(request.keySecret())
+            .filter(it -> !it.isEmpty())
+            .map(it -> ownNamespace + "/" + it);
+    return new ClaimDocuments.Model(
+        name(chosen),
+        Objects.requireNonNullElse(chosen.getReclaimPolicy(), "Delete"),
+        List.of(use.multiNode() ? "ReadWriteMany" : "ReadWriteOnce"),
+        use.block() ? Optional.empty() : Optional.of(use.fsType()),
+        chosen.getMountOptions(),
+        secret(chosen, "node-stage-").or(() -> own),
+        secret(chosen, "node-publish-").or(() -> own));
   }
 
-  private Optional<SecretReference> secret(StorageClass chosen, String use) {
+  private Optional<String> secret(StorageClass chosen, String use) {
     Map<String, String> parameters = chosen.getParameters();
     return Stream.of(RESERVED + use + "secret-", RESERVED + "secret-")
         .filter(
@@ -103,9 +85,9 @@ record ClassClaims(String ownNamespace, ClaimClass.Request request) {
         .findFirst()
         .map(
             key ->
-                new SecretReference(
-                    resolved(parameters.get(key + "name")),
-                    resolved(parameters.get(key + "namespace"))));
+                resolved(parameters.get(key + "namespace"))
+                    + "/"
+                    + resolved(parameters.get(key + "name")));
   }
 
   private String resolved(String template) {

@@ -7,6 +7,7 @@ import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeUse;
+import io.ashlar.controller.state.internal.ClaimDocuments;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,6 @@ import java.util.TreeMap;
  * @param keySecret NAMESPACE/NAME of the Secret for volumes that are encrypted with a user's key
  */
 public record ClaimManifests(String storageClass, Optional<String> keySecret) {
-  private static final String DRIVER = "csi.ashlar.io";
 
   public ClaimManifests {
     if (keySecret.filter(it -> !it.matches("[a-z0-9-]+/[a-z0-9.-]+")).isPresent()) {
@@ -50,57 +50,34 @@ public record ClaimManifests(String storageClass, Optional<String> keySecret) {
                                     claim.namespace() + "/" + claim.name(), _ -> new ArrayList<>())
                                 .add(volume)));
     for (List<VolumeRecord> candidates : byClaim.values()) {
-      candidates.forEach(volume -> items.add(persistentVolume(volume)));
+      candidates.forEach(
+          volume ->
+              items.add(
+                  documents(volume)
+                      .volume(volumeName(volume), volume.id(), volume.spec().sizeBytes())));
       if (candidates.size() == 1) {
-        items.add(claim(candidates.getFirst()));
+        VolumeRecord only = candidates.getFirst();
+        items.add(documents(only).claim(volumeName(only), only.spec().sizeBytes()));
       }
     }
     return list;
   }
 
-  private ObjectNode persistentVolume(VolumeRecord volume) {
+  private ClaimDocuments documents(VolumeRecord volume) {
     ClaimState claim = volume.spec().claim().orElseThrow();
-    ObjectNode object = object("PersistentVolume", volumeName(volume), volume);
-    object.withObject("/metadata/annotations").put("pv.kubernetes.io/provisioned-by", DRIVER);
-    ObjectNode spec = object.withObject("/spec").put("persistentVolumeReclaimPolicy", "Retain");
-    spec.putObject("capacity").put("storage", quantity(volume));
-    spec.putObject("claimRef").put("namespace", claim.namespace()).put("name", claim.name());
-    ObjectNode csi =
-        spec.putObject("csi").put("driver", DRIVER).put("volumeHandle", volume.id().value());
-    if (!use(volume).block()) {
-      csi.put("fsType", volume.fsType().isEmpty() ? use(volume).fsType() : volume.fsType());
-    }
-    if (keySecret.isPresent() && volume.key().filter(it -> !it.needsClusterKey()).isPresent()) {
-      String[] secret = keySecret.get().split("/");
-      for (String field : List.of("nodeStageSecretRef", "nodePublishSecretRef")) {
-        csi.putObject(field).put("namespace", secret[0]).put("name", secret[1]);
-      }
-    }
-    return object;
-  }
-
-  private ObjectNode claim(VolumeRecord volume) {
-    ClaimState claim = volume.spec().claim().orElseThrow();
-    ObjectNode object = object("PersistentVolumeClaim", claim.name(), volume);
-    object.withObject("/metadata").put("namespace", claim.namespace());
-    claim.labels().forEach((key, value) -> object.withObject("/metadata/labels").put(key, value));
-    object.withObject("/spec").put("volumeName", volumeName(volume));
-    object.withObject("/spec/resources/requests").put("storage", quantity(volume));
-    return object;
-  }
-
-  private ObjectNode object(String kind, String name, VolumeRecord volume) {
-    ObjectNode object =
-        JsonNodeFactory.instance.objectNode().put("apiVersion", "v1").put("kind", kind);
-    object.putObject("metadata").put("name", name);
-    ArrayNode modes =
-        object
-            .putObject("spec")
-            .put("storageClassName", storageClass)
-            .put("volumeMode", use(volume).block() ? "Block" : "Filesystem")
-            .putArray("accessModes");
-    volume.spec().uses().stream().map(ClaimManifests::accessMode).distinct().forEach(modes::add);
-    return object;
+    Optional<String> secret =
+        volume.key().filter(it -> !it.needsClusterKey()).flatMap(_ -> keySecret);
+    String fsType = volume.fsType().isEmpty() ? use(volume).fsType() : volume.fsType();
+    return new ClaimDocuments(
+        new ClaimDocuments.Model(
+                storageClass,
+                "Retain",
+                volume.spec().uses().stream().map(ClaimManifests::accessMode).distinct().toList(),
+                use(volume).block() ? Optional.empty() : Optional.of(fsType),
+                List.of(),
+                secret,
+                secret)
+            .template(claim.namespace(), claim.name(), claim.labels(), Map.of()));
   }
 
   private static String accessMode(VolumeUse use) {
@@ -116,10 +93,6 @@ public record ClaimManifests(String storageClass, Optional<String> keySecret) {
   private static String volumeName(VolumeRecord volume) {
     String name = volume.spec().name();
     return name.matches("[a-z0-9]([a-z0-9-]*[a-z0-9])?") ? name : volume.id().value();
-  }
-
-  private static String quantity(VolumeRecord volume) {
-    return volume.spec().sizeBytes() / 1024 + "Ki";
   }
 
   private static VolumeUse use(VolumeRecord volume) {
