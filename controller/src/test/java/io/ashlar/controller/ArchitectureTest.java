@@ -14,6 +14,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +69,46 @@ final class ArchitectureTest {
         "io.ashlar.net..",
         "io.ashlar.wire..",
         "io.ashlar.sys..");
+  }
+
+  /** The table of ARCHITECTURE.md, from the top. */
+  @Test
+  void eachLayerUsesOnlyThoseBelowIt() {
+    List<String> layers =
+        List.of(
+            "csi|api|kubernetes|admission",
+            "backup|internal.(volume|snapshot|attachment|status|operation|request|node|diagnosis)",
+            "reconcile|failover|recovery|share|health|internal.(observe|expand)",
+            "placement|internal.(health|history|space)",
+            "nodes|orchestrator|store|internal.ports",
+            "state");
+    for (int i = 1; i < layers.size(); i++) {
+      Predicate<JavaClass> layer = in(layers.get(i));
+      Predicate<JavaClass> above = in(String.join("|", layers.subList(0, i)));
+      // Released in other packages: an adapter, and the bundle of ports with its record queries.
+      Predicate<JavaClass> from = layer.and(in("backup.CsiBackups").negate());
+      Predicate<JavaClass> to = above.and(in("reconcile.(Cluster|CloneSources)").negate());
+      assertThat(currentUses(from.and(in("nodes").negate()), to)).isEmpty();
+      // The node directory stores what nodes report, in the types of internal.health.
+      assertThat(currentUses(from.and(in("nodes")), to.and(in("internal.health").negate())))
+          .isEmpty();
+    }
+  }
+
+  private static Predicate<JavaClass> in(String names) {
+    Pattern pattern = Pattern.compile("io.ashlar.controller.(" + names + ")([.$].*)?");
+    return type -> pattern.matcher(type.getName()).matches();
+  }
+
+  @Test
+  void onlyTheReleasedEntryPointsOfBackupsHoldTheirContext() {
+    Predicate<JavaClass> entryPoints =
+        in("backup.(Backup(s|Context|Loops|Wiring)|CsiBackups|Images|Restores|Schedules|Targets)");
+    assertThat(
+            currentUses(
+                in("backup").and(entryPoints.negate()),
+                in("backup.Backup(Context|Wiring)|internal.service")))
+        .isEmpty();
   }
 
   @Test

@@ -1,8 +1,5 @@
 package io.ashlar.controller.backup;
 
-import static io.ashlar.model.Invariants.require;
-
-import io.ashlar.control.v1.TargetAccess;
 import io.ashlar.controller.csi.VolumeWork;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.request.Deadline;
@@ -10,16 +7,12 @@ import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
-import io.ashlar.controller.state.VolumeKeys;
-import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.controller.state.backup.TargetSpec;
-import io.ashlar.controller.store.Records.Versioned;
 import java.time.Duration;
-import java.util.HexFormat;
-import java.util.Map;
-import java.util.Optional;
 
-/** What the parts of this package work with. */
+/**
+ * The argument of the released entry points of this package. Other classes get what they use from
+ * {@link BackupWiring}.
+ */
 public record BackupContext(
     Services services,
     Catalog catalog,
@@ -73,44 +66,11 @@ public record BackupContext(
     return new Movers(channels, cluster().nodes(), cluster().platform());
   }
 
-  Map<String, String> secret(String nameOrEmpty) {
-    return nameOrEmpty.isEmpty() ? Map.of() : environment.secret(nameOrEmpty);
+  TargetCredentials credentials() {
+    return new TargetCredentials(catalog, environment);
   }
 
-  String randomId() {
-    return HexFormat.of().toHexDigits(cluster().rng().nextLong());
-  }
-
-  Optional<VolumeRecord> cachedVolume(String id) {
-    return VolumeKeys.ofId(id)
-        .flatMap(cluster().volumes().cached()::get)
-        .map(Versioned::value)
-        .filter(it -> it.id().value().equals(id));
-  }
-
-  /** Credentials are read for every job, so that rotation needs no restart. */
-  TargetAccess access(String target) {
-    TargetSpec spec = catalog.target(target).value().spec();
-    spec.validate();
-    Map<String, String> secret = secret(spec.secret());
-    TargetAccess access =
-        TargetAccess.newBuilder()
-            .setUrl(spec.url())
-            .setEndpoint(spec.endpoint())
-            .setRegion(spec.region().isEmpty() ? "us-east-1" : spec.region())
-            .setCa(spec.ca())
-            .setVirtualHosted(spec.virtualHosted())
-            .setWorkloadIdentity(spec.workloadIdentity())
-            .setBytesPerSecond(spec.bytesPerSecond())
-            .setAccessKeyId(secret.getOrDefault("AWS_ACCESS_KEY_ID", "").strip())
-            .setSecretAccessKey(secret.getOrDefault("AWS_SECRET_ACCESS_KEY", "").strip())
-            .setSessionToken(secret.getOrDefault("AWS_SESSION_TOKEN", "").strip())
-            .build();
-    require(
-        spec.secret().isEmpty()
-            || !(access.getAccessKeyId().isEmpty() || access.getSecretAccessKey().isEmpty()),
-        "secret '%s' needs the entries AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
-        spec.secret());
-    return access;
+  BackupWiring wiring() {
+    return new BackupWiring(this);
   }
 }

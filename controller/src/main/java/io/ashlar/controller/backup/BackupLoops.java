@@ -37,6 +37,8 @@ public final class BackupLoops implements AutoCloseable {
   private final ReconcileLoop targetLoop;
   private final ReconcileLoop scheduleLoop;
   private final DrillRunner drills;
+  private final RollbackRunner rollbacks;
+  private final FinalBackups finalBackups;
   private final ReconcileLoop drillLoop;
   private final ReconcileLoop rollbackLoop;
   private final ReconcileLoop withdrawalLoop;
@@ -45,19 +47,22 @@ public final class BackupLoops implements AutoCloseable {
   public BackupLoops(BackupContext shared, BooleanSupplier leads) {
     this.context = shared.waiting(SNAPSHOT_WAIT);
     this.leads = leads;
-    snapshots = new BackupSnapshots(context);
-    backups = new BackupReconciler(context, snapshots);
-    restores = new RestoreReconciler(context, snapshots);
-    targets = new TargetSync(context);
-    metrics = new BackupMetrics(context);
+    BackupWiring wiring = context.wiring();
+    rollbacks = wiring.rollbackRunner();
+    finalBackups = wiring.finalBackups();
+    snapshots = wiring.backupSnapshots();
+    backups = wiring.backupReconciler(snapshots);
+    restores = wiring.restoreReconciler(snapshots);
+    targets = wiring.targetSync();
+    metrics = wiring.backupMetrics();
     backupLoop = loop("backup", backups::step);
     volumeLoop = loop("restore", this::stepVolume);
     targetLoop = loop("backup-target", targets::step);
-    scheduleLoop = loop("schedule", new ScheduleRunner(context, snapshots)::step);
-    drills = new DrillRunner(context);
+    scheduleLoop = loop("schedule", wiring.scheduleRunner(snapshots)::step);
+    drills = wiring.drillRunner();
     drillLoop = loop("drill", _ -> drills.step());
-    rollbackLoop = loop("rollback", new RollbackRunner(context)::step);
-    withdrawalLoop = loop("final-backup", new FinalBackups(context)::step);
+    rollbackLoop = loop("rollback", rollbacks::step);
+    withdrawalLoop = loop("final-backup", finalBackups::step);
     CachedRecords<BackupRecord> records = context.catalog().backups.cached();
     CachedRecords<VolumeRecord> volumes = context.cluster().volumes().cached();
     // New requests begin at once; the scan finds everything else.
@@ -111,8 +116,8 @@ public final class BackupLoops implements AutoCloseable {
     context.cluster().volumes().cached().where(MAY_NEED_STEP).stream()
         .filter(it -> restores.wanted(it.value()) || !snapshots.unneeded(it.value()).isEmpty())
         .forEach(it -> volumeLoop.kick(it.key()));
-    new RollbackRunner(context).active().forEach(rollbackLoop::kick);
-    new FinalBackups(context).outdated().forEach(withdrawalLoop::kick);
+    rollbacks.active().forEach(rollbackLoop::kick);
+    finalBackups.outdated().forEach(withdrawalLoop::kick);
     if (drills.wanted()) {
       drillLoop.kick("all");
     }

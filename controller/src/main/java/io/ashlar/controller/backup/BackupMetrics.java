@@ -3,6 +3,7 @@ package io.ashlar.controller.backup;
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.backup.internal.DrillState;
 import io.ashlar.controller.backup.internal.Standby;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
@@ -30,8 +31,10 @@ import java.util.stream.Collectors;
 
 /** The age and condition of backups and standby volumes. */
 final class BackupMetrics {
-  private final BackupContext context;
+  private final Cluster cluster;
   private final Catalog catalog;
+  private final Drills drills;
+  private final Schedules schedules;
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final MultiGauge age =
@@ -68,9 +71,11 @@ final class BackupMetrics {
 
   private record Scheduled(String name, ScheduleSpec spec, VolumeId volume) {}
 
-  BackupMetrics(BackupContext context) {
-    this.context = context;
-    this.catalog = context.catalog();
+  BackupMetrics(Cluster cluster, Catalog catalog, Drills drills, Schedules schedules) {
+    this.cluster = cluster;
+    this.catalog = catalog;
+    this.drills = drills;
+    this.schedules = schedules;
   }
 
   private MultiGauge gauge(String name, String description) {
@@ -83,10 +88,10 @@ final class BackupMetrics {
     for (Versioned<ScheduleRecord> schedule : catalog.schedules.cached().all()) {
       ScheduleSpec spec = schedule.value().spec();
       if (!spec.target().isEmpty() && schedule.value().dueMillis().isPresent()) {
-        new Schedules(context)
-            .select(spec).stream()
-                .map(it -> new Scheduled(schedule.key(), spec, it.id()))
-                .forEach(it -> next.put(it, scheduled.getOrDefault(it, context.epochMillis())));
+        schedules.select(spec).stream()
+            .map(it -> new Scheduled(schedule.key(), spec, it.id()))
+            .forEach(
+                it -> next.put(it, scheduled.getOrDefault(it, cluster.platform().epochMillis())));
       }
     }
     scheduled = next;
@@ -96,7 +101,7 @@ final class BackupMetrics {
     List<Row<?>> ages = new ArrayList<>();
     List<Row<?>> standbys = new ArrayList<>();
     List<Versioned<TargetRecord>> targets = catalog.targets.cached().all();
-    context.cluster().volumes().cached().values().stream()
+    cluster.volumes().cached().values().stream()
         .filter(VolumeRecord::visible)
         .forEach(
             volume -> {
@@ -113,7 +118,7 @@ final class BackupMetrics {
     List<Row<?>> late = new ArrayList<>();
     scheduled.forEach(
         (it, seen) ->
-            context
+            cluster
                 .cachedVolume(it.volume().value())
                 .ifPresent(volume -> late.add(overdue(it, volume, seen))));
     age.register(ages, true);
@@ -126,7 +131,7 @@ final class BackupMetrics {
         true);
     registerDamage();
     registerDrills();
-    registerStandbys(context.epochMillis());
+    registerStandbys(cluster.platform().epochMillis());
     return registry.scrape();
   }
 
@@ -154,7 +159,7 @@ final class BackupMetrics {
     List<Row<?>> ages = new ArrayList<>();
     List<Row<?>> failed = new ArrayList<>();
     List<Row<?>> late = new ArrayList<>();
-    for (DrillState state : new Drills(context).states()) {
+    for (DrillState state : drills.states()) {
       Tags tags =
           tags(state.volume()).and("target", state.spec().target(), "schedule", state.schedule());
       state.provenMillis().ifPresent(it -> ages.add(since(tags, it)));
@@ -169,7 +174,7 @@ final class BackupMetrics {
   private void registerStandbys(long nowMillis) {
     List<Row<?>> late = new ArrayList<>();
     List<Row<?>> stuck = new ArrayList<>();
-    for (VolumeRecord volume : context.cluster().volumes().cached().values()) {
+    for (VolumeRecord volume : cluster.volumes().cached().values()) {
       Optional<Standby> following = catalog.standby(volume);
       if (following.isPresent()) {
         late.add(Row.of(tags(volume), following.get().overdue(nowMillis).toSeconds()));
@@ -206,7 +211,7 @@ final class BackupMetrics {
   }
 
   private Row<?> since(Tags tags, long millis) {
-    return Row.of(tags, Math.max(0, context.epochMillis() - millis) / 1000);
+    return Row.of(tags, Math.max(0, cluster.platform().epochMillis() - millis) / 1000);
   }
 
   private static Tags tags(VolumeRecord volume) {

@@ -6,7 +6,9 @@ import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.control.v1.ManifestRef;
 import io.ashlar.control.v1.ManifestText;
+import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
@@ -30,22 +32,39 @@ final class BackupReconciler {
   /** Progress is stored in this many steps, which bounds the writes to the metadata store. */
   private static final int PROGRESS_STEPS = 100;
 
-  private final BackupContext context;
+  private final Cluster cluster;
   private final Catalog catalog;
   private final Movers movers;
-  private final BackupSnapshots snapshots;
+  private final TargetCredentials credentials;
+  private final Events events;
+  private final VolumeRecords records;
   private final DamageMarks marks;
+  private final Targets targets;
+  private final BackupSnapshots snapshots;
 
-  BackupReconciler(BackupContext context, BackupSnapshots snapshots) {
-    this.context = context;
-    this.catalog = context.catalog();
-    this.movers = context.movers();
+  BackupReconciler(
+      Cluster cluster,
+      Catalog catalog,
+      Movers movers,
+      TargetCredentials credentials,
+      Events events,
+      VolumeRecords records,
+      DamageMarks marks,
+      Targets targets,
+      BackupSnapshots snapshots) {
+    this.cluster = cluster;
+    this.catalog = catalog;
+    this.movers = movers;
+    this.credentials = credentials;
+    this.events = events;
+    this.records = records;
+    this.marks = marks;
+    this.targets = targets;
     this.snapshots = snapshots;
-    this.marks = new DamageMarks(context);
   }
 
   boolean wanted(BackupRecord backup) {
-    return (backup.busy() && backup.attempt().isDue(context.epochMillis()))
+    return (backup.busy() && backup.attempt().isDue(cluster.platform().epochMillis()))
         || catalog.targets.cached().get(backup.target()).isEmpty();
   }
 
@@ -96,15 +115,13 @@ final class BackupReconciler {
     if (next.verification() == Verification.DAMAGED) {
       marks.announce(List.of(next));
     } else if (!problem.isEmpty() && (over || stored.value().attempt().message().isEmpty())) {
-      context
-          .events()
-          .volume(
-              new VolumeId(next.volumeId()),
-              Events.warning(
-                  over ? "BackupFailed" : "BackupDelayed",
-                  "Backup %s: %s",
-                  next.manifest().name(),
-                  problem));
+      events.volume(
+          new VolumeId(next.volumeId()),
+          Events.warning(
+              over ? "BackupFailed" : "BackupDelayed",
+              "Backup %s: %s",
+              next.manifest().name(),
+              problem));
     }
     return Step.AGAIN;
   }
@@ -123,7 +140,7 @@ final class BackupReconciler {
   }
 
   private BackupRecord delayed(BackupRecord backup, String why) {
-    return backup.with(backup.attempt().failed(why, false, context.epochMillis()));
+    return backup.with(backup.attempt().failed(why, false, cluster.platform().epochMillis()));
   }
 
   private BackupRecord givenUp(BackupRecord backup, String why) {
@@ -147,9 +164,7 @@ final class BackupReconciler {
       return backup; // to build on that one
     }
     Optional<VolumeRecord> volume =
-        context
-            .services()
-            .records()
+        records
             .find(backup.volumeId())
             .map(Versioned::value)
             .filter(it -> it.membership().snapshot(backup.snapshot()).isPresent());
@@ -164,7 +179,7 @@ final class BackupReconciler {
 
   private BackupRecord assigned(BackupRecord backup, List<NodeId> nodes, int firstTurn) {
     return Movers.pick(nodes, firstTurn + backup.attempt().failures())
-        .map(node -> backup.with(backup.attempt().on(node, jobPrefix(backup) + context.randomId())))
+        .map(node -> backup.with(backup.attempt().on(node, jobPrefix(backup) + cluster.randomId())))
         .orElseGet(() -> delayed(backup, "no suitable node is reachable"));
   }
 
@@ -173,14 +188,12 @@ final class BackupReconciler {
    * reconciler of a detached volume opens one for this flag.
    */
   private void revalidate(VolumeRecord volume) {
-    context
-        .cluster()
+    cluster
         .volume(volume.id())
         .filter(it -> it.value().membership().attachment().isEmpty())
         .ifPresent(
             it ->
-                context
-                    .cluster()
+                cluster
                     .volumes()
                     .swap(
                         it,
@@ -192,7 +205,7 @@ final class BackupReconciler {
   }
 
   private boolean isBeingRestored(BackupRecord backup) {
-    return context.cluster().volumes().cached().values().stream()
+    return cluster.volumes().cached().values().stream()
         .filter(it -> !it.deleted())
         .flatMap(it -> RestoreChanges.active(it).stream())
         .anyMatch(
@@ -204,11 +217,11 @@ final class BackupReconciler {
   }
 
   private JobSpec.Builder job(BackupRecord backup) {
-    JobSpec.Builder job = JobSpec.newBuilder().setTarget(context.access(backup.target()));
+    JobSpec.Builder job = JobSpec.newBuilder().setTarget(credentials.access(backup.target()));
     if (backup.phase() == Phase.READY) {
       return job.setVerify(ManifestText.newBuilder().setJson(backup.manifest().toJson()));
     }
-    new Targets(context).requireWritable(backup.target());
+    targets.requireWritable(backup.target());
     if (backup.phase() == Phase.DELETING) {
       return job.setDelete(
           ManifestRef.newBuilder().setVolumeId(backup.volumeId()).setBackupId(backup.id()));

@@ -3,6 +3,11 @@ package io.ashlar.controller.backup;
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.internal.history.DeletionGate;
 import io.ashlar.controller.internal.history.RestorePoint;
+import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.internal.snapshot.GroupSnapshotService;
+import io.ashlar.controller.internal.snapshot.SnapshotService;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;
@@ -21,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Takes the snapshots that backups read, and deletes them once no backup or standby needs them. */
@@ -29,15 +35,29 @@ final class BackupSnapshots {
       Pattern.compile(BackupRecord.SNAPSHOT_PREFIX + "[0-9a-f]{16}(@vol-.*)?");
   private static final Duration GROUP_TIMEOUT = Duration.ofMinutes(2);
 
-  private final BackupContext context;
+  private final Cluster cluster;
   private final Catalog catalog;
+  private final VolumeRecords records;
+  private final SnapshotService snapshotService;
+  private final GroupSnapshotService groupSnapshots;
+  private final Supplier<Deadline> deadlines;
 
   /** Bounds the syncs and store writes when many schedules fall due together. */
   private final Semaphore taking = new Semaphore(4, true);
 
-  BackupSnapshots(BackupContext context) {
-    this.context = context;
-    this.catalog = context.catalog();
+  BackupSnapshots(
+      Cluster cluster,
+      Catalog catalog,
+      VolumeRecords records,
+      SnapshotService snapshotService,
+      GroupSnapshotService groupSnapshots,
+      Supplier<Deadline> deadlines) {
+    this.cluster = cluster;
+    this.catalog = catalog;
+    this.records = records;
+    this.snapshotService = snapshotService;
+    this.groupSnapshots = groupSnapshots;
+    this.deadlines = deadlines;
   }
 
   /** Empty while it waits for the rest of its group. */
@@ -48,7 +68,7 @@ final class BackupSnapshots {
     }
     List<BackupRecord> group = catalog.groupOf(backup);
     if (group.size() != backup.manifest().groupSize()) {
-      if (context.epochMillis() - backup.createdMillis() > GROUP_TIMEOUT.toMillis()) {
+      if (cluster.platform().epochMillis() - backup.createdMillis() > GROUP_TIMEOUT.toMillis()) {
         throw new RefusedException(Kind.WRONG_STATE, "other backups of its group are missing");
       }
     } else if (group.stream()
@@ -65,9 +85,9 @@ final class BackupSnapshots {
     taking.acquireUninterruptibly();
     try {
       if (volumeIds.size() == 1) {
-        context.services().snapshots().create(volumeIds.getFirst(), name, context.deadline());
+        snapshotService.create(volumeIds.getFirst(), name, deadlines.get());
       } else {
-        context.services().groupSnapshots().create(name, volumeIds, context.deadline());
+        groupSnapshots.create(name, volumeIds, deadlines.get());
       }
     } finally {
       taking.release();
@@ -75,9 +95,7 @@ final class BackupSnapshots {
   }
 
   private Optional<Manifest.Point> find(BackupRecord backup) {
-    return context
-        .services()
-        .records()
+    return records
         .find(backup.volumeId())
         .map(Versioned::value)
         .flatMap(
@@ -139,10 +157,9 @@ final class BackupSnapshots {
     if (unneeded.isEmpty()) {
       return;
     }
-    DeletionGate gate = new DeletionGate(context.cluster());
+    DeletionGate gate = new DeletionGate(cluster);
     unneeded.stream()
         .filter(it -> gate.mayExpire(RestorePoint.of(volume, it)))
-        .forEach(
-            it -> context.services().snapshots().delete(SnapshotIds.of(volume.id(), it.number())));
+        .forEach(it -> snapshotService.delete(SnapshotIds.of(volume.id(), it.number())));
   }
 }

@@ -79,7 +79,7 @@ public record Backups(BackupContext context) {
               request,
               volume,
               created.isEmpty()
-                  ? BackupRecord.SNAPSHOT_PREFIX + context.randomId()
+                  ? BackupRecord.SNAPSHOT_PREFIX + context.cluster().randomId()
                   : created.getFirst().manifest().group(),
               role));
     }
@@ -167,7 +167,7 @@ public record Backups(BackupContext context) {
   }
 
   private String newId(String key) {
-    return "bak-" + key + "-" + context.randomId().substring(8);
+    return "bak-" + key + "-" + context.cluster().randomId().substring(8);
   }
 
   /**

@@ -1,15 +1,17 @@
 package io.ashlar.controller.backup;
 
 import io.ashlar.backup.internal.Lineage;
+import io.ashlar.controller.internal.health.UnrecordedReplicas;
 import io.ashlar.controller.internal.history.Branch;
 import io.ashlar.controller.internal.history.ClaimHistory;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.history.RestorePoint;
-import io.ashlar.controller.internal.observe.UnrecordedReplicas;
 import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.internal.volume.RestoreFrom;
 import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.internal.volume.VolumeService;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.recovery.ClusterRecovery;
@@ -40,7 +42,15 @@ import java.util.stream.Stream;
  * snapshot or a backup. It stays empty only if the target was read and has none. The provisioner
  * repeats a call until it succeeds.
  */
-record ClaimRestores(BackupContext context) {
+record ClaimRestores(
+    Cluster cluster,
+    Catalog catalog,
+    Events events,
+    Histories histories,
+    VolumeRecords records,
+    VolumeService volumeService,
+    SnapshotBackups snapshotBackups,
+    Targets targets) {
   private static final int LEVEL = 3;
 
   /** How long the trash outlasts the last request of a pending claim. */
@@ -51,10 +61,9 @@ record ClaimRestores(BackupContext context) {
     if (request.claimName().isEmpty() || !(request.source() instanceof VolumeRequest.Empty)) {
       return Optional.empty();
     }
-    SnapshotBackups backups = new SnapshotBackups(context);
+    SnapshotBackups backups = snapshotBackups;
     Optional<VolumeRecord> begun =
-        context
-            .cluster()
+        cluster
             .volumes()
             .get(VolumeKeys.ofName(request.name()))
             .map(Versioned::value)
@@ -62,22 +71,14 @@ record ClaimRestores(BackupContext context) {
     if (begun.isPresent()) {
       VolumeSpec spec = begun.get().spec();
       VolumeRequest same = atLeast(request, spec.sizeBytes());
-      if (begun.get().source().isPresent()
-          && context.services().volumes().restoreTarget(request).isPresent()) {
+      if (begun.get().source().isPresent() && volumeService.restoreTarget(request).isPresent()) {
         return Optional.of(
-            context
-                .services()
-                .volumes()
-                .create(same.withSource(VolumeRequest.Source.of(begun.get())), deadline));
+            volumeService.create(same.withSource(VolumeRequest.Source.of(begun.get())), deadline));
       }
       return spec.restore().map(it -> backups.restore(same, it.source().id(), deadline));
     }
     try {
-      return context
-          .services()
-          .volumes()
-          .restoreTarget(request)
-          .map(it -> begin(it, request, deadline));
+      return volumeService.restoreTarget(request).map(it -> begin(it, request, deadline));
     } catch (RefusedException pending) {
       extendTrash(
           claimOf(request),
@@ -92,21 +93,17 @@ record ClaimRestores(BackupContext context) {
 
   /** The newest copy of a claim must not expire while the claim waits for it. */
   private void extendTrash(ClaimName claim, Duration time) {
-    long now = context.epochMillis();
-    for (Branch head : context.histories().ofClaim(claim.toString()).heads()) {
+    long now = cluster.platform().epochMillis();
+    for (Branch head : histories.ofClaim(claim.toString()).heads()) {
       if (head.record()
           .flatMap(VolumeRecord::trash)
           .filter(it -> it.expiresMillis() < now + time.toMillis() / 2)
           .isPresent()) {
         var _ =
-            context
-                .services()
-                .records()
-                .update(
-                    head.volume(),
-                    it ->
-                        it.withTrash(
-                            it.trash().map(entry -> entry.expiringAt(now + time.toMillis()))));
+            records.update(
+                head.volume(),
+                it ->
+                    it.withTrash(it.trash().map(entry -> entry.expiringAt(now + time.toMillis()))));
       }
     }
   }
@@ -117,7 +114,7 @@ record ClaimRestores(BackupContext context) {
   }
 
   private VolumeRecord begin(RestoreFrom from, VolumeRequest request, Deadline deadline) {
-    if (!context.cluster().volumes().allowsLevel(LEVEL)) {
+    if (!cluster.volumes().allowsLevel(LEVEL)) {
       throw new RefusedException(
           Kind.WRONG_STATE,
           "%s needs cluster feature level %d: finish the upgrade",
@@ -141,7 +138,7 @@ record ClaimRestores(BackupContext context) {
           VolumeParameter.RESTORE_FROM.key());
     }
     ClaimHistory history = choice.history();
-    ClaimHistory everywhere = context.histories().ofClaim(choice.claim().toString());
+    ClaimHistory everywhere = histories.ofClaim(choice.claim().toString());
     Lineage lineage =
         history
             .superseding(
@@ -150,9 +147,9 @@ record ClaimRestores(BackupContext context) {
                         everywhere.branches().stream().filter(everywhere::isOwn),
                         history.branches().stream())
                     .toList())
-            .since(context.epochMillis());
+            .since(cluster.platform().epochMillis());
     if (chosen.isEmpty()) {
-      return context.services().volumes().create(request.withLineage(lineage), deadline);
+      return volumeService.create(request.withLineage(lineage), deadline);
     }
     RestorePoint point = chosen.get();
     Branch source = history.branch(point.volume()).orElseThrow();
@@ -172,27 +169,22 @@ record ClaimRestores(BackupContext context) {
     String claim = claimOf(request).toString();
     List<Versioned<BackupRecord>> backups = backupsIn(target, request);
     List<VolumeRecord> volumes =
-        context.cluster().volumes().listFor("spec", request.claimName()).stream()
+        cluster.volumes().listFor("spec", request.claimName()).stream()
             .map(Versioned::value)
             .filter(it -> VolumeHistory.claimTerms(it).contains(VolumeHistory.claimTerm(claim)))
             .toList();
     return new ClaimChoice(
         claimOf(request),
-        context
-            .histories()
-            .of(
-                claim,
-                volumes,
-                backups.stream()
-                    .filter(it -> Histories.claimOf(it.value()).equals(claim))
-                    .toList()),
+        histories.of(
+            claim,
+            volumes,
+            backups.stream().filter(it -> Histories.claimOf(it.value()).equals(claim)).toList()),
         backups.stream().map(Versioned::value).toList(),
         restoredBackups());
   }
 
   /** After a loss of the metadata store, the disks have newer data than any backup. */
   private void requireRecorded(ClaimChoice choice) {
-    Cluster cluster = context.cluster();
     if (!choice.history().branches().stream()
         .flatMap(it -> it.record().stream())
         .allMatch(cluster::isSure)) {
@@ -210,11 +202,10 @@ record ClaimRestores(BackupContext context) {
   private VolumeRecord fill(
       VolumeRequest request, ClaimChoice choice, RestorePoint point, Deadline deadline) {
     if (point.backup().isPresent()) {
-      return new SnapshotBackups(context)
-          .restore(
-              atLeast(request, point.backup().get().manifest().snapshot().sizeBytes()),
-              point.id(),
-              deadline);
+      return snapshotBackups.restore(
+          atLeast(request, point.backup().get().manifest().snapshot().sizeBytes()),
+          point.id(),
+          deadline);
     }
     VolumeRecord source =
         choice.history().branch(point.volume()).flatMap(Branch::record).orElseThrow();
@@ -223,16 +214,13 @@ record ClaimRestores(BackupContext context) {
       throw choice.undecided("its last volume has lost data");
     }
     try {
-      return context
-          .services()
-          .volumes()
-          .create(
-              atLeast(request, source.spec().sizeBytes())
-                  .withSource(
-                      point.kind() == RestorePoint.Kind.SNAPSHOT
-                          ? new VolumeRequest.FromSnapshot(point.id())
-                          : new VolumeRequest.FromVolume(point.id())),
-              deadline);
+      return volumeService.create(
+          atLeast(request, source.spec().sizeBytes())
+              .withSource(
+                  point.kind() == RestorePoint.Kind.SNAPSHOT
+                      ? new VolumeRequest.FromSnapshot(point.id())
+                      : new VolumeRequest.FromVolume(point.id())),
+          deadline);
     } catch (RefusedException refused) {
       throw Movers.isTransient(refused)
           ? refused
@@ -256,35 +244,32 @@ record ClaimRestores(BackupContext context) {
             .flatMap(it -> history.at(it, ClaimHistory.NOW, each -> !each.isTemporary()).stream())
             .filter(it -> !it.volume().equals(point.volume()) || it.number() > point.number())
             .findFirst();
-    context
-        .cluster()
+    cluster
         .volumes()
         .cached()
         .get(VolumeKeys.ofName(request.name()))
         .ifPresent(
             volume ->
-                context
-                    .events()
-                    .volume(
-                        volume.value().id(),
-                        skipped
-                            .map(
-                                it ->
-                                    Events.warning(
-                                        "NewerDataSkipped",
-                                        "The claim gets %s, and not the newer %s.",
-                                        point.describe(),
-                                        it.describe()))
-                            .orElseGet(
-                                () ->
-                                    Events.normal(
-                                        "RestorePointChosen",
-                                        "The claim gets %s.",
-                                        point.describe()))));
+                events.volume(
+                    volume.value().id(),
+                    skipped
+                        .map(
+                            it ->
+                                Events.warning(
+                                    "NewerDataSkipped",
+                                    "The claim gets %s, and not the newer %s.",
+                                    point.describe(),
+                                    it.describe()))
+                        .orElseGet(
+                            () ->
+                                Events.normal(
+                                    "RestorePointChosen",
+                                    "The claim gets %s.",
+                                    point.describe()))));
   }
 
   private TargetRecord awaitListing(String name, VolumeRequest request, Deadline deadline) {
-    TargetRecord target = new Targets(context).awaitListing(name, request.name(), deadline);
+    TargetRecord target = targets.awaitListing(name, request.name(), deadline);
     if (!target.available()) {
       throw new RefusedException(
           Kind.UNREACHABLE,
@@ -298,11 +283,11 @@ record ClaimRestores(BackupContext context) {
   /** A backup is recorded once, under the first target that listed it. A consistent read. */
   private List<Versioned<BackupRecord>> backupsIn(TargetRecord target, VolumeRequest request) {
     Map<String, String> locations =
-        context.catalog().targets.list().stream()
+        catalog.targets.list().stream()
             .collect(Collectors.toMap(Versioned::key, it -> it.value().spec().location()));
     List<Versioned<BackupRecord>> found = new ArrayList<>();
     for (Versioned<BackupRecord> stored :
-        context.catalog().backups.listFor("manifest", request.claimName())) {
+        catalog.backups.listFor("manifest", request.claimName())) {
       BackupRecord backup = stored.value();
       String location = locations.get(backup.target());
       if (location == null && Histories.claimOf(backup).equals(claimOf(request).toString())) {
@@ -322,12 +307,12 @@ record ClaimRestores(BackupContext context) {
   /** A drill or a copy under another name does not bind the rest of its group. */
   private Set<String> restoredBackups() {
     Set<String> ids = new HashSet<>();
-    for (VolumeRecord volume : context.cluster().volumes().cached().values()) {
+    for (VolumeRecord volume : cluster.volumes().cached().values()) {
       Optional<ClaimState> claim = volume.spec().claim().filter(_ -> !volume.deleted());
       claim
           .flatMap(_ -> volume.spec().restore())
           .map(it -> it.source().id())
-          .flatMap(context.catalog()::byId)
+          .flatMap(catalog::byId)
           .map(Versioned::value)
           .filter(it -> Histories.claimOf(it).equals(claim.get().qualifiedName()))
           .ifPresent(it -> ids.add(it.id()));

@@ -39,12 +39,14 @@ public record CsiBackups(BackupContext context) implements BackupHandler {
 
   @Override
   public Optional<VolumeRecord> restoreClaim(CreateVolumeRequest request) {
-    return new ClaimRestores(context)
+    return context
+        .wiring()
+        .claimRestores()
         .restore(CsiCalls.volumeRequest(request), CsiCalls.deadline(context.services()));
   }
 
   private SnapshotBackups backups() {
-    return new SnapshotBackups(context);
+    return context.wiring().snapshotBackups();
   }
 
   private static Snapshot message(BackupRecord backup) {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Records which backups cannot be restored. Only a verification that passes removes the mark. */
-record DamageMarks(BackupContext context) {
+record DamageMarks(Catalog catalog, Movers movers, Events events) {
   BackupRecord marked(BackupRecord backup, String why) {
     return backup.damagedBy(why, records().allowsLevel(BackupRecord.DAMAGE_LEVEL));
   }
@@ -34,14 +34,13 @@ record DamageMarks(BackupContext context) {
     List<BackupRecord> marked = new ArrayList<>();
     reasons.forEach(
         (id, why) ->
-            context
-                .catalog()
+            catalog
                 .byId(id)
                 .filter(it -> it.value().good() && it.value().target().equals(target))
                 .ifPresent(
                     found -> {
-                      context.catalog().update(id, now -> now.good() ? marked(now, why) : now);
-                      var _ = context.movers().cancel(found.value().attempt()); // a verification
+                      catalog.update(id, now -> now.good() ? marked(now, why) : now);
+                      var _ = movers.cancel(found.value().attempt()); // a verification
                       marked.add(marked(found.value(), why));
                     }));
     marked.stream()
@@ -53,20 +52,18 @@ record DamageMarks(BackupContext context) {
   /** One event for backups of one volume, since one object can damage hundreds. */
   void announce(List<BackupRecord> damaged) {
     BackupRecord newest = Collections.max(damaged, Comparator.comparingInt(BackupRecord::snapshot));
-    context
-        .events()
-        .volume(
-            new VolumeId(newest.volumeId()),
-            Events.warning(
-                "BackupDamaged",
-                "Backup %s%s in target %s cannot be restored: %s",
-                newest.manifest().name(),
-                damaged.size() == 1 ? "" : " and %d earlier".formatted(damaged.size() - 1),
-                newest.target(),
-                newest.problem()));
+    events.volume(
+        new VolumeId(newest.volumeId()),
+        Events.warning(
+            "BackupDamaged",
+            "Backup %s%s in target %s cannot be restored: %s",
+            newest.manifest().name(),
+            damaged.size() == 1 ? "" : " and %d earlier".formatted(damaged.size() - 1),
+            newest.target(),
+            newest.problem()));
   }
 
   private Records<BackupRecord> records() {
-    return context.catalog().backups;
+    return catalog.backups;
   }
 }

@@ -2,9 +2,12 @@ package io.ashlar.controller.backup;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.backup.internal.DrillState;
+import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.VolumeUses;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.internal.volume.VolumeService;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
@@ -23,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Starts and ends restore drills. The cluster has one scratch volume at a time, which {@link
@@ -40,17 +44,37 @@ final class DrillRunner {
   private static final Predicate<VolumeRecord> SCRATCH =
       it -> RestoreChanges.isScratch(it) && !it.deleted();
 
-  private final BackupContext context;
+  private final Cluster cluster;
+  private final Catalog catalog;
+  private final Movers movers;
+  private final TargetCredentials credentials;
+  private final VolumeService volumeService;
+  private final Supplier<Deadline> deadlines;
   private final Drills drills;
+  private final Restores restores;
   private volatile long plannedMillis;
 
-  DrillRunner(BackupContext context) {
-    this.context = context;
-    this.drills = new Drills(context);
+  DrillRunner(
+      Cluster cluster,
+      Catalog catalog,
+      Movers movers,
+      TargetCredentials credentials,
+      VolumeService volumeService,
+      Supplier<Deadline> deadlines,
+      Drills drills,
+      Restores restores) {
+    this.cluster = cluster;
+    this.catalog = catalog;
+    this.movers = movers;
+    this.credentials = credentials;
+    this.volumeService = volumeService;
+    this.deadlines = deadlines;
+    this.drills = drills;
+    this.restores = restores;
   }
 
   boolean wanted() {
-    return context.catalog().schedules.cached().values().stream()
+    return catalog.schedules.cached().values().stream()
             .anyMatch(it -> it.spec().drill().isPresent())
         || !running().isEmpty()
         || !scratchVolumes().isEmpty();
@@ -58,7 +82,7 @@ final class DrillRunner {
 
   /** Oldest first. */
   private List<BackupRecord> running() {
-    return context.catalog().backups.cached().values().stream()
+    return catalog.backups.cached().values().stream()
         .filter(BackupRecord::drilling)
         .sorted(
             Comparator.comparingLong((BackupRecord it) -> drill(it).startedMillis())
@@ -71,9 +95,7 @@ final class DrillRunner {
   }
 
   private List<VolumeRecord> scratchVolumes() {
-    return context.cluster().volumes().cached().where(SCRATCH).stream()
-        .map(Versioned::value)
-        .toList();
+    return cluster.volumes().cached().where(SCRATCH).stream().map(Versioned::value).toList();
   }
 
   private static String backupOf(VolumeRecord scratch) {
@@ -98,8 +120,8 @@ final class DrillRunner {
     if (restoring.isPresent()) {
       advance(restoring.get(), scratch);
     }
-    if (Math.abs(context.epochMillis() - plannedMillis) >= PLAN_INTERVAL.toMillis()) {
-      plannedMillis = context.epochMillis();
+    if (Math.abs(cluster.platform().epochMillis() - plannedMillis) >= PLAN_INTERVAL.toMillis()) {
+      plannedMillis = cluster.platform().epochMillis();
       beginDue(restoring.isEmpty() && scratchVolumes().isEmpty());
     }
     return Step.DONE;
@@ -122,14 +144,14 @@ final class DrillRunner {
   }
 
   private boolean isOlderThan(BackupRecord backup, Duration limit) {
-    return context.epochMillis() - drill(backup).startedMillis() > limit.toMillis();
+    return cluster.platform().epochMillis() - drill(backup).startedMillis() > limit.toMillis();
   }
 
   private void advance(BackupRecord backup, Optional<VolumeRecord> scratch) {
     if (scratch.isPresent()) {
       VolumeRecord volume = scratch.get();
       Attempt attempt = RestoreChanges.of(volume).attempt();
-      if (RestoreChanges.isStale(volume) || !context.cluster().isSure(volume)) {
+      if (RestoreChanges.isStale(volume) || !cluster.isSure(volume)) {
         discard(volume); // and begin again
       } else if (attempt.stuck() || attempt.failures() > INTERRUPTIONS_MAX) {
         drills.end(backup.id(), "it could not be restored: " + attempt.message());
@@ -151,7 +173,7 @@ final class DrillRunner {
         source
             .key()
             .filter(it -> !it.needsClusterKey())
-            .flatMap(_ -> context.catalog().schedules.cached().get(backup.manifest().schedule()))
+            .flatMap(_ -> catalog.schedules.cached().get(backup.manifest().schedule()))
             .flatMap(it -> it.value().spec().drillKeySecret())
             .orElse("");
     VolumeRequest request =
@@ -165,30 +187,27 @@ final class DrillRunner {
                 VolumeParameter.FAILURE_MODE.key(),
                 "soft",
                 VolumeParameter.DISK_CLASS.key(),
-                context
+                cluster
                     .cachedVolume(source.id())
                     .map(it -> it.spec().diskClass())
                     .orElse(DiskClass.DEFAULT)));
     var _ =
-        new Restores(context)
-            .create(
-                request.withSecrets(context.secret(keySecret)),
-                backup,
-                Restore.begin(
-                    new Restore.Source(backup.id(), backup.target(), source.id(), keySecret, false),
-                    Restore.Phase.DRILL),
-                source.parameters(),
-                context.deadline());
+        restores.create(
+            request.withSecrets(credentials.secret(keySecret)),
+            backup,
+            Restore.begin(
+                new Restore.Source(backup.id(), backup.target(), source.id(), keySecret, false),
+                Restore.Phase.DRILL),
+            source.parameters(),
+            deadlines.get());
   }
 
   /** The job ends first: a file system check would hang on the device of a deleted volume. */
   private void discard(VolumeRecord scratch) {
     try {
-      if (context.movers().cancel(RestoreChanges.of(scratch).attempt())) {
-        context
-            .services()
-            .volumes()
-            .deleteEvenIfStale(scratch.id().value(), OptionalLong.empty(), context.deadline());
+      if (movers.cancel(RestoreChanges.of(scratch).attempt())) {
+        volumeService.deleteEvenIfStale(
+            scratch.id().value(), OptionalLong.empty(), deadlines.get());
       }
     } catch (RefusedException refused) {
       if (!Movers.isTransient(refused)) {

@@ -2,6 +2,7 @@ package io.ashlar.controller.backup;
 
 import io.ashlar.controller.backup.internal.DrillState;
 import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.Attempt;
 import io.ashlar.controller.state.backup.BackupRecord;
@@ -21,11 +22,11 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** The results of restore drills. They are kept in the backups' records, and nowhere else. */
-record Drills(BackupContext context) {
+record Drills(Cluster cluster, Catalog catalog, Events events) {
   /** From the caches: each volume that has backups of a valid schedule with a drill. */
   List<DrillState> states() {
     List<DrillState> states = new ArrayList<>();
-    for (Versioned<ScheduleRecord> schedule : context.catalog().schedules.cached().all()) {
+    for (Versioned<ScheduleRecord> schedule : catalog.schedules.cached().all()) {
       ScheduleSpec spec = schedule.value().spec();
       if (spec.drill().isPresent() && isValid(spec)) {
         states.addAll(states(schedule.key(), spec));
@@ -49,7 +50,7 @@ record Drills(BackupContext context) {
     UnaryOperator<Long> oneIntervalAfter =
         from -> intervalEnds.computeIfAbsent(from, _ -> intervalEnd(spec, from));
     List<DrillState> states = new ArrayList<>();
-    for (VolumeRecord volume : context.cluster().volumes().cached().values()) {
+    for (VolumeRecord volume : cluster.volumes().cached().values()) {
       List<BackupRecord> backups = backups(schedule, spec.target(), volume.id().value());
       if (volume.visible() && !backups.isEmpty()) {
         Optional<BackupRecord> proven = DrillState.provenAmong(backups);
@@ -83,8 +84,7 @@ record Drills(BackupContext context) {
   }
 
   private List<BackupRecord> backups(String schedule, String target, String volumeId) {
-    return context
-        .catalog()
+    return catalog
         .ofVolume(volumeId, target)
         .filter(
             it ->
@@ -95,11 +95,11 @@ record Drills(BackupContext context) {
 
   /** Whether retention has to spare the backup, for its own drill or for one in its group. */
   boolean keeps(BackupRecord backup) {
-    return context.catalog().groupOf(backup).stream()
+    return catalog.groupOf(backup).stream()
         .filter(
             it ->
                 it.drill().isPresent()
-                    && context
+                    && cluster
                         .cachedVolume(it.volumeId())
                         .filter(VolumeRecord::visible)
                         .isPresent())
@@ -110,19 +110,17 @@ record Drills(BackupContext context) {
   }
 
   void begin(BackupRecord backup, String mode) {
-    context
-        .catalog()
-        .update(
-            backup.id(),
-            now -> {
-              if (!now.good() || now.busy() || now.drill().isPresent()) {
-                return now;
-              }
-              BackupRecord begun = now.withDrill(Drill.begun(mode, context.epochMillis()));
-              return mode.equals(Drill.VERIFY)
-                  ? begun.with(BackupRecord.Verification.RUNNING).withProgress(0, 0)
-                  : begun;
-            });
+    catalog.update(
+        backup.id(),
+        now -> {
+          if (!now.good() || now.busy() || now.drill().isPresent()) {
+            return now;
+          }
+          BackupRecord begun = now.withDrill(Drill.begun(mode, cluster.platform().epochMillis()));
+          return mode.equals(Drill.VERIFY)
+              ? begun.with(BackupRecord.Verification.RUNNING).withProgress(0, 0)
+              : begun;
+        });
   }
 
   /**
@@ -132,37 +130,31 @@ record Drills(BackupContext context) {
    */
   void end(String backupId, String problem) {
     String why = Attempt.ended(problem).message();
-    context
-        .catalog()
+    catalog
         .byId(backupId)
         .filter(it -> it.value().drilling())
         .flatMap(
             it ->
-                context
-                    .catalog()
-                    .backups
-                    .swap(
-                        it,
-                        it.value()
-                            .withDrill(
-                                it.value()
-                                    .drill()
-                                    .orElseThrow()
-                                    .ended(why, context.epochMillis()))))
+                catalog.backups.swap(
+                    it,
+                    it.value()
+                        .withDrill(
+                            it.value()
+                                .drill()
+                                .orElseThrow()
+                                .ended(why, cluster.platform().epochMillis()))))
         .map(Versioned::value)
         .ifPresent(
             it ->
-                context
-                    .events()
-                    .volume(
-                        new VolumeId(it.volumeId()),
-                        why.isEmpty()
-                            ? Events.normal(
-                                "DrillPassed", "Backup %s passed its drill", it.manifest().name())
-                            : Events.warning(
-                                "DrillFailed",
-                                "Backup %s failed its drill: %s",
-                                it.manifest().name(),
-                                why)));
+                events.volume(
+                    new VolumeId(it.volumeId()),
+                    why.isEmpty()
+                        ? Events.normal(
+                            "DrillPassed", "Backup %s passed its drill", it.manifest().name())
+                        : Events.warning(
+                            "DrillFailed",
+                            "Backup %s failed its drill: %s",
+                            it.manifest().name(),
+                            why)));
   }
 }

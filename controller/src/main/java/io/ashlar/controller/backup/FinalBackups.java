@@ -1,5 +1,6 @@
 package io.ashlar.controller.backup;
 
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
@@ -19,7 +20,12 @@ import org.slf4j.LoggerFactory;
  * take over without those writes. If one already has, the new backup shows the split brain to its
  * cluster.
  */
-record FinalBackups(BackupContext context) {
+record FinalBackups(
+    Cluster cluster,
+    Catalog catalog,
+    Backups backups,
+    Succession succession,
+    Switchovers switchovers) {
   private static final Logger log = LoggerFactory.getLogger(FinalBackups.class);
   private static final Predicate<BackupRecord> FINAL = BackupRecord::isFinal;
 
@@ -28,7 +34,7 @@ record FinalBackups(BackupContext context) {
     try {
       RestoreChanges.active(volume)
           .filter(Restore::demoted)
-          .flatMap(_ -> new Switchovers(context).finalBackup(volume))
+          .flatMap(_ -> switchovers.finalBackup(volume))
           .filter(this::isWritable)
           .ifPresent(it -> claim(volume, it));
     } catch (RefusedException later) {
@@ -38,12 +44,11 @@ record FinalBackups(BackupContext context) {
   }
 
   private void claim(VolumeRecord volume, BackupRecord last) {
-    var _ = new Succession(context, last.target()).claim(volume, last.id(), true);
+    var _ = succession.claim(last.target(), volume, last.id(), true);
   }
 
   private boolean isWritable(BackupRecord backup) {
-    return context
-        .catalog()
+    return catalog
         .targets
         .cached()
         .get(backup.target())
@@ -53,10 +58,10 @@ record FinalBackups(BackupContext context) {
 
   /** The keys of the final backups to withdraw, from the caches. */
   List<String> outdated() {
-    return context.catalog().backups.cached().where(FINAL).stream()
+    return catalog.backups.cached().where(FINAL).stream()
         .filter(
             it ->
-                context
+                cluster
                     .cachedVolume(it.value().volumeId())
                     .filter(volume -> isOutdated(it.value(), volume))
                     .isPresent())
@@ -66,14 +71,13 @@ record FinalBackups(BackupContext context) {
 
   private boolean isOutdated(BackupRecord last, VolumeRecord volume) {
     return volume.visible()
-        && context.cluster().isSure(volume)
+        && cluster.isSure(volume)
         && RestoreChanges.unfinished(volume).isEmpty()
         && volume.membership().rollback() == 0
         && last.phase() == BackupRecord.Phase.READY
         && isWritable(last)
-        && context.catalog().listedEras.getOrDefault(last.target(), -1) >= volume.era()
-        && context
-            .catalog()
+        && catalog.listedEras.getOrDefault(last.target(), -1) >= volume.era()
+        && catalog
             .ofVolume(last.volumeId(), last.target())
             .noneMatch(
                 it ->
@@ -87,15 +91,13 @@ record FinalBackups(BackupContext context) {
   }
 
   Step step(String key) {
-    context
-        .catalog()
+    catalog
         .backups
         .get(key)
         .map(Versioned::value)
         .ifPresent(
             last ->
-                context
-                    .cluster()
+                cluster
                     .volume(new VolumeId(last.volumeId()))
                     .map(Versioned::value)
                     .filter(it -> isOutdated(last, it))
@@ -103,14 +105,13 @@ record FinalBackups(BackupContext context) {
                         volume -> {
                           claim(volume, last);
                           var _ =
-                              new Backups(context)
-                                  .create(
-                                      new Backups.Request(
-                                          nameAfter(last, volume),
-                                          last.target(),
-                                          List.of(volume),
-                                          "",
-                                          new BackupRecord.Options(false, true)));
+                              backups.create(
+                                  new Backups.Request(
+                                      nameAfter(last, volume),
+                                      last.target(),
+                                      List.of(volume),
+                                      "",
+                                      new BackupRecord.Options(false, true)));
                         }));
     return Step.DONE;
   }

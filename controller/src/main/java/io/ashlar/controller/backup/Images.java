@@ -78,7 +78,7 @@ public record Images(BackupContext context) {
         .services()
         .volumes()
         .createForRestore(
-            request.withSecrets(context.secret(keySecret)),
+            request.withSecrets(context.credentials().secret(keySecret)),
             new RestoreSeed(
                 Restore.begin(
                     new Restore.Source("import-" + token, "", "", keySecret, false),
@@ -261,7 +261,8 @@ public record Images(BackupContext context) {
       return keys.cluster()
           .filter(_ -> key.needsClusterKey())
           .map(it -> it.unwrap(key).key())
-          .orElseGet(() -> keys.supplied().keyring(context.secret(keySecret)).unwrap(key));
+          .orElseGet(
+              () -> keys.supplied().keyring(context.credentials().secret(keySecret)).unwrap(key));
     } catch (KeyException wrong) {
       throw new RefusedException(Kind.NO_KEY, "%s", wrong.getMessage());
     }

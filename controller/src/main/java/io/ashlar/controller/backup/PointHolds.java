@@ -6,6 +6,7 @@ import io.ashlar.controller.internal.history.DeletionGate;
 import io.ashlar.controller.internal.history.HeldPoint;
 import io.ashlar.controller.internal.history.Hold;
 import io.ashlar.controller.internal.history.RestorePoint;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.internal.RetentionState;
@@ -16,12 +17,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Reports the holds that {@link ScheduleExpiry} and the trash act on. */
-record PointHolds(BackupContext context) {
+record PointHolds(
+    Cluster cluster, RetentionPlan.Factory plans, RepeatedSnapshots repeats, Schedules schedules) {
   private Stream<RetentionPlan> plan(Versioned<ScheduleRecord> schedule) {
     return Drills.isValid(schedule.value().spec())
-        ? Stream.of(
-            new RetentionPlan(
-                context, new RepeatedSnapshots(context, false), schedule.key(), schedule.value()))
+        ? Stream.of(plans.of(repeats, schedule.key(), schedule.value()))
         : Stream.empty();
   }
 
@@ -34,14 +34,12 @@ record PointHolds(BackupContext context) {
   }
 
   List<HeldPoint> of(ClaimHistory history) {
-    DeletionGate gate = new DeletionGate(context.cluster());
+    DeletionGate gate = new DeletionGate(cluster);
     Map<String, List<Hold>> scheduled = new HashMap<>();
-    new Schedules(context)
-        .list().stream()
-            .flatMap(this::plan)
-            .flatMap(
-                plan -> history.branches().stream().flatMap(it -> plan.of(it.volume()).stream()))
-            .forEach(it -> scheduled.put(it.point().id(), it.holds()));
+    schedules.list().stream()
+        .flatMap(this::plan)
+        .flatMap(plan -> history.branches().stream().flatMap(it -> plan.of(it.volume()).stream()))
+        .forEach(it -> scheduled.put(it.point().id(), it.holds()));
     return history.branches().stream()
         .flatMap(
             branch ->

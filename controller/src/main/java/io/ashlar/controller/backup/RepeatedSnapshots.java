@@ -3,7 +3,9 @@ package io.ashlar.controller.backup;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.ashlar.control.v1.ListBlocksReply;
+import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.snapshot.SnapshotContent;
+import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
@@ -12,10 +14,12 @@ import io.ashlar.model.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Finds the snapshots that hold the same data as the one before. Thread-safe. */
 final class RepeatedSnapshots {
-  private final BackupContext context;
+  private final SnapshotService snapshotService;
+  private final Supplier<Deadline> deadlines;
   private final boolean asksReplicas;
 
   /** Pairs of snapshots that the replicas have compared. Losing an entry costs a comparison. */
@@ -25,9 +29,11 @@ final class RepeatedSnapshots {
   /**
    * @param asksReplicas false for a report, which may then list a repeated snapshot as kept
    */
-  RepeatedSnapshots(BackupContext context, boolean asksReplicas) {
+  RepeatedSnapshots(
+      SnapshotService snapshotService, Supplier<Deadline> deadlines, boolean asksReplicas) {
     this.asksReplicas = asksReplicas;
-    this.context = context;
+    this.snapshotService = snapshotService;
+    this.deadlines = deadlines;
   }
 
   /** The first of equal ones stays. */
@@ -60,7 +66,7 @@ final class RepeatedSnapshots {
     Optional<Snapshot> base = volume.membership().snapshot(newest.number());
     return base.isPresent()
         && newest.sizeBytes() == volume.spec().sizeBytes()
-        && context.services().snapshots().currentVersion(volume, context.deadline()).stream()
+        && snapshotService.currentVersion(volume, deadlines.get()).stream()
             .anyMatch(
                 version ->
                     version == base.get().version()
@@ -79,7 +85,7 @@ final class RepeatedSnapshots {
       ListBlocksReply page;
       long from = 0;
       do {
-        page = context.services().snapshots().listBlocks(newer, Optional.of(base), from);
+        page = snapshotService.listBlocks(newer, Optional.of(base), from);
         from = page.getNextBlock();
       } while (page.getRangesCount() == 0 && page.hasNextBlock());
       compared.put(pair, page.getRangesCount() == 0);

@@ -2,9 +2,13 @@ package io.ashlar.controller.backup;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.JobStatus;
+import io.ashlar.controller.internal.history.Histories;
+import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.volume.SizeRange;
+import io.ashlar.controller.internal.volume.VolumeService;
 import io.ashlar.controller.internal.volume.VolumeUpdate;
 import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.FormatState;
 import io.ashlar.controller.state.RefusedException;
@@ -21,12 +25,28 @@ import io.ashlar.model.Attachment;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /**
  * Fills volumes from backups. Each attempt is an attachment of its own, so the usual fence stops a
  * stale job. Every step is a compare-and-set on the record as it was before the job was polled.
  */
-record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
+record RestoreReconciler(
+    Cluster cluster,
+    Catalog catalog,
+    Movers movers,
+    TargetCredentials credentials,
+    Events events,
+    Histories histories,
+    VolumeService volumeService,
+    Supplier<Deadline> deadlines,
+    Backups backups,
+    Drills drills,
+    Restores restores,
+    SwitchoverSteps switchoverSteps,
+    Switchovers switchovers,
+    Targets targets,
+    BackupSnapshots snapshots) {
   boolean wanted(VolumeRecord volume) {
     return volume.visible()
         && volume.operations().fencing().isEmpty()
@@ -36,13 +56,9 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
                     it.applying().isPresent()
                         || it.checking()
                         || it.promoting()
-                        || switchover().wanted(volume)
+                        || switchoverSteps.wanted(volume)
                         || (it.follows() && (it.attempt().failures() > 0 || next(it).isPresent())))
             .isPresent();
-  }
-
-  private SwitchoverSteps switchover() {
-    return new SwitchoverSteps(context, snapshots);
   }
 
   Step step(Versioned<VolumeRecord> stored) {
@@ -50,9 +66,9 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
     boolean attached = volume.membership().attachment().isPresent();
     VolumeRecord next = attached ? polled(volume) : planned(volume);
     if (RestoreChanges.unfinished(next).isEmpty()) {
-      next = context.histories().restored(next, RestoreChanges.of(volume).follows());
+      next = histories.restored(next, RestoreChanges.of(volume).follows());
     }
-    if (next.equals(volume) || context.cluster().volumes().swap(stored, next).isEmpty()) {
+    if (next.equals(volume) || cluster.volumes().swap(stored, next).isEmpty()) {
       return attached ? Movers.POLL : Step.DONE;
     }
     announce(volume, RestoreChanges.of(next));
@@ -62,42 +78,32 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
   private void announce(VolumeRecord volume, Restore restore) {
     Phase before = RestoreChanges.of(volume).phase();
     if (before == Phase.DEMOTING && restore.phase() == Phase.DEMOTED) {
-      context
-          .events()
-          .volume(
-              volume.id(),
-              Events.normal(
-                  "Demoted",
-                  "Demoted with the final backup %s",
-                  restore.applied().orElseThrow().backup()));
+      events.volume(
+          volume.id(),
+          Events.normal(
+              "Demoted",
+              "Demoted with the final backup %s",
+              restore.applied().orElseThrow().backup()));
     } else if (before == Phase.RESUMING && restore.phase() == Phase.DONE) {
-      context
-          .events()
-          .volume(volume.id(), Events.normal("DemotionCancelled", "The volume can be used again"));
+      events.volume(
+          volume.id(), Events.normal("DemotionCancelled", "The volume can be used again"));
     } else if (before == Phase.TAKING_OVER && restore.phase() == Phase.STANDBY) {
-      context
-          .events()
-          .volume(
-              volume.id(),
-              Events.warning("SwitchoverRefused", "Not promoted: %s", restore.attempt().message()));
+      events.volume(
+          volume.id(),
+          Events.warning("SwitchoverRefused", "Not promoted: %s", restore.attempt().message()));
     } else if (restore.phase() == Phase.DONE) {
-      context
-          .events()
-          .volume(
-              volume.id(),
-              Events.normal(
-                  "Restored", "Restored from backup %s", restore.applied().orElseThrow().backup()));
+      events.volume(
+          volume.id(),
+          Events.normal(
+              "Restored", "Restored from backup %s", restore.applied().orElseThrow().backup()));
       if (!restore.attempt().message().isEmpty()) {
-        context
-            .events()
-            .volume(
-                volume.id(),
-                Events.warning("BackupSkipped", "Promoted, but %s", restore.attempt().message()));
+        events.volume(
+            volume.id(),
+            Events.warning("BackupSkipped", "Promoted, but %s", restore.attempt().message()));
       }
     } else if (restore.attempt().stuck() && before != Phase.DRILL) {
-      context
-          .events()
-          .volume(volume.id(), Events.warning("RestoreFailed", "%s", restore.attempt().message()));
+      events.volume(
+          volume.id(), Events.warning("RestoreFailed", "%s", restore.attempt().message()));
     }
   }
 
@@ -105,19 +111,15 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
     Restore restore = RestoreChanges.of(volume);
     Attachment attachment = volume.membership().attachment().orElseThrow();
     if (!restore.attempt().started()
-        || !context.movers().attachmentTo(attachment.node()).equals(Optional.of(attachment))) {
+        || !movers.attachmentTo(attachment.node()).equals(Optional.of(attachment))) {
       return RestoreChanges.released(volume); // the node has rebooted or was removed
     }
     JobStatus status =
         restore.source().keyInRequest()
-            ? context.movers().poll(restore.attempt(), Movers.TIMEOUT)
-            : context
-                .movers()
-                .run(
-                    restore.attempt(),
-                    () ->
-                        new Restores(context)
-                            .job(volume, context.secret(restore.source().keySecret())));
+            ? movers.poll(restore.attempt(), Movers.TIMEOUT)
+            : movers.run(
+                restore.attempt(),
+                () -> restores.job(volume, credentials.secret(restore.source().keySecret())));
     if (restore.checking()) {
       return checked(volume, status);
     }
@@ -125,7 +127,7 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
     if (status.getState() == JobStatus.State.DAMAGED
         && !restore.attempt().message().contains(status.getMessage())) {
       // Once for each finding. Otherwise later backups would inherit the damage.
-      new Backups(context).verifyUnlessDamaged(was.backup());
+      backups.verifyUnlessDamaged(was.backup());
     }
     Restore further =
         status.getNextSection() > was.nextSection()
@@ -140,7 +142,7 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
       case INTERRUPTED, FAILED, DAMAGED ->
           RestoreChanges.with(
               RestoreChanges.released(volume),
-              further.with(context.movers().failed(further.attempt(), status)));
+              further.with(movers.failed(further.attempt(), status)));
     };
   }
 
@@ -153,32 +155,31 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
       case INTERRUPTED, FAILED, DAMAGED ->
           RestoreChanges.with(
               RestoreChanges.released(scratch),
-              restore.with(context.movers().failed(restore.attempt(), status)));
+              restore.with(movers.failed(restore.attempt(), status)));
     };
   }
 
   /** {@link DrillRunner} deletes the volume. */
   private VolumeRecord drilled(VolumeRecord scratch, String problem) {
-    new Drills(context).end(RestoreChanges.of(scratch).source().id(), problem);
+    drills.end(RestoreChanges.of(scratch).source().id(), problem);
     return scratch;
   }
 
   /** Releasing the volume fences a job whose data does not fit. */
   private VolumeRecord continued(VolumeRecord volume, JobStatus status) {
     Restore restore = RestoreChanges.of(volume);
-    return context
-        .cluster()
+    return cluster
         .space()
         .fills()
         .continueRestore(volume, status.getDoneBytes(), status.getTotalBytes())
-        .map(why -> restore.attempt().failed(why, true, context.epochMillis()))
+        .map(why -> restore.attempt().failed(why, true, cluster.platform().epochMillis()))
         .map(failed -> RestoreChanges.with(RestoreChanges.released(volume), restore.with(failed)))
         .orElse(volume);
   }
 
   private VolumeRecord planned(VolumeRecord volume) {
     Restore restore = RestoreChanges.of(volume);
-    Restore following = new Switchovers(context).following(volume);
+    Restore following = switchovers.following(volume);
     if (!following.equals(restore)) {
       return RestoreChanges.with(volume, following);
     }
@@ -188,12 +189,12 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
     if (isSuperseded(restore)) {
       return RestoreChanges.reverted(volume);
     }
-    if (!restore.attempt().isDue(context.epochMillis())) {
+    if (!restore.attempt().isDue(cluster.platform().epochMillis())) {
       return volume;
     }
     try {
       if (restore.demoted()) {
-        return switchover().demoted(volume);
+        return switchoverSteps.demoted(volume);
       }
       return restore.applying().isPresent() || restore.checking()
           ? attached(volume)
@@ -205,7 +206,9 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
               restore
                   .attempt()
                   .failed(
-                      refused.getMessage(), !Movers.isTransient(refused), context.epochMillis())));
+                      refused.getMessage(),
+                      !Movers.isTransient(refused),
+                      cluster.platform().epochMillis())));
     }
   }
 
@@ -220,15 +223,14 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
   }
 
   private Optional<BackupRecord> next(Restore standby) {
-    return context.catalog().following(standby).next();
+    return catalog.following(standby).next();
   }
 
   private VolumeRecord attached(VolumeRecord volume) {
-    context.cluster().space().fills().requireRestore(volume);
-    return Movers.pick(
-            context.movers().replicasOf(volume), RestoreChanges.of(volume).attempt().failures())
-        .flatMap(context.movers()::attachmentTo)
-        .map(it -> RestoreChanges.attached(volume, it, volume.id() + "/" + context.randomId()))
+    cluster.space().fills().requireRestore(volume);
+    return Movers.pick(movers.replicasOf(volume), RestoreChanges.of(volume).attempt().failures())
+        .flatMap(movers::attachmentTo)
+        .map(it -> RestoreChanges.attached(volume, it, volume.id() + "/" + cluster.randomId()))
         .orElseThrow(
             () -> new RefusedException(Kind.UNREACHABLE, "no in-sync replica is reachable"));
   }
@@ -237,18 +239,18 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
     Restore restore = RestoreChanges.of(volume);
     if (restore.promoting()) {
       // Before the catalog is read: the listing that the promotion asked for must have ended.
-      if (context.catalog().target(restore.source().target()).value().pending()) {
+      if (catalog.target(restore.source().target()).value().pending()) {
         return volume;
       }
-      new Targets(context).requireAvailable(restore.source().target());
-      Optional<String> replaced = context.catalog().following(restore).sourceReplaced();
+      targets.requireAvailable(restore.source().target());
+      Optional<String> replaced = catalog.following(restore).sourceReplaced();
       if (replaced.isPresent()) {
         throw new RefusedException(
             Kind.WRONG_STATE, "%s, or promote the older data with --now", replaced.get());
       }
     }
     Optional<String> refusal =
-        restore.phase() == Phase.TAKING_OVER ? switchover().refusal(volume) : Optional.empty();
+        restore.phase() == Phase.TAKING_OVER ? switchoverSteps.refusal(volume) : Optional.empty();
     if (refusal.isPresent()) {
       return RestoreChanges.with(
           volume, restore.in(Phase.STANDBY).with(Attempt.ended(refusal.get())));
@@ -262,7 +264,7 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
           Kind.WRONG_STATE, "the target has no usable backup of the source volume");
     }
     if (restore.promoting()) {
-      return switchover().isReadyForPromotion(volume) ? promoted(volume) : volume;
+      return switchoverSteps.isReadyForPromotion(volume) ? promoted(volume) : volume;
     }
     return RestoreChanges.with(volume, restore.with(Attempt.NONE)); // what failed is gone
   }
@@ -270,8 +272,7 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
   /** Says so if the volume is older than the newest backup. */
   private VolumeRecord promoted(VolumeRecord volume) {
     VolumeRecord done = RestoreChanges.finished(volume);
-    return context
-        .catalog()
+    return catalog
         .following(RestoreChanges.of(volume))
         .skipped()
         .map(why -> RestoreChanges.with(done, RestoreChanges.of(done).with(Attempt.ended(why))))
@@ -285,14 +286,11 @@ record RestoreReconciler(BackupContext context, BackupSnapshots snapshots) {
         RestoreChanges.fallbackName(volume)
             .filter(name -> SnapshotChanges.taken(volume, name, false).isEmpty());
     if (sizeBytes > volume.spec().sizeBytes()) {
-      context
-          .services()
-          .volumes()
-          .update(
-              volume.id().value(),
-              VolumeUpdate.ofSize(SizeRange.atLeast(sizeBytes)),
-              OptionalLong.empty(),
-              context.deadline());
+      volumeService.update(
+          volume.id().value(),
+          VolumeUpdate.ofSize(SizeRange.atLeast(sizeBytes)),
+          OptionalLong.empty(),
+          deadlines.get());
     } else if (fallback.isPresent() && volume.membership().rollback() == 0) {
       snapshots.take(fallback.get(), List.of(volume.id().value()));
     } else if (SnapshotChanges.next(volume)

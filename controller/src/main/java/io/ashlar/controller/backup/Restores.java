@@ -8,6 +8,7 @@ import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.control.v1.RestoreJob;
 import io.ashlar.control.v1.VolumeAccess;
+import io.ashlar.controller.backup.internal.RestoreToClaim;
 import io.ashlar.controller.csi.internal.CsiCalls;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.VolumeRecords;
@@ -69,7 +70,7 @@ public record Restores(BackupContext context) {
             standby ? Phase.STANDBY : Phase.RESTORING);
     VolumeRecord volume =
         create(
-            request.withSecrets(context.secret(keySecret)),
+            request.withSecrets(context.credentials().secret(keySecret)),
             backup,
             restore,
             backup.manifest().volume().parameters(),
@@ -121,18 +122,18 @@ public record Restores(BackupContext context) {
    * @param target empty for the only one that has backups of them
    */
   public List<VolumeRecord> demote(List<VolumeRecord> volumes, String target, String keySecret) {
-    return new Switchovers(context).demote(volumes, target, keySecret);
+    return context.wiring().switchovers().demote(volumes, target, keySecret);
   }
 
   public VolumeRecord cancelDemotion(VolumeRecord volume) {
-    return new Switchovers(context).cancel(volume);
+    return context.wiring().switchovers().cancel(volume);
   }
 
   public VolumeRecord promote(VolumeRecord volume, Promotion how) {
     if (how == Promotion.SWITCHOVER) {
       return RestoreChanges.unfinished(volume).isEmpty()
           ? volume
-          : new Switchovers(context).takeOver(volume);
+          : context.wiring().switchovers().takeOver(volume);
     }
     if (how == Promotion.LATEST) {
       RestoreChanges.active(volume)
@@ -140,7 +141,7 @@ public record Restores(BackupContext context) {
           .ifPresent(it -> new Targets(context).sync(it.source().target()));
     }
     if (how == Promotion.NOW) {
-      new FinalBackups(context).tryWithdraw(volume);
+      context.wiring().finalBackups().tryWithdraw(volume);
     }
     return update(volume, now -> promoted(now, how));
   }
@@ -159,7 +160,7 @@ public record Restores(BackupContext context) {
     require(
         how != Promotion.FORCE, "force applies only after a metadata recovery: promote without it");
     if (how == Promotion.LATEST) {
-      Restore standby = new Switchovers(context).requireFollowing(volume);
+      Restore standby = context.wiring().switchovers().requireFollowing(volume);
       return RestoreChanges.with(
           volume, standby.in(Phase.PROMOTING).with(standby.attempt().retried()));
     }
@@ -228,7 +229,7 @@ public record Restores(BackupContext context) {
     Restore.Applying applying = restore.applying().orElseThrow();
     BackupRecord backup = new Backups(context).get(applying.backup());
     return JobSpec.newBuilder()
-        .setTarget(context.access(backup.target()))
+        .setTarget(context.credentials().access(backup.target()))
         .setRestore(
             RestoreJob.newBuilder()
                 .setManifest(backup.manifest().toJson())
@@ -236,5 +237,10 @@ public record Restores(BackupContext context) {
                 .setBlank(applying.blank())
                 .setApplied(restore.applied().map(Restore.Applied::backup).orElse(""))
                 .setNextSection(applying.nextSection()));
+  }
+
+  /** Restores that also create a claim. */
+  public RestoreToClaim toClaim() {
+    return context.wiring().restoreToClaim();
   }
 }

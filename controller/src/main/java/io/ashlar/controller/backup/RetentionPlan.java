@@ -6,6 +6,7 @@ import io.ashlar.controller.internal.history.HeldPoint;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.history.Hold;
 import io.ashlar.controller.internal.history.RestorePoint;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
@@ -34,7 +35,15 @@ import java.util.stream.Stream;
 
 /** What holds each snapshot or backup of one valid schedule now. From the caches, for one pass. */
 final class RetentionPlan {
-  private final BackupContext context;
+  /** Makes the plan of one pass. */
+  interface Factory {
+    RetentionPlan of(RepeatedSnapshots repeats, String name, ScheduleRecord schedule);
+  }
+
+  private final Cluster cluster;
+  private final Catalog catalog;
+  private final Histories histories;
+  private final Drills drills;
   private final RepeatedSnapshots repeats;
   private final String name;
   private final ScheduleRecord schedule;
@@ -45,23 +54,32 @@ final class RetentionPlan {
   private final List<Long> nextRuns = new ArrayList<>();
 
   RetentionPlan(
-      BackupContext context, RepeatedSnapshots repeats, String name, ScheduleRecord schedule) {
-    this.context = context;
+      Cluster cluster,
+      Catalog catalog,
+      Histories histories,
+      Drills drills,
+      RepeatedSnapshots repeats,
+      String name,
+      ScheduleRecord schedule) {
+    this.cluster = cluster;
+    this.catalog = catalog;
+    this.histories = histories;
+    this.drills = drills;
     this.repeats = repeats;
     this.name = name;
     this.schedule = schedule;
     spec = schedule.spec();
     times = spec.times();
-    nowMillis = context.epochMillis();
+    nowMillis = cluster.platform().epochMillis();
     tiers = new RetentionTiers(name, spec, Instant.ofEpochMilli(nowMillis));
   }
 
   /** The ids of the volumes that may have points of the schedule. */
   List<String> volumes() {
     return (spec.target().isEmpty()
-            ? context.cluster().volumes().cached().withTerm(SnapshotTerms.ANY).stream()
+            ? cluster.volumes().cached().withTerm(SnapshotTerms.ANY).stream()
                 .map(it -> it.value().id().value())
-            : context.catalog().backups.cached().values().stream()
+            : catalog.backups.cached().values().stream()
                 .filter(this::isOwn)
                 .map(BackupRecord::volumeId)
                 .distinct())
@@ -78,8 +96,8 @@ final class RetentionPlan {
 
   /** Newest first, without the holds of the gate. Empty while the volume's record is unverified. */
   List<HeldPoint> of(String volumeId) {
-    Optional<VolumeRecord> volume = context.cachedVolume(volumeId);
-    if (volume.filter(it -> !context.cluster().isSure(it)).isPresent()) {
+    Optional<VolumeRecord> volume = cluster.cachedVolume(volumeId);
+    if (volume.filter(it -> !cluster.isSure(it)).isPresent()) {
       return List.of();
     }
     List<RestorePoint> points =
@@ -127,7 +145,7 @@ final class RetentionPlan {
                     RunNames.snapshotsOf(name, record)
                         .filter(it -> SnapshotChanges.isTaken(record, it))
                         .map(it -> RestorePoint.of(record, it)))
-        : context.catalog().withTerm(volumeId).stream()
+        : catalog.withTerm(volumeId).stream()
             .filter(
                 it ->
                     !isDeleted(volume) || !(it.key().equals(it.value().id()) || it.value().busy()))
@@ -185,16 +203,16 @@ final class RetentionPlan {
         Retention.expired(
                 points.stream().flatMap(it -> it.backup().stream()).toList(),
                 spec.keep(),
-                context.catalog()::isUsable)
+                catalog::isUsable)
             .stream()
             .map(BackupRecord::id)
             .collect(Collectors.toSet());
     holdNewest(only.apply(it -> !expired.contains(it.id())), hold);
-    tiers.hold(only.apply(context.catalog()::isUsable), this::due, hold);
+    tiers.hold(only.apply(catalog::isUsable), this::due, hold);
     tiers.hold(only.apply(BackupRecord::good), this::due, hold);
     tiers.hold(only.apply(it -> it.phase() == BackupRecord.Phase.READY), this::due, hold);
     if (spec.drill().isPresent()) {
-      only.apply(it -> expired.contains(it.id()) && new Drills(context).keeps(it))
+      only.apply(it -> expired.contains(it.id()) && drills.keeps(it))
           .forEach(it -> hold.accept(it, new Hold(Hold.Kind.DRILL, name)));
     }
   }
@@ -242,7 +260,7 @@ final class RetentionPlan {
 
   /** The claim lives on in a volume without a backup, or a fork of this one is undecided. */
   private boolean isNewestCopy(BackupRecord backup) {
-    ClaimHistory history = context.histories().ofClaim(Histories.claimOf(backup));
+    ClaimHistory history = histories.ofClaim(Histories.claimOf(backup));
     List<Branch> heads = history.heads();
     boolean replaced =
         history.branches().stream()

@@ -3,7 +3,9 @@ package io.ashlar.controller.backup;
 import io.ashlar.controller.internal.history.DeletionGate;
 import io.ashlar.controller.internal.history.HeldPoint;
 import io.ashlar.controller.internal.history.RestorePoint;
+import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
@@ -19,23 +21,30 @@ import java.util.TreeMap;
 /**
  * Deletes the snapshots or backups of a schedule that nothing holds, and announces a grace period.
  */
-record ScheduleExpiry(BackupContext context, RepeatedSnapshots repeats, String name) {
+record ScheduleExpiry(
+    Cluster cluster,
+    Catalog catalog,
+    Events events,
+    SnapshotService snapshotService,
+    RetentionPlan.Factory plans,
+    Backups backups) {
   /**
    * Returns the schedule with its grace period and its note of deleted volumes brought up to date.
    */
-  ScheduleRecord apply(ScheduleRecord schedule, long nowMillis) {
-    DeletionGate gate = new DeletionGate(context.cluster());
+  ScheduleRecord apply(
+      String name, RepeatedSnapshots repeats, ScheduleRecord schedule, long nowMillis) {
+    DeletionGate gate = new DeletionGate(cluster);
     if (!gate.isOpen()) {
       return schedule;
     }
     Optional<RetentionState> grace = schedule.retention().filter(RetentionState::inGrace);
     boolean complete = grace.isPresent() && seesAllPoints(schedule.spec());
-    RetentionPlan plan = new RetentionPlan(context, repeats, name, schedule);
+    RetentionPlan plan = plans.of(repeats, name, schedule);
     Map<String, Long> deletedMillis = new TreeMap<>();
     Map<String, Long> expiring = new TreeMap<>();
     for (String volume : plan.volumes()) {
       List<HeldPoint> points = plan.of(volume);
-      boolean deleted = RetentionPlan.isDeleted(context.cachedVolume(volume));
+      boolean deleted = RetentionPlan.isDeleted(cluster.cachedVolume(volume));
       if (deleted && !points.isEmpty() && schedule.spec().expireDeleted().isPresent()) {
         deletedMillis.put(volume, schedule.deletedMillis().getOrDefault(volume, nowMillis));
       }
@@ -54,21 +63,23 @@ record ScheduleExpiry(BackupContext context, RepeatedSnapshots repeats, String n
     }
     ScheduleRecord next = schedule.withDeleted(deletedMillis);
     return grace
-        .map(it -> next.withRetention(advanced(it, expiring, complete, nowMillis)))
+        .map(it -> next.withRetention(advanced(name, it, expiring, complete, nowMillis)))
         .orElse(next);
   }
 
   /** A restored store learns of newer points from the replicas and the target. */
   private boolean seesAllPoints(ScheduleSpec spec) {
     return (spec.target().isEmpty()
-            || context.catalog().listedEras.getOrDefault(spec.target(), -1)
-                == context.cluster().clock().age().era())
-        && context.cluster().volumes().cached().values().stream()
-            .allMatch(context.cluster()::isSure);
+            || catalog.listedEras.getOrDefault(spec.target(), -1) == cluster.clock().age().era())
+        && cluster.volumes().cached().values().stream().allMatch(cluster::isSure);
   }
 
   private RetentionState advanced(
-      RetentionState grace, Map<String, Long> expiring, boolean complete, long nowMillis) {
+      String name,
+      RetentionState grace,
+      Map<String, Long> expiring,
+      boolean complete,
+      long nowMillis) {
     if (nowMillis >= grace.endMillis(nowMillis) || (expiring.isEmpty() && complete)) {
       return grace.settled();
     }
@@ -77,18 +88,16 @@ record ScheduleExpiry(BackupContext context, RepeatedSnapshots repeats, String n
     }
     expiring.forEach(
         (volume, count) ->
-            context
-                .events()
-                .volume(
-                    new VolumeId(volume),
-                    Events.warning(
-                        "RetentionReduced",
-                        "Schedule %s no longer keeps %d of the volume's restore points, and deletes"
-                            + " them after %s. %s",
-                        name,
-                        count,
-                        Instant.ofEpochSecond(grace.endMillis(nowMillis) / 1000),
-                        grace.remedy())));
+            events.volume(
+                new VolumeId(volume),
+                Events.warning(
+                    "RetentionReduced",
+                    "Schedule %s no longer keeps %d of the volume's restore points, and deletes"
+                        + " them after %s. %s",
+                    name,
+                    count,
+                    Instant.ofEpochSecond(grace.endMillis(nowMillis) / 1000),
+                    grace.remedy())));
     return grace.announced(nowMillis);
   }
 
@@ -96,17 +105,12 @@ record ScheduleExpiry(BackupContext context, RepeatedSnapshots repeats, String n
     point
         .backup()
         .ifPresentOrElse(
-            new Backups(context)::delete,
-            () ->
-                context
-                    .services()
-                    .snapshots()
-                    .expire(new SnapshotIds(point.volume(), point.number())));
+            backups::delete,
+            () -> snapshotService.expire(new SnapshotIds(point.volume(), point.number())));
   }
 
   /** A consistent read, which fails if the record is unreadable. */
   private boolean isDeleted(String volume) {
-    return RetentionPlan.isDeleted(
-        context.cluster().volume(new VolumeId(volume)).map(Versioned::value));
+    return RetentionPlan.isDeleted(cluster.volume(new VolumeId(volume)).map(Versioned::value));
   }
 }

@@ -2,6 +2,7 @@ package io.ashlar.controller.backup;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
@@ -35,21 +36,34 @@ final class ScheduleRunner {
   /** Retention is applied at every run, and this often in between. */
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
 
-  private final BackupContext context;
+  private final Cluster cluster;
   private final Catalog catalog;
-  private final BackupSnapshots snapshots;
   private final RepeatedSnapshots repeats;
+  private final Backups backups;
+  private final ScheduleExpiry scheduleExpiry;
+  private final Schedules schedules;
+  private final BackupSnapshots snapshots;
   private final Map<String, Long> expiredMillis = new ConcurrentHashMap<>();
 
   /** By schedule and volume. Losing an entry costs one more snapshot. */
   private final Cache<List<String>, Detached> detached =
       CacheBuilder.newBuilder().maximumSize(100_000).build();
 
-  ScheduleRunner(BackupContext context, BackupSnapshots snapshots) {
-    this.context = context;
-    this.catalog = context.catalog();
+  ScheduleRunner(
+      Cluster cluster,
+      Catalog catalog,
+      RepeatedSnapshots repeats,
+      Backups backups,
+      ScheduleExpiry scheduleExpiry,
+      Schedules schedules,
+      BackupSnapshots snapshots) {
+    this.cluster = cluster;
+    this.catalog = catalog;
+    this.repeats = repeats;
+    this.backups = backups;
+    this.scheduleExpiry = scheduleExpiry;
+    this.schedules = schedules;
     this.snapshots = snapshots;
-    this.repeats = new RepeatedSnapshots(context, true);
   }
 
   Step step(String name) {
@@ -59,7 +73,8 @@ final class ScheduleRunner {
         .get(name)
         .ifPresent(
             stored -> {
-              ScheduleRecord next = advanced(name, stored.value(), context.epochMillis());
+              ScheduleRecord next =
+                  advanced(name, stored.value(), cluster.platform().epochMillis());
               if (!next.equals(stored.value())) {
                 catalog.schedules.swap(stored, next);
               }
@@ -73,7 +88,7 @@ final class ScheduleRunner {
     } catch (IllegalArgumentException invalid) {
       return schedule.countingFrom(0).withMessage(invalid.getMessage());
     }
-    ScheduleRecord observed = new Schedules(context).observed(schedule);
+    ScheduleRecord observed = schedules.observed(schedule);
     if (!observed.equals(schedule)) {
       return observed;
     }
@@ -93,7 +108,7 @@ final class ScheduleRunner {
               || Math.abs(now - expiredMillis.getOrDefault(name, 0L))
                   > EXPIRY_INTERVAL.toMillis())) {
         expiredMillis.put(name, now);
-        next = new ScheduleExpiry(context, repeats, name).apply(next, now);
+        next = scheduleExpiry.apply(name, repeats, next, now);
       }
       return next;
     } catch (RefusedException | IllegalArgumentException failed) {
@@ -103,7 +118,7 @@ final class ScheduleRunner {
 
   private ScheduleRecord run(String name, ScheduleRecord schedule, long due, long now) {
     ScheduleSpec spec = schedule.spec();
-    List<VolumeRecord> matching = new Schedules(context).matching(spec);
+    List<VolumeRecord> matching = schedules.matching(spec);
     if (matching.isEmpty()) {
       return schedule.ran(now).withMessage("it selects no volume");
     }
@@ -163,10 +178,9 @@ final class ScheduleRunner {
       throw new RefusedException(
           Kind.WRONG_STATE, "skipped, because the previous backup is still running");
     } else {
-      new Backups(context)
-          .create(
-              new Backups.Request(
-                  name, spec.target(), volumes, schedule, BackupRecord.Options.DEFAULT));
+      backups.create(
+          new Backups.Request(
+              name, spec.target(), volumes, schedule, BackupRecord.Options.DEFAULT));
     }
   }
 

@@ -64,7 +64,7 @@ public record Schedules(BackupContext context) {
 
   /** The points that only the schedule's grace period still holds, from the caches. */
   public List<HeldPoint> expiring(Versioned<ScheduleRecord> schedule) {
-    return new PointHolds(context).expiring(schedule);
+    return context.wiring().pointHolds().expiring(schedule);
   }
 
   /** Ends the grace period, so that those points are deleted. */
@@ -78,7 +78,7 @@ public record Schedules(BackupContext context) {
 
   /** The points of a history, oldest first, with what holds them. From the caches. */
   public List<HeldPoint> holds(ClaimHistory history) {
-    return new PointHolds(context).of(history);
+    return context.wiring().pointHolds().of(history);
   }
 
   /** Its snapshots and backups stay. */
@@ -90,7 +90,7 @@ public record Schedules(BackupContext context) {
 
   /** For each volume and schedule with a drill, from the caches. */
   public List<DrillState> drills() {
-    return new Drills(context).states();
+    return context.wiring().drills().states();
   }
 
   List<VolumeRecord> select(ScheduleSpec spec) {

@@ -5,6 +5,7 @@ import io.ashlar.control.v1.JobStatus;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.internal.volume.VolumeService;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeKeys;
@@ -26,13 +27,19 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Backups that an orchestrator manages as snapshots. It repeats a call until the work is done. */
-record SnapshotBackups(BackupContext context) {
+record SnapshotBackups(
+    Catalog catalog,
+    Movers movers,
+    VolumeRecords records,
+    VolumeService volumeService,
+    Backups backups,
+    Restores restores,
+    Targets targets) {
   private static final Duration POLL = Duration.ofMillis(500);
 
   BackupRecord create(String name, String volumeId, String target, Deadline deadline) {
     BackupRecord begun =
-        context
-            .catalog()
+        catalog
             .backups
             .get(VolumeKeys.ofName(name))
             .map(Versioned::value)
@@ -40,13 +47,9 @@ record SnapshotBackups(BackupContext context) {
             .orElseGet(() -> begin(name, volumeId, target));
     Backups.requireSame(begun, volumeId, target);
     BackupRecord backup =
-        await(
-            deadline,
-            () -> new Backups(context).get(begun.id()),
-            it -> it.phase() != Phase.PENDING);
+        await(deadline, () -> backups.get(begun.id()), it -> it.phase() != Phase.PENDING);
     if (backup.phase() == Phase.FAILED && backup.snapshot() == 0) {
-      new Backups(context)
-          .delete(backup); // no handle was given out, so the next call can begin again
+      backups.delete(backup); // no handle was given out, so the next call can begin again
     }
     return switch (backup.phase()) {
       case RUNNING, READY -> backup;
@@ -64,14 +67,9 @@ record SnapshotBackups(BackupContext context) {
 
   private BackupRecord begin(String name, String volumeId, String target) {
     VolumeRecord volume =
-        context
-            .services()
-            .records()
-            .find(volumeId)
-            .orElseThrow(() -> VolumeRecords.notFound(volumeId))
-            .value();
-    new Targets(context).requireAvailable(target);
-    return new Backups(context)
+        records.find(volumeId).orElseThrow(() -> VolumeRecords.notFound(volumeId)).value();
+    targets.requireAvailable(target);
+    return backups
         .create(
             new Backups.Request(
                 name, target, List.of(volume), "", new BackupRecord.Options(false, true)))
@@ -79,8 +77,7 @@ record SnapshotBackups(BackupContext context) {
   }
 
   Optional<BackupRecord> find(String id) {
-    return context
-        .catalog()
+    return catalog
         .byId(id)
         .map(Versioned::value)
         .filter(it -> it.phase() == Phase.RUNNING || it.phase() == Phase.READY);
@@ -88,24 +85,21 @@ record SnapshotBackups(BackupContext context) {
 
   /** In a read-only target the backup stays: an error would block the VolumeSnapshot's deletion. */
   void delete(String id) {
-    context
-        .catalog()
+    catalog
         .byId(id)
         .map(Versioned::value)
         .filter(it -> !target(it).readOnly())
-        .ifPresent(new Backups(context)::delete);
+        .ifPresent(backups::delete);
   }
 
   private TargetSpec target(BackupRecord backup) {
-    return context.catalog().target(backup.target()).value().spec();
+    return catalog.target(backup.target()).value().spec();
   }
 
   VolumeRecord restore(VolumeRequest request, String id, Deadline deadline) {
     // Once begun, a final error would leak the volume, so the backup is not looked up again.
     VolumeId begun =
-        context
-            .services()
-            .records()
+        records
             .findByIdOrName(request.name())
             .map(Versioned::value)
             .filter(
@@ -116,7 +110,7 @@ record SnapshotBackups(BackupContext context) {
                             .restore()
                             .filter(restore -> restore.source().id().equals(id))
                             .isPresent())
-            .orElseGet(() -> beginRestore(request, new Backups(context).get(id), deadline))
+            .orElseGet(() -> beginRestore(request, backups.get(id), deadline))
             .id();
     VolumeRecord volume =
         await(
@@ -129,11 +123,11 @@ record SnapshotBackups(BackupContext context) {
       return volume;
     }
     if (RestoreChanges.of(volume).attempt().stuck()) {
-      context.services().volumes().delete(begun.value(), OptionalLong.empty(), deadline);
+      volumeService.delete(begun.value(), OptionalLong.empty(), deadline);
       throw new RefusedException(
           Kind.WRONG_STATE, "restoring backup %s failed: %s", id, RestoreChanges.problem(volume));
     }
-    JobStatus progress = new Restores(context).progress(volume);
+    JobStatus progress = restores.progress(volume);
     throw new RefusedException(
         Kind.IN_PROGRESS,
         "restoring backup %s: %d of %d MiB. %s",
@@ -161,37 +155,31 @@ record SnapshotBackups(BackupContext context) {
             new Restore.Source(
                 backup.id(), backup.target(), source.id(), "", !request.secrets().isEmpty()),
             Restore.Phase.RESTORING);
-    return new Restores(context)
-        .create(
-            request,
-            backup,
-            restore,
-            Map.of(
-                VolumeParameter.SECTOR_SIZE.key(),
-                VolumeParameter.SECTOR_SIZE.in(source.parameters())),
-            deadline);
+    return restores.create(
+        request,
+        backup,
+        restore,
+        Map.of(
+            VolumeParameter.SECTOR_SIZE.key(), VolumeParameter.SECTOR_SIZE.in(source.parameters())),
+        deadline);
   }
 
   /** Secrets of a request are never stored, so the leader cannot start a job that needs them. */
   private VolumeRecord supplyKey(VolumeId id, Map<String, String> secrets) {
     VolumeRecord volume =
-        context
-            .services()
-            .records()
+        records
             .find(id.value())
             .map(Versioned::value)
             .filter(VolumeRecord::visible)
             .orElseThrow(() -> VolumeRecords.notFound(id.value()));
-    Restores restores = new Restores(context);
     RestoreChanges.active(volume)
         .filter(it -> it.source().keyInRequest() && it.attempt().started())
         .ifPresent(
             restore -> {
-              JobStatus status =
-                  context.movers().run(restore.attempt(), () -> restores.job(volume, secrets));
+              JobStatus status = movers.run(restore.attempt(), () -> restores.job(volume, secrets));
               if (status.getState()
                   == JobStatus.State.FAILED) { // perhaps before the node heard of it
-                Restore failed = restore.with(context.movers().failed(restore.attempt(), status));
+                Restore failed = restore.with(movers.failed(restore.attempt(), status));
                 restores.update(
                     volume,
                     now ->

@@ -15,16 +15,18 @@ import java.util.Optional;
  * The steps of {@link RestoreReconciler} that belong to a switchover. Each returns the next record,
  * which is the same one while it waits.
  */
-record SwitchoverSteps(BackupContext context, BackupSnapshots snapshots) {
-  private Switchovers switchovers() {
-    return new Switchovers(context);
-  }
+record SwitchoverSteps(
+    Catalog catalog,
+    Backups backups,
+    Succession succession,
+    Switchovers switchovers,
+    BackupSnapshots snapshots) {
 
   boolean wanted(VolumeRecord volume) {
     Restore restore = RestoreChanges.of(volume);
     return restore.phase() == Phase.DEMOTING
         || restore.phase() == Phase.RESUMING
-        || !switchovers().following(volume).equals(restore);
+        || !switchovers.following(volume).equals(restore);
   }
 
   VolumeRecord demoted(VolumeRecord volume) {
@@ -32,11 +34,11 @@ record SwitchoverSteps(BackupContext context, BackupSnapshots snapshots) {
     if (restore.phase() == Phase.RESUMING) {
       return resumed(volume);
     }
-    Optional<BackupRecord> last = switchovers().finalBackup(volume);
+    Optional<BackupRecord> last = switchovers.finalBackup(volume);
     if (restore.phase() != Phase.DEMOTING || last.isEmpty()) {
       return volume;
     }
-    if (context.catalog().isUsable(last.get())) {
+    if (catalog.isUsable(last.get())) {
       return RestoreChanges.with(volume, restore.holdingAsOf(last.get()).in(Phase.DEMOTED));
     }
     requireProgress(last.get());
@@ -45,7 +47,7 @@ record SwitchoverSteps(BackupContext context, BackupSnapshots snapshots) {
 
   /** Makes a backup's trouble that of the volume, where the user is waiting. */
   private void requireProgress(BackupRecord backup) {
-    Optional<String> loss = switchovers().loss(backup);
+    Optional<String> loss = switchovers.loss(backup);
     if (loss.isPresent()) {
       throw new RefusedException(Kind.WRONG_STATE, "%s", loss.get());
     }
@@ -56,13 +58,13 @@ record SwitchoverSteps(BackupContext context, BackupSnapshots snapshots) {
 
   /** While the final backup is the newest, a standby could take over and lose the next writes. */
   private VolumeRecord resumed(VolumeRecord volume) {
-    if (switchovers().hasPendingBackup(volume)) {
+    if (switchovers.hasPendingBackup(volume)) {
       return volume;
     }
     Restore.Source source = RestoreChanges.of(volume).source();
     String name = Backups.nameFor(source.id().replace("demoted", "resumed"), volume);
     BackupRecord backup =
-        new Backups(context)
+        backups
             .create(
                 new Backups.Request(
                     name,
@@ -82,7 +84,7 @@ record SwitchoverSteps(BackupContext context, BackupSnapshots snapshots) {
   /** Why a standby that was to take over must not; empty if it may. */
   Optional<String> refusal(VolumeRecord standby) {
     try {
-      var _ = switchovers().requireFinal(standby);
+      var _ = switchovers.requireFinal(standby);
       return Optional.empty();
     } catch (RefusedException refused) {
       return Optional.of(refused.getMessage());
@@ -96,25 +98,22 @@ record SwitchoverSteps(BackupContext context, BackupSnapshots snapshots) {
   boolean isReadyForPromotion(VolumeRecord volume) {
     Restore restore = RestoreChanges.of(volume);
     Optional<BackupRecord> last =
-        context
-            .catalog()
-            .newest(
-                restore.source().volume(),
-                restore.source().target(),
-                it -> it.isFinal() && Switchovers.holds(volume, it));
-    if (last.isEmpty()
-        || context.catalog().target(restore.source().target()).value().spec().readOnly()) {
+        catalog.newest(
+            restore.source().volume(),
+            restore.source().target(),
+            it -> it.isFinal() && Switchovers.holds(volume, it));
+    if (last.isEmpty() || catalog.target(restore.source().target()).value().spec().readOnly()) {
       return true;
     }
     if (restore.phase() == Phase.TAKING_OVER
-        && !context.catalog().groupOf(last.get()).stream().allMatch(this::isApplied)) {
+        && !catalog.groupOf(last.get()).stream().allMatch(this::isApplied)) {
       return false;
     }
-    if (context.catalog().baselinesOf(last.get().id()).stream()
+    if (catalog.baselinesOf(last.get().id()).stream()
         .anyMatch(it -> it.volumeId().equals(volume.id().value()))) {
       return true;
     }
-    if (!new Succession(context, restore.source().target()).claim(volume, last.get().id(), false)) {
+    if (!succession.claim(restore.source().target(), volume, last.get().id(), false)) {
       if (restore.phase() == Phase.TAKING_OVER) {
         throw new RefusedException(
             Kind.WRONG_STATE,
@@ -125,13 +124,13 @@ record SwitchoverSteps(BackupContext context, BackupSnapshots snapshots) {
     String name = RestoreChanges.fallbackName(volume).orElseThrow();
     SnapshotChanges.taken(volume, name, false)
         .ifPresentOrElse(
-            it -> new Backups(context).createBaseline(volume, it, last.get()),
+            it -> backups.createBaseline(volume, it, last.get()),
             () -> snapshots.take(name, List.of(volume.id().value())));
     return false;
   }
 
   private boolean isApplied(BackupRecord member) {
-    List<VolumeRecord> copies = switchovers().copiesOf(member);
+    List<VolumeRecord> copies = switchovers.copiesOf(member);
     return copies.isEmpty() || copies.stream().anyMatch(it -> Switchovers.holds(it, member));
   }
 }

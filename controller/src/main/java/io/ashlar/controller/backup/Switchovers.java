@@ -3,6 +3,8 @@ package io.ashlar.controller.backup;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.backup.Manifest;
+import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
@@ -16,6 +18,7 @@ import io.ashlar.controller.state.internal.RollbackJob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -26,11 +29,19 @@ import java.util.stream.Stream;
  * backups with a <em>baseline</em> of the same content, by which the demoted volume finds it and
  * follows it without a download. {@link SwitchoverSteps} does the work.
  */
-record Switchovers(BackupContext context) {
+record Switchovers(
+    Cluster cluster,
+    Catalog catalog,
+    TargetCredentials credentials,
+    Supplier<Deadline> deadlines,
+    Backups backups,
+    Restores restores,
+    Succession succession,
+    Targets targets) {
   static final int LEVEL = 3;
 
   private void requireLevel() {
-    if (!context.cluster().volumes().allowsLevel(LEVEL)) {
+    if (!cluster.volumes().allowsLevel(LEVEL)) {
       throw new RefusedException(
           Kind.WRONG_STATE,
           "a switchover needs cluster feature level %d: finish the upgrade",
@@ -51,8 +62,7 @@ record Switchovers(BackupContext context) {
             && volumes.stream().map(VolumeRecord::id).distinct().count() == volumes.size(),
         "name one or more volumes, each once");
     String target = targetName.isEmpty() ? onlyTarget(volumes) : targetName;
-    var _ = context.secret(keySecret);
-    Restores restores = new Restores(context);
+    var _ = credentials.secret(keySecret);
     if (volumes.stream().allMatch(it -> needsNoDemotion(it, target))) {
       return volumes.stream()
           .map(
@@ -66,10 +76,10 @@ record Switchovers(BackupContext context) {
                                   now, RestoreChanges.of(now).withKeySecret(keySecret))))
           .toList();
     }
-    new Targets(context).requireWritable(target);
-    new Targets(context).requireAvailable(target);
+    targets.requireWritable(target);
+    targets.requireAvailable(target);
     volumes.forEach(this::requireDemotable);
-    String name = "demoted-" + context.randomId().substring(8);
+    String name = "demoted-" + cluster.randomId().substring(8);
     List<VolumeRecord> marked = new ArrayList<>();
     for (VolumeRecord volume : volumes) {
       marked.add(
@@ -86,10 +96,9 @@ record Switchovers(BackupContext context) {
               }));
     }
     var _ =
-        new Backups(context)
-            .create(
-                new Backups.Request(name, target, marked, "", BackupRecord.Options.DEFAULT),
-                Manifest.FINAL);
+        backups.create(
+            new Backups.Request(name, target, marked, "", BackupRecord.Options.DEFAULT),
+            Manifest.FINAL);
     return marked;
   }
 
@@ -99,8 +108,7 @@ record Switchovers(BackupContext context) {
             .flatMap(
                 it ->
                     Stream.concat(
-                        context.catalog().ofVolume(it.id().value()).stream()
-                            .map(BackupRecord::target),
+                        catalog.ofVolume(it.id().value()).stream().map(BackupRecord::target),
                         RestoreChanges.active(it)
                             .map(restore -> restore.source().target())
                             .stream()))
@@ -131,17 +139,15 @@ record Switchovers(BackupContext context) {
   /** That of the volume's current demotion. */
   Optional<BackupRecord> finalBackup(VolumeRecord volume) {
     Restore.Source source = RestoreChanges.of(volume).source();
-    return context
-        .catalog()
-        .newest(
-            volume.id().value(),
-            source.target(),
-            it -> it.isFinal() && it.manifest().name().startsWith(source.id()));
+    return catalog.newest(
+        volume.id().value(),
+        source.target(),
+        it -> it.isFinal() && it.manifest().name().startsWith(source.id()));
   }
 
   /** Why the backup's group will never be usable; empty if it may. */
   Optional<String> loss(BackupRecord backup) {
-    return context.catalog().groupOf(backup).stream()
+    return catalog.groupOf(backup).stream()
         .filter(it -> !it.unfinished() && !it.good())
         .map(
             it ->
@@ -181,14 +187,13 @@ record Switchovers(BackupContext context) {
 
   /** Its snapshot could come after that of a backup that is requested later. */
   boolean hasPendingBackup(VolumeRecord volume) {
-    return context.catalog().ofVolume(volume.id().value()).stream()
+    return catalog.ofVolume(volume.id().value()).stream()
         .anyMatch(it -> it.phase() == BackupRecord.Phase.PENDING);
   }
 
   private void awaitListing(VolumeRecord volume) {
     String target = RestoreChanges.of(volume).source().target();
-    TargetRecord listed =
-        new Targets(context).awaitListing(target, volume.id().value(), context.deadline());
+    TargetRecord listed = targets.awaitListing(target, volume.id().value(), deadlines.get());
     if (!listed.available()) {
       throw new RefusedException(
           Kind.WRONG_STATE, "backup target '%s' is unavailable: %s", target, listed.message());
@@ -202,24 +207,23 @@ record Switchovers(BackupContext context) {
         requireNoPromotion(volume);
       }
     }
-    return new Restores(context)
-        .update(
-            volume,
-            now -> {
-              Optional<Restore> restore = RestoreChanges.active(now).map(_ -> following(now));
-              if (restore.filter(Restore::follows).isPresent()) {
-                throw new RefusedException(
-                    Kind.WRONG_STATE,
-                    "volume %s is a standby of another volume: demote that one, and run 'ashlar"
-                        + " backup promote --switchover' here",
-                    now.spec().name());
-              }
-              if (restore.filter(Restore::demoted).isEmpty()) {
-                RestoreChanges.requireFinished(now);
-                return now;
-              }
-              return RestoreChanges.with(now, restore.get().in(Phase.RESUMING).with(Attempt.NONE));
-            });
+    return restores.update(
+        volume,
+        now -> {
+          Optional<Restore> restore = RestoreChanges.active(now).map(_ -> following(now));
+          if (restore.filter(Restore::follows).isPresent()) {
+            throw new RefusedException(
+                Kind.WRONG_STATE,
+                "volume %s is a standby of another volume: demote that one, and run 'ashlar"
+                    + " backup promote --switchover' here",
+                now.spec().name());
+          }
+          if (restore.filter(Restore::demoted).isEmpty()) {
+            RestoreChanges.requireFinished(now);
+            return now;
+          }
+          return RestoreChanges.with(now, restore.get().in(Phase.RESUMING).with(Attempt.NONE));
+        });
   }
 
   private void requireNoPromotion(VolumeRecord volume) {
@@ -230,7 +234,7 @@ record Switchovers(BackupContext context) {
             .map(Restore.Applied::backup)
             .or(() -> finalBackup(volume).map(BackupRecord::id));
     if (last.isPresent()
-        && !new Succession(context, restore.source().target()).claim(volume, last.get(), true)) {
+        && !succession.claim(restore.source().target(), volume, last.get(), true)) {
       throw new RefusedException(
           Kind.WRONG_STATE,
           "cannot cancel the demotion of volume %s: a standby has taken over. The volume follows"
@@ -246,14 +250,14 @@ record Switchovers(BackupContext context) {
         .applied()
         .filter(_ -> restore.applying().isEmpty() && (restore.follows() || restore.demoted()))
         .flatMap(it -> successor(volume, it.backup()))
-        .filter(_ -> restore.demoted() || context.catalog().following(restore).next().isEmpty())
+        .filter(_ -> restore.demoted() || catalog.following(restore).next().isEmpty())
         .map(it -> restore.holdingAsOf(it).in(restore.demoted() ? Phase.STANDBY : restore.phase()))
         .orElse(restore);
   }
 
   private Optional<BackupRecord> successor(VolumeRecord volume, String finalBackup) {
     // A damaged baseline still names the volume, whose later backups may be good.
-    return context.catalog().baselinesOf(finalBackup).stream()
+    return catalog.baselinesOf(finalBackup).stream()
         .filter(
             it ->
                 it.phase() == BackupRecord.Phase.READY
@@ -280,16 +284,15 @@ record Switchovers(BackupContext context) {
   VolumeRecord takeOver(VolumeRecord standby) {
     requireLevel();
     String target = RestoreChanges.of(standby).source().target();
-    new Targets(context).requireWritable(target);
+    targets.requireWritable(target);
     awaitListing(standby);
-    Restores restores = new Restores(context);
     VolumeRecord volume = restores.update(standby, UnaryOperator.identity());
     if (RestoreChanges.unfinished(volume).isEmpty()) {
       return volume;
     }
     BackupRecord last = requireFinal(volume);
     List<VolumeRecord> group = new ArrayList<>();
-    for (BackupRecord member : context.catalog().groupOf(last)) {
+    for (BackupRecord member : catalog.groupOf(last)) {
       if (!member.id().equals(last.id())) {
         List<VolumeRecord> copies = copiesOf(member);
         if (copies.stream().noneMatch(it -> RestoreChanges.unfinished(it).isEmpty())) {
@@ -300,7 +303,7 @@ record Switchovers(BackupContext context) {
     // Last, so that a repeated command finishes what an interrupted one has begun.
     group.add(volume);
     group.forEach(this::requireFinal);
-    var _ = new Targets(context).sync(target); // the reconciler checks again, after this listing
+    var _ = targets.sync(target); // the reconciler checks again, after this listing
     return group.stream()
         .map(
             it ->
@@ -336,7 +339,7 @@ record Switchovers(BackupContext context) {
 
   /** The standbys of a final backup's volume, and the volumes that were promoted with it. */
   List<VolumeRecord> copiesOf(BackupRecord backup) {
-    return context.cluster().volumes().cached().values().stream()
+    return cluster.volumes().cached().values().stream()
         .filter(it -> it.visible() && it.spec().restore().isPresent())
         .filter(
             it -> {
@@ -345,7 +348,7 @@ record Switchovers(BackupContext context) {
                   ? restore.source().volume().equals(backup.volumeId())
                   : restore.phase() == Phase.DONE
                       && holds(it, backup)
-                      && context.catalog().baselinesOf(backup.id()).stream()
+                      && catalog.baselinesOf(backup.id()).stream()
                           .anyMatch(baseline -> baseline.volumeId().equals(it.id().value()));
             })
         .toList();
@@ -365,8 +368,7 @@ record Switchovers(BackupContext context) {
     }
     String name = standby.spec().name();
     BackupRecord last =
-        context
-            .catalog()
+        catalog
             .newest(
                 restore.source().volume(),
                 restore.source().target(),
@@ -380,7 +382,7 @@ record Switchovers(BackupContext context) {
                             + " 'ashlar backup demote' in its cluster, and wait until that has"
                             + " finished",
                         name));
-    if (!context.catalog().isUsable(last)) {
+    if (!catalog.isUsable(last)) {
       throw new RefusedException(
           Kind.WRONG_STATE,
           "the final backup '%s' is damaged, or its group is incomplete: wait for the demotion, or"

@@ -6,6 +6,7 @@ import io.ashlar.control.v1.ListManifestsRequest;
 import io.ashlar.control.v1.ManifestRef;
 import io.ashlar.control.v1.ManifestText;
 import io.ashlar.control.v1.ReadManifestRequest;
+import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
@@ -34,16 +35,27 @@ final class TargetSync {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int RETRY_SECONDS = 10;
 
-  private final BackupContext context;
+  private final Cluster cluster;
   private final Catalog catalog;
+  private final Movers movers;
+  private final TargetCredentials credentials;
+  private final DamageMarks marks;
   private final Map<String, Long> listedNanos = new ConcurrentHashMap<>();
 
   /** Moves to another node after a failure. */
   private final Map<String, Integer> turns = new ConcurrentHashMap<>();
 
-  TargetSync(BackupContext context) {
-    this.context = context;
-    this.catalog = context.catalog();
+  TargetSync(
+      Cluster cluster,
+      Catalog catalog,
+      Movers movers,
+      TargetCredentials credentials,
+      DamageMarks marks) {
+    this.cluster = cluster;
+    this.catalog = catalog;
+    this.movers = movers;
+    this.credentials = credentials;
+    this.marks = marks;
   }
 
   boolean wanted(Versioned<TargetRecord> stored) {
@@ -55,7 +67,7 @@ final class TargetSync {
             : Math.min(RETRY_SECONDS, target.spec().pollSeconds());
     return target.pending()
         || last == null
-        || context.cluster().platform().nanos() - last > TimeUnit.SECONDS.toNanos(seconds);
+        || cluster.platform().nanos() - last > TimeUnit.SECONDS.toNanos(seconds);
   }
 
   Step step(String name) {
@@ -66,12 +78,12 @@ final class TargetSync {
         .filter(this::wanted)
         .ifPresent(
             stored -> {
-              int era = context.cluster().clock().age().era();
+              int era = cluster.clock().age().era();
               TargetRecord next = list(name, stored.value());
               if (next.available()) {
                 catalog.listedEras.put(name, era);
               }
-              listedNanos.put(name, context.cluster().platform().nanos());
+              listedNanos.put(name, cluster.platform().nanos());
               if (!next.equals(stored.value()) && catalog.targets.swap(stored, next).isPresent()) {
                 log.info(
                     "backup target listed target={} available={} message=\"{}\"",
@@ -86,7 +98,7 @@ final class TargetSync {
   private TargetRecord list(String name, TargetRecord target) {
     try {
       NodeId node =
-          Movers.pick(context.movers().all(), turns.getOrDefault(name, 0))
+          Movers.pick(movers.all(), turns.getOrDefault(name, 0))
               .orElseThrow(
                   () -> new RefusedException(Kind.UNREACHABLE, "no storage node is reachable"));
       return target.listed(
@@ -95,7 +107,7 @@ final class TargetSync {
               target,
               node.value(),
               ListManifestsRequest.newBuilder()
-                  .setTarget(context.access(name))
+                  .setTarget(credentials.access(name))
                   .setCreate(
                       !target.spec().readOnly()
                           && !target.initialized().equals(target.spec().location()))
@@ -111,16 +123,14 @@ final class TargetSync {
     // Read first: a backup that finishes during the listing may be missing from it.
     List<Versioned<BackupRecord>> known = catalog.backups.cached().all();
     Map<String, ManifestRef> found =
-        context
-            .movers()
-            .call(
-                node,
-                TIMEOUT,
-                stub -> {
-                  Map<String, ManifestRef> all = new HashMap<>();
-                  stub.listManifests(request).forEachRemaining(it -> all.put(it.getBackupId(), it));
-                  return all;
-                });
+        movers.call(
+            node,
+            TIMEOUT,
+            stub -> {
+              Map<String, ManifestRef> all = new HashMap<>();
+              stub.listManifests(request).forEachRemaining(it -> all.put(it.getBackupId(), it));
+              return all;
+            });
     Map<String, String> lost = new TreeMap<>();
     for (Versioned<BackupRecord> stored : known) {
       BackupRecord backup = stored.value();
@@ -143,7 +153,7 @@ final class TargetSync {
         }
       }
     }
-    new DamageMarks(context).mark(name, lost);
+    marks.mark(name, lost);
     String warning = "";
     for (ManifestRef ref : found.values()) {
       ManifestText text = read(node, request, ref);
@@ -169,6 +179,6 @@ final class TargetSync {
   private ManifestText read(String node, ListManifestsRequest listing, ManifestRef ref) {
     ReadManifestRequest request =
         ReadManifestRequest.newBuilder().setTarget(listing.getTarget()).setManifest(ref).build();
-    return context.movers().call(node, TIMEOUT, stub -> stub.readManifest(request));
+    return movers.call(node, TIMEOUT, stub -> stub.readManifest(request));
   }
 }

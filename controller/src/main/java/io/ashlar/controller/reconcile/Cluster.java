@@ -20,6 +20,7 @@ import io.ashlar.env.Rng;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -131,5 +132,18 @@ public record Cluster(
   /** See {@link ReplicaTombstones#add}. */
   public void bury(VolumeId volume, Member member) {
     tombstones().add(volume, member);
+  }
+
+  /** By id, from the cache. */
+  public Optional<VolumeRecord> cachedVolume(String id) {
+    return VolumeKeys.ofId(id)
+        .flatMap(volumes.cached()::get)
+        .map(Versioned::value)
+        .filter(it -> it.id().value().equals(id));
+  }
+
+  /** Sixteen hexadecimal digits. */
+  public String randomId() {
+    return HexFormat.of().toHexDigits(rng.nextLong());
   }
 }

@@ -2,8 +2,10 @@ package io.ashlar.controller.backup.internal;
 
 import static io.ashlar.model.Invariants.require;
 
+import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.volume.ParameterLocks;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.VolumeKeys;
@@ -21,7 +23,11 @@ import java.util.stream.IntStream;
  * Restores a backup to a new volume with a claim. The claim is bound at once; its pods wait until
  * the volume is complete, or promoted.
  */
-public record RestoreToClaim(Restores restores) {
+public record RestoreToClaim(
+    Restores restores,
+    VolumeRecords records,
+    BackupEnvironment environment,
+    Optional<ClaimObjects> objects) {
   private static final Pattern CLAIM =
       Pattern.compile("([a-z0-9][-a-z0-9]{0,62})[/:]([a-z0-9][-.a-z0-9]{0,252})");
 
@@ -34,13 +40,7 @@ public record RestoreToClaim(Restores restores) {
                     + VolumeKeys.ofName(backup.id() + " " + claim.replace(':', '/') + " " + turn))
         .filter(
             name ->
-                restores
-                    .context()
-                    .services()
-                    .records()
-                    .findByIdOrName(name)
-                    .filter(it -> hasLostItsClaim(it.value()))
-                    .isEmpty())
+                records.findByIdOrName(name).filter(it -> hasLostItsClaim(it.value())).isEmpty())
         .findFirst()
         .orElseThrow();
   }
@@ -50,10 +50,6 @@ public record RestoreToClaim(Restores restores) {
     return volume.deleted()
         || (volume.spec().claim().isPresent()
             && objects().flatMap(it -> it.templateOf(volume)).isEmpty());
-  }
-
-  private Optional<ClaimObjects> objects() {
-    return restores.context().services().ports().trash().claims();
   }
 
   /**
@@ -87,27 +83,24 @@ public record RestoreToClaim(Restores restores) {
     require(
         name.matches(), "invalid claim '%s': expected NAMESPACE/NAME, such as shop/data", claim);
     ClaimClass chosen =
-        restores
-            .context()
-            .environment()
-            .claimClass(
-                new ClaimClass.Request(
-                    name.group(1),
-                    name.group(2),
-                    storageClass,
-                    request.name(),
-                    request.uses().getFirst(),
-                    keySecret));
+        environment.claimClass(
+            new ClaimClass.Request(
+                name.group(1),
+                name.group(2),
+                storageClass,
+                request.name(),
+                request.uses().getFirst(),
+                keySecret));
     ParameterLocks.requireKeptInClass(chosen.parameters(), request.parameters());
-    ClaimObjects objects = objects().orElseThrow();
-    objects.requireBindable(chosen.template(), request.name(), request.size().requiredBytes());
+    ClaimObjects claims = objects.orElseThrow();
+    claims.requireBindable(chosen.template(), request.name(), request.size().requiredBytes());
     Map<String, String> parameters = new TreeMap<>(chosen.parameters());
     parameters.putAll(request.parameters());
     VolumeRecord volume =
         creator.apply(
             VolumeRequest.of(
                 request.name(), request.size(), request.uses().getFirst(), parameters));
-    objects.bind(chosen.template(), volume);
+    claims.bind(chosen.template(), volume);
     return volume;
   }
 }

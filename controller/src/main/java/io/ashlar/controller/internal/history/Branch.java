@@ -24,7 +24,7 @@ public record Branch(
     return points.isEmpty() ? 0 : points.getLast().number();
   }
 
-  boolean hasData() {
+  public boolean hasData() {
     return points.stream().anyMatch(it -> !it.isTemporary());
   }
 

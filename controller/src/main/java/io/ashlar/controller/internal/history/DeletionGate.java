@@ -2,7 +2,7 @@ package io.ashlar.controller.internal.history;
 
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
-import io.ashlar.controller.internal.observe.UnrecordedReplicas;
+import io.ashlar.controller.internal.health.UnrecordedReplicas;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.SnapshotIds;

@@ -44,7 +44,7 @@ public record Forks(Histories histories) {
         .toList();
   }
 
-  static Optional<String> restoreTarget(VolumeRecord volume) {
+  public static Optional<String> restoreTarget(VolumeRecord volume) {
     String key = VolumeParameter.RESTORE_FROM.key();
     return Optional.ofNullable(
             volume.spec().labels().getOrDefault(key, volume.spec().parameters().get(key)))

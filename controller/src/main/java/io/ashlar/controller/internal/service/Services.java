@@ -4,6 +4,7 @@ import io.ashlar.controller.internal.attachment.AttachmentService;
 import io.ashlar.controller.internal.attachment.SharedAttachments;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.node.NodeOperations;
+import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Reconciliation;
 import io.ashlar.controller.internal.request.VolumeRecords;
@@ -20,6 +21,7 @@ import io.ashlar.controller.keys.WrappingKeys;
 import io.ashlar.controller.reconcile.Attention;
 import io.ashlar.controller.reconcile.Cluster;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The services of one controller, and how long one kind of caller waits for them. Adapters hold
@@ -122,5 +124,10 @@ public record Services(
 
   public Histories histories() {
     return new Histories(cluster(), ports.backups());
+  }
+
+  /** Empty without an orchestrator. */
+  public Optional<ClaimObjects> claimObjects() {
+    return ports.trash().claims();
   }
 }

@@ -9,8 +9,8 @@ import java.util.List;
  *
  * @param committedBytes a lower bound of the pool's content once all copies are complete
  */
-record Account(Candidate node, PoolState pool, List<Claim> claims, long committedBytes) {
-  PoolId id() {
+public record Account(Candidate node, PoolState pool, List<Claim> claims, long committedBytes) {
+  public PoolId id() {
     return new PoolId(node.id(), pool.name());
   }
 

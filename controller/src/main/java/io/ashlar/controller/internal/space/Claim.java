@@ -9,7 +9,7 @@ import io.ashlar.model.Member;
  * @param heldBytes what it takes already
  * @param measured false if {@code pendingBytes} is only an upper bound
  */
-record Claim(
+public record Claim(
     Kind kind,
     VolumeRecord volume,
     Member member,

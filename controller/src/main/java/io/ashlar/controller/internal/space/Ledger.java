@@ -346,7 +346,7 @@ public final class Ledger {
   }
 
   /** Of the working pools. */
-  Collection<Account> accounts() {
+  public Collection<Account> accounts() {
     return accounts.values();
   }
 

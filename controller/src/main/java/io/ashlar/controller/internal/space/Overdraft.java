@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * @param certain false if the shortage may be an artefact of reports of different ages: while a
  *     copy runs, its pool's free space can fall before its replica's reported size rises
  */
-record Overdraft(List<Claim> victims, boolean certain) {
+public record Overdraft(List<Claim> victims, boolean certain) {
   /**
    * A returning replica is worth more than a new one, since most of its data is in place. It may
    * use the reserve down to this share of the pool.
@@ -23,7 +23,7 @@ record Overdraft(List<Claim> victims, boolean certain) {
   /**
    * @param expendable whether the copy's volume is safe without it; asked only of would-be victims
    */
-  static Overdraft of(Ledger ledger, Account account, Predicate<Claim> expendable) {
+  public static Overdraft of(Ledger ledger, Account account, Predicate<Claim> expendable) {
     if (!account.isMeasured()) {
       return new Overdraft(List.of(), false);
     }

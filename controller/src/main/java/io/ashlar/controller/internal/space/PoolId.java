@@ -6,7 +6,7 @@ import io.ashlar.model.internal.DiskClass;
 
 /** The disks of one class on one node. */
 public record PoolId(NodeId node, String diskClass) {
-  static PoolId of(Member member) {
+  public static PoolId of(Member member) {
     return new PoolId(member.node(), member.pool());
   }
 

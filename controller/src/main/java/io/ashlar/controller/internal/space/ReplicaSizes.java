@@ -16,7 +16,7 @@ public interface ReplicaSizes {
    * @param mappedBytes the volume's blocks, before compression
    */
   record Size(long storedBytes, long snapshotBytes, long mappedBytes) {
-    long atMostBytes() {
+    public long atMostBytes() {
       return storedBytes + snapshotBytes;
     }
 

@@ -191,7 +191,7 @@ public final class SpaceAdmission {
   }
 
   /** Whether some pool may not take its copies. Never waits for an admission's write. */
-  boolean isAnyOverdrawn() {
+  public boolean isAnyOverdrawn() {
     return running.read(
         books ->
             books.ledger.accounts().stream()
@@ -348,7 +348,7 @@ public final class SpaceAdmission {
     return anySize;
   }
 
-  void noteAbandoned(VolumeId volume, Account account) {
+  public void noteAbandoned(VolumeId volume, Account account) {
     long now = clock.nanos();
     abandoned.values().removeIf(it -> now - it.atNanos() >= BACKOFF.toNanos());
     abandoned.put(new Site(volume, account.id()), new Abandoned(now, account.pool().totalBytes()));

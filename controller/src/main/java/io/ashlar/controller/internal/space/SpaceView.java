@@ -22,6 +22,9 @@ import java.util.function.Supplier;
  * changed. It never waits for an admission. Thread-safe.
  */
 public final class SpaceView {
+  /** Outlasts the delay of node reports, for a shortage to be confirmed or freed space to show. */
+  public static final Duration SETTLE = Duration.ofSeconds(10);
+
   /** Replica sizes are not compared, so they are read again after this time. */
   static final Duration LEDGER_AGE_MAX = Duration.ofSeconds(1);
 
@@ -138,8 +141,7 @@ public final class SpaceView {
     long ageNanos = clock.nanos() - old.atNanos();
     // Replica sizes follow a change of their pool within seconds.
     boolean unchanged =
-        old.atNanos() - old.sinceNanos() >= CopyWatchdog.SETTLE.toNanos()
-            && old.inputs().equals(inputs);
+        old.atNanos() - old.sinceNanos() >= SETTLE.toNanos() && old.inputs().equals(inputs);
     return ageNanos < FORECAST_AGE_MAX.toNanos()
         && (unchanged || ageNanos < FORECAST_AGE_PER_VOLUME.toNanos() * inputs.volumes().size());
   }

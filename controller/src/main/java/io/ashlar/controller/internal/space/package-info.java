@@ -1,6 +1,6 @@
 /**
  * The space ledger, which admits everything that copies data. {@code Ledger}, {@code RebuildPlan},
  * {@code Overdraft} and {@code Forecast} are pure functions of records and node reports. {@code
- * SpaceAdmission} and {@code CopyWatchdog} apply them to the cluster.
+ * SpaceAdmission} applies them to the cluster.
  */
 package io.ashlar.controller.internal.space;

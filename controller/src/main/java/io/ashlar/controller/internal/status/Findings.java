@@ -1,7 +1,7 @@
 package io.ashlar.controller.internal.status;
 
 import io.ashlar.control.v1.Disk;
-import io.ashlar.controller.internal.observe.UnrecordedReplicas;
+import io.ashlar.controller.internal.health.UnrecordedReplicas;
 import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.controller.internal.status.Finding.Severity;
 import io.ashlar.controller.nodes.NodeStatus;

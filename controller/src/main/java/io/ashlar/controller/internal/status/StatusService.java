@@ -3,7 +3,7 @@ package io.ashlar.controller.internal.status;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.internal.attachment.PowerLossService;
-import io.ashlar.controller.internal.observe.UnrecordedReplicas;
+import io.ashlar.controller.internal.health.UnrecordedReplicas;
 import io.ashlar.controller.internal.status.Finding.Severity;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.nodes.NodeStatus;

@@ -18,6 +18,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.ReplicaCollector;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.reconcile.VolumeReconciler;
+import io.ashlar.controller.reconcile.internal.CopyWatchdog;
 import io.ashlar.controller.state.Grave;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.PoolState;

@@ -14,7 +14,6 @@ import io.ashlar.controller.api.internal.volume.VolumeJson;
 import io.ashlar.controller.api.internal.volume.VolumeRequests;
 import io.ashlar.controller.backup.Images;
 import io.ashlar.controller.backup.Restores;
-import io.ashlar.controller.backup.internal.RestoreToClaim;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.RefusedException;
@@ -84,7 +83,8 @@ public record ImagesResource(ApiServices api, Images images) implements Resource
         exchange,
         wanted.claim() == null
             ? begin.apply(request)
-            : new RestoreToClaim(new Restores(images.context()))
+            : new Restores(images.context())
+                .toClaim()
                 .create(
                     request,
                     wanted.claim(),

@@ -94,7 +94,7 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
     require(wanted.claim() != null || wanted.storageClass() == null, "storageClass needs a claim");
     String fileSystem = backup.manifest().volume().fileSystem();
     String keySecret = requireNonNullElse(wanted.keySecret(), "");
-    RestoreToClaim toClaim = new RestoreToClaim(restores);
+    RestoreToClaim toClaim = restores.toClaim();
     VolumeRequest request =
         VolumeRequests.blank(
             wanted.name() == null && wanted.claim() != null

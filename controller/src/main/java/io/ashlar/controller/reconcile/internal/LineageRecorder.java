@@ -1,6 +1,10 @@
-package io.ashlar.controller.internal.history;
+package io.ashlar.controller.reconcile.internal;
 
 import io.ashlar.backup.internal.Lineage;
+import io.ashlar.controller.internal.history.Branch;
+import io.ashlar.controller.internal.history.ClaimHistory;
+import io.ashlar.controller.internal.history.Forks;
+import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.ClaimState;

@@ -1,7 +1,10 @@
-package io.ashlar.controller.internal.space;
+package io.ashlar.controller.reconcile.internal;
 
 import io.ashlar.controller.internal.history.DeletionGate;
 import io.ashlar.controller.internal.history.RestorePoint;
+import io.ashlar.controller.internal.space.ByteText;
+import io.ashlar.controller.internal.space.PoolId;
+import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;

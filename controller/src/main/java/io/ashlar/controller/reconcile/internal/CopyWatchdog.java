@@ -1,6 +1,13 @@
-package io.ashlar.controller.internal.space;
+package io.ashlar.controller.reconcile.internal;
 
 import io.ashlar.controller.internal.observe.OutOfSync;
+import io.ashlar.controller.internal.space.Account;
+import io.ashlar.controller.internal.space.Claim;
+import io.ashlar.controller.internal.space.GoodReplicas;
+import io.ashlar.controller.internal.space.Ledger;
+import io.ashlar.controller.internal.space.Overdraft;
+import io.ashlar.controller.internal.space.PoolId;
+import io.ashlar.controller.internal.space.SpaceView;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
@@ -12,7 +19,6 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Member;
 import io.ashlar.model.VolumeId;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -26,9 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class CopyWatchdog {
   private static final Logger log = LoggerFactory.getLogger(CopyWatchdog.class);
-
-  /** Outlasts the delay of node reports, for a shortage to be confirmed or freed space to show. */
-  public static final Duration SETTLE = Duration.ofSeconds(10);
 
   private final Cluster cluster;
   private final OutOfSync outOfSync;
@@ -48,7 +51,7 @@ public final class CopyWatchdog {
   }
 
   public void step() {
-    freed.values().removeIf(it -> clock.nanos() - it.atNanos() > SETTLE.toNanos());
+    freed.values().removeIf(it -> clock.nanos() - it.atNanos() > SpaceView.SETTLE.toNanos());
     if (!outOfSync.isAnyOn(cluster.nodes()::isHeard) || !cluster.space().isAnyOverdrawn()) {
       shortSinceNanos.clear();
       return;
@@ -84,7 +87,7 @@ public final class CopyWatchdog {
       return;
     }
     long shortNanos = clock.nanos() - shortSinceNanos.computeIfAbsent(pool, _ -> clock.nanos());
-    boolean confirmed = shortNanos >= SETTLE.toNanos();
+    boolean confirmed = shortNanos >= SpaceView.SETTLE.toNanos();
     if (suspected.certain() || confirmed) {
       Overdraft overdraft = Overdraft.of(ledger, account, this::isExpendable);
       if (overdraft.certain() || confirmed) {

@@ -1,5 +1,7 @@
-package io.ashlar.controller.internal.space;
+package io.ashlar.controller.reconcile.internal;
 
+import io.ashlar.controller.internal.space.PoolId;
+import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.placement.PoolUsage;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.PoolState;

@@ -1,6 +1,5 @@
-package io.ashlar.controller.internal.observe;
+package io.ashlar.controller.internal.health;
 
-import io.ashlar.controller.internal.health.ObservedReplica;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.Grave;

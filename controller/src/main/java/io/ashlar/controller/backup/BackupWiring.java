@@ -1,0 +1,189 @@
+package io.ashlar.controller.backup;
+
+import io.ashlar.controller.backup.internal.RestoreToClaim;
+import io.ashlar.controller.state.backup.ScheduleRecord;
+
+/** Constructs the package-private classes of this package. Each call returns a new instance. */
+record BackupWiring(BackupContext context) {
+  BackupMetrics backupMetrics() {
+    return new BackupMetrics(
+        context.cluster(), context.catalog(), drills(), new Schedules(context));
+  }
+
+  BackupReconciler backupReconciler(BackupSnapshots snapshots) {
+    return new BackupReconciler(
+        context.cluster(),
+        context.catalog(),
+        context.movers(),
+        context.credentials(),
+        context.events(),
+        context.services().records(),
+        damageMarks(),
+        new Targets(context),
+        snapshots);
+  }
+
+  BackupSnapshots backupSnapshots() {
+    return new BackupSnapshots(
+        context.cluster(),
+        context.catalog(),
+        context.services().records(),
+        context.services().snapshots(),
+        context.services().groupSnapshots(),
+        context::deadline);
+  }
+
+  ClaimRestores claimRestores() {
+    return new ClaimRestores(
+        context.cluster(),
+        context.catalog(),
+        context.events(),
+        context.histories(),
+        context.services().records(),
+        context.services().volumes(),
+        snapshotBackups(),
+        new Targets(context));
+  }
+
+  DamageMarks damageMarks() {
+    return new DamageMarks(context.catalog(), context.movers(), context.events());
+  }
+
+  DrillRunner drillRunner() {
+    return new DrillRunner(
+        context.cluster(),
+        context.catalog(),
+        context.movers(),
+        context.credentials(),
+        context.services().volumes(),
+        context::deadline,
+        drills(),
+        new Restores(context));
+  }
+
+  Drills drills() {
+    return new Drills(context.cluster(), context.catalog(), context.events());
+  }
+
+  FinalBackups finalBackups() {
+    return new FinalBackups(
+        context.cluster(), context.catalog(), new Backups(context), succession(), switchovers());
+  }
+
+  PointHolds pointHolds() {
+    return new PointHolds(
+        context.cluster(),
+        this::retentionPlan,
+        repeatedSnapshots(/* asksReplicas= */ false),
+        new Schedules(context));
+  }
+
+  RepeatedSnapshots repeatedSnapshots(boolean asksReplicas) {
+    return new RepeatedSnapshots(context.services().snapshots(), context::deadline, asksReplicas);
+  }
+
+  RestoreReconciler restoreReconciler(BackupSnapshots snapshots) {
+    return new RestoreReconciler(
+        context.cluster(),
+        context.catalog(),
+        context.movers(),
+        context.credentials(),
+        context.events(),
+        context.histories(),
+        context.services().volumes(),
+        context::deadline,
+        new Backups(context),
+        drills(),
+        new Restores(context),
+        switchoverSteps(snapshots),
+        switchovers(),
+        new Targets(context),
+        snapshots);
+  }
+
+  RetentionPlan retentionPlan(RepeatedSnapshots repeats, String name, ScheduleRecord schedule) {
+    return new RetentionPlan(
+        context.cluster(),
+        context.catalog(),
+        context.histories(),
+        drills(),
+        repeats,
+        name,
+        schedule);
+  }
+
+  RollbackRunner rollbackRunner() {
+    return new RollbackRunner(context.cluster(), context.movers(), context.events());
+  }
+
+  ScheduleExpiry scheduleExpiry() {
+    return new ScheduleExpiry(
+        context.cluster(),
+        context.catalog(),
+        context.events(),
+        context.services().snapshots(),
+        this::retentionPlan,
+        new Backups(context));
+  }
+
+  ScheduleRunner scheduleRunner(BackupSnapshots snapshots) {
+    return new ScheduleRunner(
+        context.cluster(),
+        context.catalog(),
+        repeatedSnapshots(/* asksReplicas= */ true),
+        new Backups(context),
+        scheduleExpiry(),
+        new Schedules(context),
+        snapshots);
+  }
+
+  SnapshotBackups snapshotBackups() {
+    return new SnapshotBackups(
+        context.catalog(),
+        context.movers(),
+        context.services().records(),
+        context.services().volumes(),
+        new Backups(context),
+        new Restores(context),
+        new Targets(context));
+  }
+
+  Succession succession() {
+    return new Succession(
+        context.cluster(), context.catalog(), context.movers(), context.credentials());
+  }
+
+  SwitchoverSteps switchoverSteps(BackupSnapshots snapshots) {
+    return new SwitchoverSteps(
+        context.catalog(), new Backups(context), succession(), switchovers(), snapshots);
+  }
+
+  Switchovers switchovers() {
+    return new Switchovers(
+        context.cluster(),
+        context.catalog(),
+        context.credentials(),
+        context::deadline,
+        new Backups(context),
+        new Restores(context),
+        succession(),
+        new Targets(context));
+  }
+
+  TargetSync targetSync() {
+    return new TargetSync(
+        context.cluster(),
+        context.catalog(),
+        context.movers(),
+        context.credentials(),
+        damageMarks());
+  }
+
+  RestoreToClaim restoreToClaim() {
+    return new RestoreToClaim(
+        new Restores(context),
+        context.services().records(),
+        context.environment(),
+        context.services().claimObjects());
+  }
+}
