@@ -48,6 +48,9 @@
     <!-- The newest one that is all JNI: later ones take half a second of the data loop at first use. -->
     <zstd.version>1.5.7-16</zstd.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
+    <azure-sdk.version>1.3.8</azure-sdk.version>
+    <!-- The BOM's version does not resolve, and later ones need a newer azure-core. -->
+    <azure-http.version>1.1.4</azure-http.version>
     <sqlite.version>3.51.1.0</sqlite.version>
     <jackson.version>2.22.4</jackson.version>
     <!-- The newest one with a client on the JDK's HTTP; that of 8.0.0 needs Vert.x 5, which is not published whole. -->
@@ -232,6 +235,18 @@
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>url-connection-client</artifactId>
         <version>${aws-sdk.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.azure</groupId>
+        <artifactId>azure-sdk-bom</artifactId>
+        <version>${azure-sdk.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.azure</groupId>
+        <artifactId>azure-core-http-jdk-httpclient</artifactId>
+        <version>${azure-http.version}</version>
       </dependency>
       <dependency>
         <groupId>io.etcd</groupId>

@@ -43,7 +43,7 @@ final class Jobs implements AutoCloseable {
         switch (spec.getWorkCase()) {
           case BACKUP, VERIFY -> backups;
           case RESTORE -> restores;
-          case CHECK_FILE_SYSTEM -> checks;
+          case CHECK_FILE_SYSTEM, CHECK_BACKUP -> checks;
           case DELETE -> deletions;
           case IMPORT_IMAGE, ROLL_BACK -> imports;
           case WORK_NOT_SET -> throw new IllegalArgumentException("unknown kind of job");
