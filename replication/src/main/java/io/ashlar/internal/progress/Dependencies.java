@@ -104,7 +104,7 @@ public final class Dependencies {
       paused = true;
     }
 
-    /** The wait begins anew, after a pause or a partial result. */
+    /** Restarts the wait, after a pause or a partial result. */
     public void progress() {
       sinceNanos = nanos.getAsLong();
       paused = false;

@@ -59,6 +59,7 @@ final class DependencyFaultsTest {
     String state = "StateDirectoryUnhealthy";
     String store = "MetadataStoreUnhealthy";
     String target = "BackupTargetUnhealthy";
+    String keys = "KeyServiceUnhealthy";
     return Stream.of(
             new Cell(
                 "link slow",
@@ -78,6 +79,13 @@ final class DependencyFaultsTest {
                 "node1/disk",
                 DependencyFaultsTest::checkHungDisk),
             new Cell("disk slow", () -> underLoad(slowDisk()), "DiskSlow", "node1/disk"),
+            new Cell(
+                "disk full",
+                DependencyFaultsTest::fullPool,
+                "PoolNearlyFull",
+                "node1",
+                () -> cluster.awaitFinding("OutOfSpace", "pool space")),
+            new Cell("disk refusing", DependencyFaultsTest::failedDisk, "DiskFailed", "node2/disk"),
             new Cell("state slow", () -> stateDirectory(SLOW), state, "node1 is slow"),
             new Cell("state hung", () -> stateDirectory(HUNG), state, "no progress"),
             new Cell("state full", () -> stateDirectory(FULL), state, "No space left"),
@@ -104,11 +112,9 @@ final class DependencyFaultsTest {
                 () -> target("", "fsync,fdatasync", REFUSING),
                 target,
                 "Read-only"),
-            new Cell(
-                "keys refusing",
-                DependencyFaultsTest::absentVault,
-                "KeyServiceUnhealthy",
-                "127.0.0.1:8200"))
+            new Cell("keys slow", () -> delayedVault(3), keys, "is slow"),
+            new Cell("keys hung", () -> delayedVault(600), keys, "timed out"),
+            new Cell("keys refusing", DependencyFaultsTest::absentVault, keys, "127.0.0.1:8200"))
         .filter(it -> it.name.matches(System.getProperty("ashlar.cells", ".*")));
   }
 
@@ -186,6 +192,43 @@ final class DependencyFaultsTest {
                     .containsAll(List.of("node2", "node3")));
   }
 
+  private static Undo fullPool() throws Exception {
+    CsiVolume large = CsiVolume.createOn(cluster.machines, "large", 2L << 30, "node1");
+    large.attach("node1");
+    large.mount("node1");
+    Undo load = cluster.load(large, "node1", "--rw=write --bs=1M");
+    return Undo.of(
+        () -> {
+          load.close();
+          discard(large, "node1");
+        });
+  }
+
+  private static void discard(CsiVolume volume, String node) throws Exception {
+    volume.unmount(node);
+    volume.detach(node);
+    volume.delete();
+  }
+
+  /**
+   * A disk that has failed a write is not trusted again, so the recovery is an online replacement.
+   */
+  private static Undo failedDisk() throws Exception {
+    CsiVolume exposed = cluster.volume("exposed", "node2", 1);
+    String id = cluster.request("GET", "/disks?node=node2", "").at("/items/0/id").asText();
+    cluster.machines.act("break", "node2");
+    cluster.write(exposed, "node2");
+    return Undo.of(
+        () -> {
+          cluster.cli(
+              "disk add --node node2 --size 1G "
+                  + cluster.machines.folder("node2").resolve("replacement"));
+          cluster.cli("disk remove --node node2 " + id);
+          cluster.await("/volumes/exposed", it -> it.path("state").asText().equals("Healthy"));
+          discard(exposed, "node2");
+        });
+  }
+
   private static Undo slowDisk() throws Exception {
     Path data = cluster.machines.folder("node1").resolve("frail/data");
     long server =
@@ -253,20 +296,35 @@ final class DependencyFaultsTest {
 
   /** Nothing listens there, in the controller's own network namespace. */
   private static Undo absentVault() throws Exception {
+    assertThat(createEncrypted()).contains("Vault");
+    return () -> {};
+  }
+
+  private static Undo delayedVault(int seconds) throws Exception {
+    DelayedVault vault = DelayedVault.start(cluster.machines, seconds);
+    createEncrypted();
+    createEncrypted();
+    return Undo.of(
+        () -> {
+          try (vault) {
+            vault.recover();
+            assertThat(createEncrypted()).doesNotContain("Vault");
+          }
+        });
+  }
+
+  /** Creates and deletes a volume whose key Vault wraps. Returns the response to the creation. */
+  private static String createEncrypted() throws Exception {
     Path secret =
         Files.writeString(
             work.resolve("vault"),
             "vault-address=http://127.0.0.1:8200\nvault-token=test\nvault-key=test\n");
-    assertThat(
-            cluster
-                .request(
-                    "POST",
-                    "/imports",
-                    "{'name':'sealed','token':'t','sizeBytes':1048576,'keySecret':'"
-                        + secret
-                        + "','parameters':{'ashlar.io/encryption':'true'}}")
-                .toString())
-        .contains("Vault");
-    return () -> {};
+    String name = "sealed-" + System.nanoTime();
+    String body =
+        "{'name':'%s','token':'t','sizeBytes':1048576,'keySecret':'%s','parameters':%s}"
+            .formatted(name, secret, "{'ashlar.io/encryption':'true'}");
+    String response = cluster.request("POST", "/imports", body).toString();
+    cluster.request("DELETE", "/volumes/" + name, "");
+    return response;
   }
 }

@@ -34,6 +34,16 @@ final class FaultyCluster implements AutoCloseable {
   interface Undo extends AutoCloseable {
     @Override
     void close() throws IOException;
+
+    static Undo of(AutoCloseable action) {
+      return () -> {
+        try {
+          action.close();
+        } catch (Exception failed) {
+          throw new IOException(failed);
+        }
+      };
+    }
   }
 
   FaultyCluster(Path work, String name, int nodes, String... options) throws Exception {
@@ -186,13 +196,7 @@ final class FaultyCluster implements AutoCloseable {
   /** One of the cluster script's faults, and the verb that ends it. */
   Undo fault(String undo, String verb, String machine, String... more) throws Exception {
     machines.act(verb, machine, more);
-    return () -> {
-      try {
-        machines.act(undo, machine);
-      } catch (InterruptedException interrupted) {
-        throw new IOException(interrupted);
-      }
-    };
+    return Undo.of(() -> machines.act(undo, machine));
   }
 
   private static Undo spawn(List<String> command) throws IOException {

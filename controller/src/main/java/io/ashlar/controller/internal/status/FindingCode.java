@@ -80,7 +80,7 @@ public enum FindingCode {
       "disk-classes.md"),
   DISK_FAILED(
       "A disk returned an error for a write or a sync.",
-      "Add a replacement, then remove the failed disk.",
+      "Repair the cause and restart the node daemon, or add a replacement and remove the disk.",
       "troubleshooting.md#a-disk-fails-or-corrupts-data"),
   DISK_FAILING(
       "A disk's SMART data predicts a failure, or 90% of its rated endurance is used.",
@@ -195,7 +195,7 @@ public enum FindingCode {
       "troubleshooting.md#a-pool-is-full"),
   POOL_FAILED(
       "No disk of a node's pool works.",
-      "Replace the disk and restart the node daemon.",
+      "Add a working disk, or repair the failed one and restart the node daemon.",
       "troubleshooting.md#a-disk-fails-or-corrupts-data"),
   POOL_NEARLY_FULL(
       "A pool is at least 80% full.",

@@ -114,7 +114,7 @@ final class Findings {
               Severity.WARNING,
               FindingCode.POOL_FAILED,
               "Node %s has no working disk%s.".formatted(node, DiskClass.qualifier(pool.name())),
-              "Replace the disk and restart the node daemon.",
+              "Add a working disk, or repair the failed one and restart the node daemon.",
               "ashlar disk list --node " + node));
     }
     long percent = 100 * (pool.totalBytes() - pool.freeBytes()) / Math.max(1, pool.totalBytes());
@@ -182,8 +182,10 @@ final class Findings {
                   Severity.WARNING,
                   FindingCode.DISK_FAILED,
                   subject + " has failed: " + disk.getDetail(),
-                  "Add a replacement, then remove the failed disk.",
-                  "ashlar disk remove --node %s %s".formatted(node, disk.getDiskId())));
+                  "Check the node's kernel log. If the cause can be repaired, such as a cable, the"
+                      + " disk and its data return at the node daemon's next start. Otherwise add a"
+                      + " replacement, then remove the failed disk.",
+                  "ashlar disk list --node " + node));
       case LEFT_OUT ->
           Optional.of(
               !disk.getDiskId().isEmpty()
