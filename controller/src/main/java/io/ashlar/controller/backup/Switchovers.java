@@ -5,8 +5,10 @@ import static io.ashlar.model.Invariants.require;
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.recovery.CatalogPublisher;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.StoreAge;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.Attempt;
 import io.ashlar.controller.state.backup.BackupRecord;
@@ -15,6 +17,7 @@ import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.TargetRecord;
 import io.ashlar.controller.state.internal.RollbackJob;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +42,9 @@ record Switchovers(
     Succession succession,
     Targets targets) {
   static final int LEVEL = 3;
+
+  private static final Duration WITNESS_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration WITNESS_POLL = Duration.ofMillis(100);
 
   private void requireLevel() {
     if (!cluster.volumes().allowsLevel(LEVEL)) {
@@ -99,7 +105,26 @@ record Switchovers(
         backups.create(
             new Backups.Request(name, target, marked, "", BackupRecord.Options.DEFAULT),
             Manifest.FINAL);
+    protectFromStoreRestore(marked);
     return marked;
+  }
+
+  /**
+   * A store that is restored to before the demotion would leave two writers. So this waits until
+   * the catalogs have the demotion, and a node has seen a store age that no earlier backup has.
+   * Best effort.
+   */
+  private void protectFromStoreRestore(List<VolumeRecord> volumes) {
+    for (VolumeRecord volume : volumes) {
+      cluster.volume(volume.id()).ifPresent(it -> CatalogPublisher.publishNow(cluster, it));
+    }
+    StoreAge age = cluster.clock().advance();
+    Deadline deadline = deadlines.get().atMost(WITNESS_TIMEOUT);
+    while (!cluster.clock().isWitnessed(age)) {
+      if (!deadline.pause(WITNESS_POLL)) {
+        return;
+      }
+    }
   }
 
   private String onlyTarget(List<VolumeRecord> volumes) {

@@ -1,5 +1,6 @@
 package io.ashlar.controller.store;
 
+import com.google.common.collect.Comparators;
 import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.state.StoreAge;
@@ -8,6 +9,7 @@ import io.ashlar.controller.store.ClusterStore.StoreException;
 import io.ashlar.controller.store.Records.Versioned;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +29,7 @@ public final class StoreClock implements AutoCloseable {
   private final Records<StoreAge> records;
   private volatile Optional<Periodic> timer = Optional.empty();
   private volatile StoreAge now;
+  private final AtomicReference<StoreAge> witnessed = new AtomicReference<>(StoreAge.ZERO);
 
   /** Blocks until the store has answered. */
   public StoreClock(ClusterStore store) {
@@ -47,12 +50,25 @@ public final class StoreClock implements AutoCloseable {
 
   private void tick() {
     try {
-      change(stored -> now.compareTo(stored) > 0 ? stored.restored(now) : stored.next());
+      var _ = advance();
     } catch (StoreException away) {
       log.debug("store age not noted error={}", away.getMessage());
     } catch (RuntimeException failed) {
       log.warn("store age not noted error={}", failed.toString());
     }
+  }
+
+  /**
+   * Ticks now. Once the result {@link #isWitnessed}, a restore of any earlier backup is detected.
+   */
+  public StoreAge advance() {
+    change(stored -> now.compareTo(stored) > 0 ? stored.restored(now) : stored.next());
+    return now;
+  }
+
+  /** Whether a node has reported this age or a higher one. */
+  public boolean isWitnessed(StoreAge age) {
+    return witnessed.get().compareTo(age) >= 0;
   }
 
   private void change(UnaryOperator<StoreAge> change) {
@@ -92,6 +108,7 @@ public final class StoreClock implements AutoCloseable {
         return false;
       }
     }
+    witnessed.accumulateAndGet(heard, Comparators::max);
     return true;
   }
 

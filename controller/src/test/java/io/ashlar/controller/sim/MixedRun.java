@@ -97,9 +97,12 @@ final class MixedRun {
         Map.entry("damaged_backups", this::damage),
         Map.entry("rehearsals", () -> claim().rehearse(west)),
         Map.entry("switchovers", () -> pair().switchOver()),
+        Map.entry("demotions_forgotten", this::forgetDemotion),
         Map.entry("demotions_ended", () -> pair().changeMind()),
         Map.entry("split_brains", () -> pair().splitBrain()),
         Map.entry("clock_jumps", this::jumpClock),
+        Map.entry("memory_shortages", new CostEpisodes(west, timeline)::exceedMemoryBudget),
+        Map.entry("unchanged_volumes", new CostEpisodes(west, timeline)::skipUnchanged),
         Map.entry("restored_stores", () -> restoreStore(east, Duration.ZERO)),
         Map.entry("restored_stores", () -> restoreStore(west, Duration.ZERO)),
         Map.entry("large_rewinds", new SpaceEpisodes(west, timeline)::rewindOverwritten),
@@ -139,6 +142,17 @@ final class MixedRun {
       timeline.run(east.untilMidnight());
       timeline.run(Duration.ofSeconds(days == 1 ? random.nextInt(1, 20) : 120));
     }
+  }
+
+  /**
+   * The store returns to a backup from just before a demotion, often within one tick of its age.
+   */
+  private void forgetDemotion() {
+    pair()
+        .switchOver(
+            site -> storeBackups.put(site, site.world.store.backup()),
+            site -> replaceStore(site, Duration.ZERO));
+    pair().check();
   }
 
   private void rollBack() {
@@ -234,6 +248,11 @@ final class MixedRun {
    */
   private void restoreStore(ModelSite site, Duration unattended) {
     timeline.run(Duration.ofSeconds(2));
+    replaceStore(site, unattended);
+    pair.ifPresent(StandbyPair::check);
+  }
+
+  private void replaceStore(ModelSite site, Duration unattended) {
     timeline.note("stores_replaced", "");
     Set<VolumeId> live =
         site.world.records().stream()
@@ -251,7 +270,6 @@ final class MixedRun {
     }
     policies.forEach(PolicyChecks::apply);
     timeline.run(Duration.ofSeconds(30));
-    pair.ifPresent(StandbyPair::check);
   }
 
   /** Repeats the deletions that the store has forgotten, and confirms a rollback in doubt. */

@@ -233,6 +233,12 @@ class ModelAgents implements NodeAgents {
   }
 
   @Override
+  public OptionalLong lastVersion(NodeId node, VolumeId volume) throws AgentException {
+    ModelCoordinator coordinator = reach(node).coordinators.get(volume);
+    return coordinator == null ? OptionalLong.empty() : coordinator.lastVersion();
+  }
+
+  @Override
   public List<Resync> resyncs(NodeId node, VolumeId volume) throws AgentException {
     return Stream.ofNullable(reach(node).coordinators.get(volume))
         .flatMap(it -> it.progress().entrySet().stream())

@@ -16,6 +16,9 @@ final class ModelContent {
   /** 0 in scenarios that count bytes in another way. */
   long bytes;
 
+  /** Its pod writes nothing but the tokens. */
+  boolean quiet;
+
   private Version current = new Version(0, 0);
   private final Map<Integer, Version> snapshots = new HashMap<>();
 

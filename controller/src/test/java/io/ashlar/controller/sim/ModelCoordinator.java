@@ -48,6 +48,7 @@ final class ModelCoordinator {
   private boolean closing;
   private boolean serving;
   private long settled;
+  private long writtenToken = -1;
 
   ModelCoordinator(World world, ModelNode node, Truth volume, OptionalLong generation) {
     this.world = world;
@@ -273,7 +274,15 @@ final class ModelCoordinator {
     }
   }
 
+  OptionalLong lastVersion() {
+    return serving ? OptionalLong.of(settled) : OptionalLong.empty();
+  }
+
   private void write() {
+    if (volume.content.quiet && volume.content.token() == writtenToken) {
+      return;
+    }
+    writtenToken = volume.content.token();
     List<ModelReplica> replicas = inSyncReplicas();
     long bytes = Math.min(volume.growthBytes, node.capacityBytes / 10);
     boolean fits =

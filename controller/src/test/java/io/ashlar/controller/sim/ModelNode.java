@@ -42,6 +42,7 @@ final class ModelNode {
   final SortedMap<VolumeId, ModelCoordinator> coordinators = new TreeMap<>();
   final Map<String, CatalogEntry> catalog = new TreeMap<>();
   boolean up;
+  boolean overMemoryBudget;
 
   /** Its link to the storage network; heartbeats and the controllers' requests do not need it. */
   boolean linkUp = true;
@@ -202,6 +203,7 @@ final class ModelNode {
               .setClockMillis(world.loop.epochMillis())
               .setNetwork(probePeers())
               .addAllDependencies(hungDisks())
+              .addAllDependencies(memoryShortage())
               .setPeersVersion(peersVersions.getOrDefault(controller, 0L))
               .build();
       HeartbeatReply reply =
@@ -218,6 +220,12 @@ final class ModelNode {
     } catch (RefusedException | ClusterStore.StoreException failed) {
       registeredWith.remove(controller);
     }
+  }
+
+  private List<DependencyReport> memoryShortage() {
+    return overMemoryBudget
+        ? List.of(DependencyReport.newBuilder().setKind("MEMORY").setCondition("FAILING").build())
+        : List.of();
   }
 
   private List<DependencyReport> hungDisks() {

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A volume of the mixed run and its standby in the other cluster: one writer, or a critical
@@ -68,9 +69,10 @@ final class StandbyPair {
     token = primary.site.write(primary.volume);
   }
 
-  private void demote() {
+  private void demote(Consumer<ModelSite> before) {
     write();
     primary.site.stopPod(primary.volume);
+    before.accept(primary.site);
     primary.site.call(
         () -> primary.site.restores().demote(List.of(primary.record()), ModelSite.TARGET, ""));
     primary.site.await("a demotion", () -> primary.isIn(Restore.Phase.DEMOTED));
@@ -86,7 +88,14 @@ final class StandbyPair {
   }
 
   void switchOver() {
-    demote();
+    switchOver(_ -> {}, _ -> {});
+  }
+
+  /** With actions in the primary's cluster just before and after its demotion. */
+  void switchOver(Consumer<ModelSite> before, Consumer<ModelSite> after) {
+    demote(before);
+    after.accept(primary.site);
+    Violation.require(!primary.isWritable(), "a demoted volume accepts writes");
     promote(Restores.Promotion.SWITCHOVER);
     write();
     standby.site.await("the former primary to follow", () -> standby.isIn(Restore.Phase.STANDBY));
@@ -100,7 +109,7 @@ final class StandbyPair {
 
   /** The demoted side is used again, and the other then tries to take over. */
   void changeMind() {
-    demote();
+    demote(_ -> {});
     if (primary.site.world.random.nextBoolean()) {
       var _ = primary.promote(Restores.Promotion.NOW);
     } else {
