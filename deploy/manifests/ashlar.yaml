@@ -452,6 +452,7 @@ metadata:
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.4.0
     ashlar.io/supported-feature-level: "4"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 value: 1000000000
 preemptionPolicy: Never
 description: For Ashlar's drain guards only.
@@ -554,6 +555,7 @@ metadata:
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.4.0
     ashlar.io/supported-feature-level: "4"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 automountServiceAccountToken: false
 
 ---
@@ -732,6 +734,7 @@ metadata:
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.4.0
     ashlar.io/supported-feature-level: "4"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations]
@@ -876,6 +879,7 @@ metadata:
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.4.0
     ashlar.io/supported-feature-level: "4"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
@@ -902,6 +906,7 @@ metadata:
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.4.0
     ashlar.io/supported-feature-level: "4"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-drain-guard}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -932,6 +937,7 @@ metadata:
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.4.0
     ashlar.io/supported-feature-level: "4"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-undo}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -1062,6 +1068,7 @@ metadata:
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.4.0
     ashlar.io/supported-feature-level: "4"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 rules:
   # An upgrade leaves device holders and NFS gateways running. The controllers label them as up to date, or "helm --wait"
   # and Flux would wait for their replacement.
@@ -1156,6 +1163,7 @@ metadata:
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.4.0
     ashlar.io/supported-feature-level: "4"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-upgrade}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -1823,6 +1831,7 @@ metadata:
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.4.0
     ashlar.io/supported-feature-level: "4"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 webhooks:
   - name: drain-guard.ashlar.io
     admissionReviewVersions: [v1]
@@ -2028,6 +2037,7 @@ metadata:
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.4.0
     ashlar.io/supported-feature-level: "4"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   # Without the level, nothing is known to be too old.
   failurePolicy: Ignore
@@ -2075,6 +2085,7 @@ metadata:
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.4.0
     ashlar.io/supported-feature-level: "4"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -2156,6 +2167,7 @@ metadata:
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.4.0
     ashlar.io/supported-feature-level: "4"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-rollback
   paramRef: {name: features, parameterNotFoundAction: Allow}
@@ -2172,6 +2184,7 @@ metadata:
     app.kubernetes.io/instance: ashlar
     app.kubernetes.io/version: 0.4.0
     ashlar.io/supported-feature-level: "4"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-upgrade
   validationActions: [Deny]

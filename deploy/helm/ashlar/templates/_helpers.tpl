@@ -156,3 +156,8 @@ securityContext:
 {{- $time := dig "keepDeleted" "" (.Values.trash | default dict) | default "" | toString -}}
 {{- if ne $time "0" }}{{ $time }}{{ end -}}
 {{- end -}}
+
+{{/* For objects that an older chart lacks. Argo CD would prune them before it applies that chart, which may then be refused. */}}
+{{- define "ashlar.pruneLast" -}}
+{argocd.argoproj.io/sync-options: PruneLast=true}
+{{- end }}

@@ -5,6 +5,7 @@ metadata:
   name: ashlar-drain-guard
   namespace: {{ .Release.Namespace }}
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+  annotations: {{ include "ashlar.pruneLast" . }}
 automountServiceAccountToken: false
 ---
 # The highest priority that is not critical: a guard takes the next free place on a full node, and displaces no pod.
@@ -13,6 +14,7 @@ kind: PriorityClass
 metadata:
   name: ashlar-drain-guard
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+  annotations: {{ include "ashlar.pruneLast" . }}
 value: 1000000000
 preemptionPolicy: Never
 description: For Ashlar's drain guards only.
@@ -149,6 +151,7 @@ kind: ValidatingWebhookConfiguration
 metadata:
   name: ashlar-drain-guard
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+  annotations: {{ include "ashlar.pruneLast" . }}
 webhooks:
   - name: drain-guard.ashlar.io
     admissionReviewVersions: [v1]
@@ -169,6 +172,7 @@ kind: ClusterRole
 metadata:
   name: ashlar-drain-guard
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+  annotations: {{ include "ashlar.pruneLast" . }}
 rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations]
@@ -180,6 +184,7 @@ kind: ClusterRoleBinding
 metadata:
   name: ashlar-drain-guard
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+  annotations: {{ include "ashlar.pruneLast" . }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-drain-guard}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: {{ .Release.Namespace }}}

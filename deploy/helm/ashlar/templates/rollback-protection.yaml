@@ -5,6 +5,7 @@ kind: ValidatingAdmissionPolicy
 metadata:
   name: ashlar-rollback
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+  annotations: {{ include "ashlar.pruneLast" . }}
 spec:
   # Without the level, nothing is known to be too old.
   failurePolicy: Ignore
@@ -43,6 +44,7 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: ashlar-rollback
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+  annotations: {{ include "ashlar.pruneLast" . }}
 spec:
   policyName: ashlar-rollback
   paramRef: {name: features, parameterNotFoundAction: Allow}

@@ -4,6 +4,7 @@ kind: ClusterRole
 metadata:
   name: ashlar-undo
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+  annotations: {{ include "ashlar.pruneLast" . }}
 rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
@@ -24,6 +25,7 @@ kind: ClusterRoleBinding
 metadata:
   name: ashlar-undo
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+  annotations: {{ include "ashlar.pruneLast" . }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-undo}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: {{ .Release.Namespace }}}

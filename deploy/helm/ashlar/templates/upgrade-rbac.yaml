@@ -4,6 +4,7 @@ metadata:
   name: ashlar-upgrade
   namespace: {{ .Release.Namespace }}
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+  annotations: {{ include "ashlar.pruneLast" . }}
 rules:
   # An upgrade leaves device holders and NFS gateways running. The controllers label them as up to date, or "helm --wait"
   # and Flux would wait for their replacement.
@@ -25,6 +26,7 @@ metadata:
   name: ashlar-upgrade
   namespace: {{ .Release.Namespace }}
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+  annotations: {{ include "ashlar.pruneLast" . }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-upgrade}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: {{ .Release.Namespace }}}
@@ -35,6 +37,7 @@ kind: ValidatingAdmissionPolicy
 metadata:
   name: ashlar-upgrade
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+  annotations: {{ include "ashlar.pruneLast" . }}
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -61,6 +64,7 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: ashlar-upgrade
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+  annotations: {{ include "ashlar.pruneLast" . }}
 spec:
   policyName: ashlar-upgrade
   validationActions: [Deny]
