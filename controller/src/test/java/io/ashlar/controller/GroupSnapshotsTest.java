@@ -89,6 +89,10 @@ final class GroupSnapshotsTest {
         .containsExactlyInAnyOrder(first, second);
     assertThat(group.getSnapshotsList())
         .allMatch(each -> each.getGroupSnapshotId().equals(group.getGroupSnapshotId()));
+    assertThat(
+            cluster.csi().listSnapshots(ListSnapshotsRequest.getDefaultInstance()).getEntriesList())
+        .as("csi-snapshotter would not delete a member on its own")
+        .allMatch(it -> it.getSnapshot().getGroupSnapshotId().isEmpty());
     assertThat(take("g", second, first)).isEqualTo(group);
     assertThat(listed()).isEqualTo(2);
     assertThatThrownBy(() -> take("g", first)).hasMessageContaining("ALREADY_EXISTS");

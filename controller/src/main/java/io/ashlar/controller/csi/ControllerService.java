@@ -436,7 +436,7 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
     ListSnapshotsResponse.Builder response =
         ListSnapshotsResponse.newBuilder().setNextToken(page.nextToken());
     page.entries()
-        .forEach(taken -> response.addEntriesBuilder().setSnapshot(SnapshotMessages.of(taken)));
+        .forEach(taken -> response.addEntriesBuilder().setSnapshot(SnapshotMessages.listed(taken)));
     backup(request.getSnapshotId()).ifPresent(it -> response.addEntriesBuilder().setSnapshot(it));
     respond(observer, response.build());
   }
@@ -448,7 +448,8 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
     Snapshot snapshot =
         backup(request.getSnapshotId())
             .orElseGet(
-                () -> SnapshotMessages.of(services.snapshots().require(request.getSnapshotId())));
+                () ->
+                    SnapshotMessages.listed(services.snapshots().require(request.getSnapshotId())));
     respond(observer, GetSnapshotResponse.newBuilder().setSnapshot(snapshot).build());
   }
 

@@ -32,6 +32,14 @@ final class SnapshotMessages {
         .build();
   }
 
+  /**
+   * Without the group. Given one, csi-snapshotter never deletes a pre-provisioned snapshot, and
+   * that is how Velero deletes the members of a group.
+   */
+  static Snapshot listed(TakenSnapshot taken) {
+    return of(taken).toBuilder().clearGroupSnapshotId().build();
+  }
+
   /** The filter of ListSnapshots. An empty id matches all. */
   static Predicate<TakenSnapshot> filter(String volumeId, String snapshotId) {
     return taken ->
