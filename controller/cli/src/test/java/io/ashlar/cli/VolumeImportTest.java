@@ -134,6 +134,11 @@ final class VolumeImportTest {
         CannedCommands.run(folder, "volume import v " + overlay, OK),
         "depends on the file " + other);
 
+    Path split =
+        converted("split.qcow2", "-O", "qcow2", "-o", "data_file=" + folder.resolve("data"));
+    assertRefusedAtOnce(
+        CannedCommands.run(folder, "volume import v " + split, OK), "the file that holds its data");
+
     Path descriptor = converted("disk.vmdk", "-O", "vmdk", "-o", "subformat=monolithicFlat");
     Files.writeString(
         descriptor, Files.readString(descriptor).replace("disk-flat.vmdk", other.toString()));

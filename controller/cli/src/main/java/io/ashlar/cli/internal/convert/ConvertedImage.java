@@ -8,8 +8,10 @@ import io.ashlar.cli.internal.Failure;
 import io.ashlar.internal.image.ImageContainer;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +24,9 @@ public final class ConvertedImage implements AutoCloseable {
   private static final Map<ImageContainer, String> FORMATS =
       Map.of(ImageContainer.QCOW2, "qcow2", ImageContainer.VMDK, "vmdk");
   private static final int HEADER_BYTES = 512;
+  private static final int QCOW2_VERSION_OFFSET = 4;
+  private static final int QCOW2_FEATURES_OFFSET = 72;
+  private static final long QCOW2_EXTERNAL_DATA_FILE = 1 << 2;
 
   private final Path directory;
 
@@ -41,6 +46,9 @@ public final class ConvertedImage implements AutoCloseable {
 
   public static ConvertedImage of(Path file, String format)
       throws Failure, IOException, InterruptedException {
+    if (format.equals("qcow2")) {
+      requireNoDataFile(file);
+    }
     String source = file.toRealPath().toString();
     ConvertedImage image =
         new ConvertedImage(Files.createTempDirectory(temporaryRoot(), "ashlar-import"));
@@ -56,6 +64,19 @@ public final class ConvertedImage implements AutoCloseable {
     } catch (Failure | IOException | InterruptedException | RuntimeException failed) {
       image.close();
       throw failed;
+    }
+  }
+
+  /** Without the fix for CVE-2024-4467, even {@code qemu-img info} opens the data file. */
+  private static void requireNoDataFile(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      ByteBuffer header = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(HEADER_BYTES), HEADER_BYTES));
+      require(
+          header.getInt(QCOW2_VERSION_OFFSET) < 3
+              || (header.getLong(QCOW2_FEATURES_OFFSET) & QCOW2_EXTERNAL_DATA_FILE) == 0,
+          "%s depends on the file that holds its data. If you trust that, merge them with `qemu-img"
+              + " convert -O raw`, and import the result",
+          file);
     }
   }
 
