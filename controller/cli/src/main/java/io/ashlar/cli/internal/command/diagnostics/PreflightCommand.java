@@ -12,6 +12,7 @@ import io.ashlar.cli.internal.preflight.Check;
 import io.ashlar.cli.internal.preflight.CheckReport;
 import io.ashlar.cli.internal.preflight.ClusterChecks;
 import io.ashlar.cli.internal.preflight.HostChecks;
+import io.ashlar.cli.internal.preflight.KubeletDirCheck;
 import io.ashlar.cli.internal.preflight.NetworkChecks;
 import io.ashlar.cli.internal.preflight.NodeProbes;
 import io.ashlar.internal.network.NetworkSelector;
@@ -45,6 +46,12 @@ public final class PreflightCommand extends Verb {
       paramLabel = "DIR",
       description = "The data directory. Default: ${DEFAULT-VALUE}.")
   private Path dataDir = Path.of("/var/lib/ashlar");
+
+  @Option(
+      names = "--kubelet-dir",
+      paramLabel = "DIR",
+      description = "The chart value node.kubeletDir. Default: ${DEFAULT-VALUE}.")
+  private Path kubeletDir = Path.of(KubeletDirCheck.USUAL);
 
   @Option(
       names = "--ports",
@@ -113,6 +120,7 @@ public final class PreflightCommand extends Verb {
   private List<Check> check(ClusterChecks cluster, Optional<NetworkSelector> network)
       throws Failure, InterruptedException {
     List<Check> checks = new ArrayList<>(cluster.run());
+    checks.add(KubeletDirCheck.of(cluster.nodes(), kubeletDir));
     if (image.isEmpty() || anyFailed(checks)) {
       checks.addAll(cluster.kernels());
       checks.add(
