@@ -15,6 +15,7 @@ import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.internal.space.SpaceAdmission;
 import io.ashlar.controller.internal.status.DependencyFindings;
+import io.ashlar.controller.internal.status.DriverRegistrations;
 import io.ashlar.controller.internal.status.MetadataStatus;
 import io.ashlar.controller.internal.status.StatusService;
 import io.ashlar.controller.internal.volume.TrashPolicy;
@@ -29,6 +30,7 @@ import io.ashlar.controller.nodes.NodesService;
 import io.ashlar.controller.nodes.VolumesService;
 import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.orchestrator.Events;
+import io.ashlar.controller.orchestrator.Machines;
 import io.ashlar.controller.orchestrator.Orchestrator;
 import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.reconcile.Cluster;
@@ -182,6 +184,16 @@ final class ControlPlane {
             tasks.unguarded()::overdue,
             tasks.fileSystems()::overdue);
     reportDependencies();
+    backend.orchestrator().map(Orchestrator::machines).ifPresent(this::reportRegistrations);
+  }
+
+  private void reportRegistrations(Machines machines) {
+    DriverRegistrations registrations =
+        new DriverRegistrations(cluster.nodes(), machines, platform);
+    parts
+        .add(new Periodic(platform))
+        .every(TICK.multipliedBy(10), "driver-registrations", registrations::step);
+    status.include(registrations::findings);
   }
 
   void observeHeartbeat(HeartbeatRequest heartbeat) {

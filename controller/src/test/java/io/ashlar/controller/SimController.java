@@ -75,7 +75,9 @@ public final class SimController {
       implements Backend {
     @Override
     public ClaimSource claims() {
-      return ClaimSource.NONE;
+      return orchestrator()
+          .map(it -> it.claims() instanceof ClaimSource source ? source : null)
+          .orElse(ClaimSource.NONE);
     }
 
     @Override

@@ -45,6 +45,9 @@ final class Documents {
       manifest.putIfAbsent("sameAs", manifest.textNode(""));
       manifest.putIfAbsent("lineage", manifest.nullNode());
       manifest.putIfAbsent("intervalSeconds", manifest.nullNode());
+      if (manifest.path("volume") instanceof ObjectNode volume) {
+        volume.putIfAbsent("claimMetadata", volume.nullNode());
+      }
       return JSON.treeToValue(manifest, type);
     }
     return JSON.readValue(json, type);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.backup.internal.Lineage;
+import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.VolumeId;
@@ -102,6 +103,7 @@ public record Manifest(
    *
    * @param fileSystem that it was created for; empty for a raw block volume
    * @param origins volumes that its encrypted blocks were written to, itself last
+   * @param claimMetadata absent up to 0.3.0
    */
   public record Volume(
       @StoredAs("id") String id,
@@ -112,11 +114,39 @@ public record Manifest(
       @StoredAs("parameters") Map<String, String> parameters,
       @StoredAs("wrappedKey") String wrappedKey,
       @StoredAs("keyCheck") String keyCheck,
-      @StoredAs("origins") List<Origin> origins) {
+      @StoredAs("origins") List<Origin> origins,
+      @StoredAs(value = "claimMetadata", since = ClaimMetadata.LEVEL)
+          @JsonInclude(JsonInclude.Include.NON_EMPTY)
+          Optional<ClaimMetadata> claimMetadata) {
     public Volume {
       id = new VolumeId(id).value();
       parameters = new TreeMap<>(parameters);
       origins = List.copyOf(origins);
+      claimMetadata = Objects.requireNonNullElse(claimMetadata, Optional.empty());
+    }
+
+    /** With no more of the claim than its name. */
+    public Volume(
+        String id,
+        String name,
+        String namespace,
+        String claim,
+        String fileSystem,
+        Map<String, String> parameters,
+        String wrappedKey,
+        String keyCheck,
+        List<Origin> origins) {
+      this(
+          id,
+          name,
+          namespace,
+          claim,
+          fileSystem,
+          parameters,
+          wrappedKey,
+          keyCheck,
+          origins,
+          Optional.empty());
     }
 
     public Optional<WrappedKey> key() {

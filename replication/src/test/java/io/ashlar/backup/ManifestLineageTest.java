@@ -3,6 +3,8 @@ package io.ashlar.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.backup.internal.Lineage;
+import io.ashlar.internal.labels.ClaimMetadata;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +25,7 @@ final class ManifestLineageTest {
 
   @Test
   void aManifestWithoutALineageHasTheReleasedFields() {
-    assertThat(PLAIN.toJson()).doesNotContain("lineage", "intervalSeconds");
+    assertThat(PLAIN.toJson()).doesNotContain("lineage", "intervalSeconds", "claimMetadata");
     assertThat(Manifest.parse(PLAIN.toJson())).isEqualTo(PLAIN);
   }
 
@@ -45,6 +47,37 @@ final class ManifestLineageTest {
       assertThat(lineage.sequence()).isGreaterThan(sequence);
       assertThat(lineage.supersededUpTo(volume)).isEqualTo(snapshot);
       assertThat(lineage.supersedes()).hasSizeLessThanOrEqualTo(32);
+    }
+  }
+
+  @Test
+  void anyClaimMetadataRoundTripsAndKeepsItsShortEntries() {
+    Random random = new Random(1);
+    for (int round = 0; round < 100; round++) {
+      Map<String, String> entries = new HashMap<>(Map.of("serial", "\"1\"\n"));
+      random
+          .ints(random.nextInt(20), 20, 6000)
+          .forEach(it -> entries.put("key" + it, "é".repeat(it)));
+      var metadata = new ClaimMetadata(entries, entries, "fast", "Pod/a", "{}", random.nextLong());
+      var volume =
+          new Manifest.Volume(
+              "vol-1",
+              "data",
+              "shop",
+              "data",
+              "",
+              Map.of(),
+              "",
+              "",
+              List.of(),
+              Optional.of(metadata));
+      var manifest =
+          new Manifest(
+              PLAIN.id(), "name", "", "group", 1, volume, PLAIN.snapshot(), PLAIN.content());
+
+      assertThat(Manifest.parse(manifest.toJson())).isEqualTo(manifest);
+      assertThat(manifest.toJson()).hasSizeLessThan(10_000);
+      assertThat(metadata.annotations()).containsKey("serial");
     }
   }
 }

@@ -6,6 +6,7 @@ import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.backup.BackupsResource;
 import io.ashlar.controller.api.internal.backup.HistoryResource;
 import io.ashlar.controller.api.internal.backup.ImagesResource;
+import io.ashlar.controller.api.internal.backup.RestorePlansResource;
 import io.ashlar.controller.api.internal.backup.RestoresResource;
 import io.ashlar.controller.api.internal.backup.SchedulesResource;
 import io.ashlar.controller.api.internal.backup.TargetsResource;
@@ -174,6 +175,7 @@ public final class ApiServer implements AutoCloseable {
         new HistoryResource(context, new Schedules(backups)),
         new SchedulesResource(new Schedules(backups)),
         new RestoresResource(context, new Restores(backups)),
+        new RestorePlansResource(context, new Restores(backups)),
         new ImagesResource(context, new Images(backups)));
   }
 

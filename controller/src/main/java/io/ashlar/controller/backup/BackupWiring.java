@@ -1,7 +1,9 @@
 package io.ashlar.controller.backup;
 
 import io.ashlar.controller.backup.internal.RestoreToClaim;
+import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.ScheduleRecord;
+import java.util.function.Predicate;
 
 /** Constructs the package-private classes of this package. Each call returns a new instance. */
 record BackupWiring(BackupContext context) {
@@ -31,6 +33,16 @@ record BackupWiring(BackupContext context) {
         context.services().snapshots(),
         context.services().groupSnapshots(),
         context::deadline);
+  }
+
+  NamespacePlanner namespacePlanner(Predicate<VolumeRecord> bound) {
+    return new NamespacePlanner(
+        context.cluster(),
+        context.catalog(),
+        context.histories(),
+        new Targets(context),
+        claimRestores(),
+        bound);
   }
 
   ClaimRestores claimRestores() {

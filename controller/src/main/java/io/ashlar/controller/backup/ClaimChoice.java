@@ -21,11 +21,20 @@ import java.util.stream.Stream;
  *
  * @param all the backups in the target, of any claim
  * @param restored ids of the backups from which existing volumes of the same claim were restored
+ * @param pending whether the claim exists, so that the user chooses by labelling it
  */
 record ClaimChoice(
-    ClaimName claim, ClaimHistory history, List<BackupRecord> all, Set<String> restored) {
+    ClaimName claim,
+    ClaimHistory history,
+    List<BackupRecord> all,
+    Set<String> restored,
+    boolean pending) {
   private static final int OPTIONS_SHOWN = 4;
   private static final Predicate<RestorePoint> LASTING = it -> !it.isTemporary();
+
+  ClaimChoice(ClaimName claim, ClaimHistory history, List<BackupRecord> all, Set<String> restored) {
+    this(claim, history, all, restored, true);
+  }
 
   /**
    * Empty only if the claim has no data anywhere.
@@ -116,6 +125,9 @@ record ClaimChoice(
 
   /** A refusal that lists the choices. */
   RefusedException undecided(String why) {
+    if (!pending) {
+      return new RefusedException(RefusedException.Kind.WRONG_STATE, "%s", why);
+    }
     List<Branch> branches =
         Stream.concat(history.heads().stream(), history.branches().reversed().stream()).toList();
     List<RestorePoint> options =
@@ -189,7 +201,7 @@ record ClaimChoice(
     return bound;
   }
 
-  private boolean isUsable(BackupRecord backup) {
+  boolean isUsable(BackupRecord backup) {
     return backup.good()
         && groupOf(backup).filter(BackupRecord::good).count() >= backup.manifest().groupSize();
   }

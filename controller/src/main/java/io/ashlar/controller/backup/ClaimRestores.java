@@ -1,5 +1,6 @@
 package io.ashlar.controller.backup;
 
+import io.ashlar.backup.Manifest;
 import io.ashlar.backup.internal.Lineage;
 import io.ashlar.controller.internal.health.UnrecordedReplicas;
 import io.ashlar.controller.internal.history.Branch;
@@ -26,6 +27,7 @@ import io.ashlar.controller.state.backup.TargetRecord;
 import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.VolumeParameter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,7 +129,13 @@ record ClaimRestores(
     if (from.point().isEmpty()) {
       requireRecorded(choice);
     }
-    Optional<RestorePoint> chosen = from.point().map(choice::chosen).or(choice::newest);
+    Optional<OperatorClaims.Expected> overwritten =
+        from.claim().flatMap(OperatorClaims::expectedIn);
+    overwritten.ifPresent(it -> requireNothingToRestore(request, from.claim().orElseThrow(), it));
+    Optional<RestorePoint> chosen =
+        overwritten.isPresent()
+            ? Optional.empty()
+            : from.point().map(choice::chosen).or(choice::newest);
     if (chosen.isEmpty() && !target.message().isEmpty()) {
       throw new RefusedException(
           Kind.WRONG_STATE,
@@ -164,6 +172,50 @@ record ClaimRestores(
     }
   }
 
+  /** The application would start empty, look healthy, and have the newest backups from then on. */
+  private void requireNothingToRestore(
+      VolumeRequest request, ClaimMetadata claim, OperatorClaims.Expected expected) {
+    String namespace = request.claimNamespace();
+    List<VolumeRecord> volumes =
+        cluster.volumes().cached().values().stream()
+            .filter(
+                it ->
+                    it.spec().claim().filter(its -> its.namespace().equals(namespace)).isPresent())
+            .toList();
+    // A running instance shows that this claim is for a standby or a tablespace.
+    if (volumes.stream()
+        .filter(it -> it.visible() && it.membership().inUse())
+        .flatMap(it -> it.spec().claimMetadata().stream())
+        .anyMatch(it -> OperatorClaims.haveSameCluster(claim, it))) {
+      return;
+    }
+    Optional<String> former =
+        Stream.concat(
+                catalog.backups.listFor("manifest", expected.prefix()).stream()
+                    .map(Versioned::value)
+                    .filter(it -> it.phase() == BackupRecord.Phase.READY)
+                    .map(it -> it.manifest().volume())
+                    .filter(it -> it.namespace().equals(namespace))
+                    .map(Manifest.Volume::claim),
+                volumes.stream()
+                    .filter(VolumeRecord::trashed)
+                    .map(it -> it.spec().claim().orElseThrow().name()))
+            .filter(expected.names().asMatchPredicate())
+            .findFirst();
+    if (former.isPresent()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "claim %1$s/%2$s has data to restore, which %3$s would discard. Delete %4$s, run 'ashlar"
+              + " backup restore-namespace %1$s', and apply the manifests again. To start empty,"
+              + " label this claim %5$s=none",
+          namespace,
+          former.get(),
+          expected.operator(),
+          claim.owner(),
+          VolumeParameter.RESTORE_FROM.key());
+    }
+  }
+
   /** From consistent reads. */
   private ClaimChoice choice(TargetRecord target, VolumeRequest request) {
     String claim = claimOf(request).toString();
@@ -184,7 +236,7 @@ record ClaimRestores(
   }
 
   /** After a loss of the metadata store, the disks have newer data than any backup. */
-  private void requireRecorded(ClaimChoice choice) {
+  void requireRecorded(ClaimChoice choice) {
     if (!choice.history().branches().stream()
         .flatMap(it -> it.record().stream())
         .allMatch(cluster::isSure)) {
@@ -305,7 +357,7 @@ record ClaimRestores(
   }
 
   /** A drill or a copy under another name does not bind the rest of its group. */
-  private Set<String> restoredBackups() {
+  Set<String> restoredBackups() {
     Set<String> ids = new HashSet<>();
     for (VolumeRecord volume : cluster.volumes().cached().values()) {
       Optional<ClaimState> claim = volume.spec().claim().filter(_ -> !volume.deleted());

@@ -45,7 +45,8 @@ final class Manifests {
         parameters,
         volume.key().map(WrappedKey::text).orElse(""),
         volume.key().map(WrappedKey::check).orElse(""),
-        origins);
+        origins,
+        spec.claimMetadata());
   }
 
   static Manifest.Point untaken(VolumeRecord volume, long nowMillis) {

@@ -8,6 +8,7 @@ import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.control.v1.RestoreJob;
 import io.ashlar.control.v1.VolumeAccess;
+import io.ashlar.controller.backup.internal.NamespacePlan;
 import io.ashlar.controller.backup.internal.RestoreToClaim;
 import io.ashlar.controller.csi.internal.CsiCalls;
 import io.ashlar.controller.internal.request.Deadline;
@@ -30,6 +31,7 @@ import io.ashlar.csi.v1.CreateVolumeRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** Requests about restores and standby volumes. {@link RestoreReconciler} does the work. */
@@ -242,5 +244,12 @@ public record Restores(BackupContext context) {
   /** Restores that also create a claim. */
   public RestoreToClaim toClaim() {
     return context.wiring().restoreToClaim();
+  }
+
+  /**
+   * @param bound whether a volume's recorded claim still exists
+   */
+  public NamespacePlan plan(NamespacePlan.Request request, Predicate<VolumeRecord> bound) {
+    return context.wiring().namespacePlanner(bound).plan(request, context.deadline());
   }
 }

@@ -14,8 +14,10 @@ import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.controller.state.backup.internal.RetentionState;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.VolumeId;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Requests about schedules, and which volumes they select. */
@@ -81,6 +83,11 @@ public record Schedules(BackupContext context) {
     return context.wiring().pointHolds().of(history);
   }
 
+  /** A warning if its runs could fill etcd. Blocks. */
+  public Optional<String> loadWarning(ScheduleSpec spec) {
+    return ScheduleLoad.warning(spec, matching(spec).size(), context.epochMillis());
+  }
+
   /** Its snapshots and backups stay. */
   public void delete(String name) {
     if (!records().delete(get(name))) {
@@ -111,7 +118,11 @@ public record Schedules(BackupContext context) {
         .filter(it -> it.visible() && !RestoreChanges.isScratch(it))
         .filter(
             it ->
-                claimed.contains(it.id())
+                (claimed.contains(it.id())
+                        && it.spec()
+                            .claimMetadata()
+                            .filter(ClaimMetadata::servesDataMover)
+                            .isEmpty())
                     || spec.volumes().stream().anyMatch(pattern -> matches(pattern, it)))
         .toList();
   }
@@ -126,6 +137,7 @@ public record Schedules(BackupContext context) {
   private static boolean matches(String pattern, VolumeRecord volume) {
     return pattern.endsWith("*")
         ? volume.spec().name().startsWith(pattern.substring(0, pattern.length() - 1))
+            && volume.spec().claimMetadata().filter(ClaimMetadata::temporary).isEmpty()
         : pattern.equals(volume.spec().name()) || pattern.equals(volume.id().value());
   }
 

@@ -8,7 +8,9 @@ import io.ashlar.controller.state.backup.TargetSpec;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Requests about backup targets. */
 public record Targets(BackupContext context) {
@@ -46,21 +48,32 @@ public record Targets(BackupContext context) {
    * @param requester whose repeated call joins the listing, and does not start another
    */
   TargetRecord awaitListing(String name, String requester, Deadline deadline) {
+    return awaitListings(List.of(name), requester, deadline).get(name);
+  }
+
+  /** The same for several targets, by name. */
+  Map<String, TargetRecord> awaitListings(List<String> names, String requester, Deadline deadline) {
     Set<String> requested = context.catalog().listingRequestedFor;
-    if (!requested.contains(requester) && !get(name).value().pending()) {
-      var _ = sync(name);
+    for (String name : names) {
+      if (!requested.contains(requester) && !get(name).value().pending()) {
+        var _ = sync(name);
+      }
     }
     requested.add(requester);
-    TargetRecord target = get(name).value();
-    while (target.pending() && deadline.pause(Movers.POLL_INTERVAL)) {
-      target = get(name).value();
-    }
-    if (target.pending()) {
-      throw new RefusedException(
-          Kind.IN_PROGRESS, "backup target '%s' is being searched for new backups", name);
+    Map<String, TargetRecord> listed = new TreeMap<>();
+    for (String name : names) {
+      TargetRecord target = get(name).value();
+      while (target.pending() && deadline.pause(Movers.POLL_INTERVAL)) {
+        target = get(name).value();
+      }
+      if (target.pending()) {
+        throw new RefusedException(
+            Kind.IN_PROGRESS, "backup target '%s' is being searched for new backups", name);
+      }
+      listed.put(name, target);
     }
     requested.remove(requester);
-    return target;
+    return listed;
   }
 
   /** Forgets the target; its backups stay in the repository. */

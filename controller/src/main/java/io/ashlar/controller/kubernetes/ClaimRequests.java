@@ -3,6 +3,7 @@ package io.ashlar.controller.kubernetes;
 import io.ashlar.controller.internal.ports.ClaimSize;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.internal.labels.DeploymentTool;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
@@ -39,6 +40,11 @@ final class ClaimRequests {
   /** It keeps the resource version, so that its update is a compare-and-set. */
   static PersistentVolumeClaim requesting(PersistentVolumeClaim claim, long bytes) {
     return new PersistentVolumeClaimBuilder(claim)
+        .editMetadata()
+        .addToAnnotations(
+            DeploymentTool.protection(
+                claim.getMetadata().getLabels(), claim.getMetadata().getAnnotations()))
+        .endMetadata()
         .editSpec()
         .editResources()
         .addToRequests(STORAGE, new Quantity(Math.ceilDiv(bytes, 1 << 20) + "Mi"))

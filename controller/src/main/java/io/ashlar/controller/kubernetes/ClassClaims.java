@@ -5,6 +5,7 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.internal.ClaimDocuments;
+import io.ashlar.controller.state.internal.OriginalClaim;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,9 @@ record ClassClaims(String ownNamespace, ClaimClass.Request request) {
         .removeIf(
             key -> key.startsWith(RESERVED) || key.matches("(.*/)?(restore-from|sector-size)"));
     return new ClaimClass(
-        model(chosen).template(request.namespace(), request.name(), Map.of(), Map.of()),
+        model(chosen)
+            .template(request.namespace(), request.name(), Map.of(), Map.of())
+            .replacing(request.original().map(OriginalClaim::metadata)),
         parameters);
   }
 
@@ -36,6 +39,11 @@ record ClassClaims(String ownNamespace, ClaimClass.Request request) {
     List<Predicate<StorageClass>> rules =
         request.storageClass().isEmpty()
             ? List.of(
+                it ->
+                    request
+                        .original()
+                        .filter(claim -> claim.metadata().storageClass().equals(name(it)))
+                        .isPresent(),
                 it ->
                     "true"
                         .equals(
@@ -52,7 +60,10 @@ record ClassClaims(String ownNamespace, ClaimClass.Request request) {
             () ->
                 new RefusedException(
                     Kind.INVALID,
-                    "name one of Ashlar's storage classes: %s",
+                    "%sname one of Ashlar's storage classes: %s",
+                    request.storageClass().isEmpty()
+                        ? ""
+                        : "create the class '%s', or ".formatted(request.storageClass()),
                     ours.stream().map(ClassClaims::name).toList()));
   }
 
@@ -69,7 +80,12 @@ record ClassClaims(String ownNamespace, ClaimClass.Request request) {
     return new ClaimDocuments.Model(
         name(chosen),
         Objects.requireNonNullElse(chosen.getReclaimPolicy(), "Delete"),
-        List.of(use.multiNode() ? "ReadWriteMany" : "ReadWriteOnce"),
+        request
+            .original()
+            .filter(it -> it.isShared() == use.multiNode())
+            .map(OriginalClaim::accessModes)
+            .filter(it -> !it.isEmpty())
+            .orElse(List.of(use.multiNode() ? "ReadWriteMany" : "ReadWriteOnce")),
         use.block() ? Optional.empty() : Optional.of(use.fsType()),
         chosen.getMountOptions(),
         secret(chosen, "node-stage-").or(() -> own),

@@ -8,6 +8,7 @@ import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.ClaimTemplate;
 import io.ashlar.controller.state.internal.ScaledWorkload;
+import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.VolumeId;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.ObjectReference;
@@ -37,14 +38,25 @@ final class KubernetesClaimObjects implements ClaimObjects {
 
   @Override
   public Optional<ClaimTemplate> templateOf(VolumeRecord volume) {
-    KubernetesClaims.Metadata recorded =
-        new KubernetesClaims.Metadata(
-            volume.spec().claim().map(ClaimState::labels).orElse(Map.of()), Map.of());
-    return call(() -> persistentVolume(volume))
-        .map(
-            it ->
+    return call(() -> persistentVolume(volume)).map(it -> templateOf(it, volume.spec().claim()));
+  }
+
+  private ClaimTemplate templateOf(PersistentVolume volume, Optional<ClaimState> recorded) {
+    ObjectReference claim = volume.getSpec().getClaimRef();
+    Optional<ClaimMetadata> original =
+        recorded
+            .filter(it -> it.qualifiedName().equals(claim.getNamespace() + "/" + claim.getName()))
+            .flatMap(ClaimState::metadata);
+    return claims
+        .metadataOf(claim)
+        .map(seen -> ClaimManifest.templateOf(volume, seen).withOriginal(original))
+        .orElseGet(
+            () ->
                 ClaimManifest.templateOf(
-                    it, claims.metadataOf(it.getSpec().getClaimRef()).orElse(recorded)));
+                        volume,
+                        new KubernetesClaims.Metadata(
+                            recorded.map(ClaimState::labels).orElse(Map.of()), Map.of()))
+                    .replacing(original));
   }
 
   /** Empty unless it names a claim. */

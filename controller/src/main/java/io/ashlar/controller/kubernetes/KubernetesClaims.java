@@ -56,9 +56,9 @@ final class KubernetesClaims implements Claims, AutoCloseable {
 
   private static Optional<Entry> entry(PersistentVolumeClaim claim) {
     ObjectMeta meta = claim.getMetadata();
-    ClaimState state = new ClaimState(meta.getNamespace(), meta.getName(), meta.getLabels());
+
     return Optional.ofNullable(claim.getSpec().getVolumeName())
-        .map(volume -> new Entry(volume, meta.getUid(), state, Metadata.of(meta)));
+        .map(volume -> new Entry(volume, meta.getUid(), ClaimStates.of(claim), Metadata.of(meta)));
   }
 
   /** From the cache; also for an hour after this controller has seen the claim deleted. */

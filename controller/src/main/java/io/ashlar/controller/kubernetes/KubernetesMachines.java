@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** {@link Machines} from Node and Lease objects. */
+/** {@link Machines} from Node, CSINode and Lease objects. */
 final class KubernetesMachines implements Machines, AutoCloseable {
   static final String QUARANTINE_TAINT = "ashlar.io/unreachable";
   static final String CORDON_TAINT = "node.kubernetes.io/unschedulable";
@@ -29,6 +29,7 @@ final class KubernetesMachines implements Machines, AutoCloseable {
   private final KubernetesClient client;
   private final boolean drainProtection;
   private final Projection<Known> nodes;
+  private final Projection<String> drivers;
 
   /**
    * @param taints the keys of those that keep new pods off the node
@@ -43,6 +44,16 @@ final class KubernetesMachines implements Machines, AutoCloseable {
             client,
             client.nodes(),
             node -> Optional.of(new Known(machine(node, drainProtection), taints(node))));
+    this.drivers =
+        new Projection<>(
+            client,
+            client.storage().v1().csiNodes(),
+            node ->
+                Stream.ofNullable(node.getSpec().getDrivers())
+                    .flatMap(List::stream)
+                    .map(it -> it.getName())
+                    .filter(Bindings.DRIVER::equals)
+                    .findFirst());
   }
 
   /** The taint of a cordon follows the field with a delay. */
@@ -81,6 +92,11 @@ final class KubernetesMachines implements Machines, AutoCloseable {
   }
 
   @Override
+  public boolean hasDriver(NodeId node) {
+    return drivers.get(node.value()).isPresent();
+  }
+
+  @Override
   public Optional<Machine> read(NodeId node) {
     return Optional.ofNullable(client.nodes().withName(node.value()).get())
         .map(it -> machine(it, drainProtection));
@@ -116,6 +132,7 @@ final class KubernetesMachines implements Machines, AutoCloseable {
 
   @Override
   public void close() {
+    drivers.close();
     nodes.close();
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.controller.kubernetes;
 
+import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -7,6 +8,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Labels of the claim that a volume is created for. */
 @SuppressWarnings("deprecation") // released with this supertype
@@ -19,14 +21,32 @@ public final class PersistentVolumeClaims implements io.ashlar.controller.csi.Cl
 
   @Override
   public Map<String, String> of(String namespace, String name) {
+    return Map.copyOf(read(namespace, name).getMetadata().getLabels());
+  }
+
+  /**
+   * A populator such as CDI provisions under a temporary claim, which lacks the labels of the
+   * user's claim that owns it.
+   */
+  @Override
+  public ClaimState stateOf(String namespace, String name) {
+    ClaimState own = ClaimStates.of(read(namespace, name));
+    Map<String, String> labels = new TreeMap<>();
+    own.metadata()
+        .flatMap(it -> it.ownerOfKind("PersistentVolumeClaim"))
+        .ifPresent(owner -> labels.putAll(of(namespace, owner)));
+    labels.putAll(own.labels());
+    return new ClaimState(namespace, name, labels, own.metadata());
+  }
+
+  private PersistentVolumeClaim read(String namespace, String name) {
     try {
       PersistentVolumeClaim claim =
           client.persistentVolumeClaims().inNamespace(namespace).withName(name).get();
       if (claim == null) {
         throw new RefusedException(Kind.WRONG_STATE, "claim %s/%s does not exist", namespace, name);
       }
-      Map<String, String> labels = claim.getMetadata().getLabels();
-      return labels == null ? Map.of() : Map.copyOf(labels);
+      return claim;
     } catch (KubernetesClientException failed) {
       throw new RefusedException(
           Kind.UNREACHABLE,

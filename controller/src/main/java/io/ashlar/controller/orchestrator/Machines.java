@@ -18,6 +18,11 @@ public interface Machines {
   /** A consistent read. Empty if there is no lease. */
   Optional<NodeLease> lease(NodeId node);
 
+  /** Whether the node's kubelet has registered the CSI driver. From a cache. */
+  default boolean hasDriver(NodeId node) {
+    return true;
+  }
+
   /** Closes a node to new pods, or opens it again. Idempotent. */
   void quarantine(NodeId node, boolean quarantined);
 }

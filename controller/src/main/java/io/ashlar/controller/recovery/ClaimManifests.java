@@ -8,6 +8,8 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.internal.ClaimDocuments;
+import io.ashlar.controller.state.internal.OriginalClaim;
+import io.ashlar.internal.labels.ClaimMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import java.util.TreeMap;
 /**
  * Pre-bound PersistentVolumes and claims for existing volumes. Pure.
  *
+ * @param storageClass empty for the one that each claim had, or else the chart's
  * @param keySecret NAMESPACE/NAME of the Secret for volumes that are encrypted with a user's key
  */
 public record ClaimManifests(String storageClass, Optional<String> keySecret) {
@@ -70,14 +73,26 @@ public record ClaimManifests(String storageClass, Optional<String> keySecret) {
     String fsType = volume.fsType().isEmpty() ? use(volume).fsType() : volume.fsType();
     return new ClaimDocuments(
         new ClaimDocuments.Model(
-                storageClass,
+                storageClass.isEmpty()
+                    ? claim.metadata().map(ClaimMetadata::storageClass).orElse("ashlar")
+                    : storageClass,
                 "Retain",
-                volume.spec().uses().stream().map(ClaimManifests::accessMode).distinct().toList(),
+                claim
+                    .metadata()
+                    .map(it -> new OriginalClaim(it).accessModes())
+                    .filter(it -> !it.isEmpty())
+                    .orElseGet(
+                        () ->
+                            volume.spec().uses().stream()
+                                .map(ClaimManifests::accessMode)
+                                .distinct()
+                                .toList()),
                 use(volume).block() ? Optional.empty() : Optional.of(fsType),
                 List.of(),
                 secret,
                 secret)
-            .template(claim.namespace(), claim.name(), claim.labels(), Map.of()));
+            .template(claim.namespace(), claim.name(), claim.labels(), Map.of())
+            .replacing(claim.metadata()));
   }
 
   private static String accessMode(VolumeUse use) {

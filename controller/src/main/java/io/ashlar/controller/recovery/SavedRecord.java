@@ -4,8 +4,10 @@ import io.ashlar.control.v1.CatalogEntry;
 import io.ashlar.controller.state.RecordCodec;
 import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSpec;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A volume record as it is kept in a node's recovery catalog. */
@@ -15,13 +17,22 @@ record SavedRecord(VolumeRecord record, long revision) {
       Comparator.<SavedRecord>comparingInt(it -> it.record().membership().epoch())
           .thenComparing(it -> it.record().era())
           .thenComparingLong(SavedRecord::revision)
-          .thenComparingInt(it -> it.record().snapshots().all().size());
+          .thenComparingInt(it -> it.record().snapshots().all().size())
+          .thenComparing(it -> it.record().spec().claimMetadata().isPresent());
 
   private static final RecordCodec<VolumeRecord> CODEC = new RecordCodec<>(VolumeRecord.class);
 
+  /**
+   * A node whose catalog is full keeps only the brief form, which is enough to recover the data.
+   */
   CatalogEntry toEntry() {
+    VolumeSpec spec = record.spec();
     VolumeRecord brief =
         record
+            .withSpec(
+                spec.claim()
+                    .map(it -> spec.withClaim(it.withMetadata(Optional.empty()), Map.of()))
+                    .orElse(spec))
             .withSnapshots(record.snapshots().only(_ -> false))
             .withMembership(record.membership().withSnapshots(List.of()));
     return CatalogEntry.newBuilder()

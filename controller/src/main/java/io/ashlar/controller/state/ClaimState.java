@@ -1,21 +1,44 @@
 package io.ashlar.controller.state;
 
+import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.VolumeParameter;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /**
  * A PersistentVolumeClaim and those of its labels that are volume parameters, as the user wrote
  * them.
+ *
+ * @param metadata empty until the feature level allows it
  */
 public record ClaimState(
     @StoredAs("namespace") String namespace,
     @StoredAs("name") String name,
-    @StoredAs("labels") Map<String, String> labels) {
+    @StoredAs("labels") Map<String, String> labels,
+    @StoredAs(value = "metadata", since = ClaimMetadata.LEVEL) Optional<ClaimMetadata> metadata) {
   public ClaimState {
     labels = new TreeMap<>(labels);
     labels.keySet().removeIf(key -> !VolumeParameter.hasPrefix(key));
+    metadata = Objects.requireNonNullElse(metadata, Optional.empty());
+  }
+
+  public ClaimState(String namespace, String name, Map<String, String> labels) {
+    this(namespace, name, labels, Optional.empty());
+  }
+
+  public ClaimState withMetadata(Optional<ClaimMetadata> next) {
+    return new ClaimState(namespace, name, labels, next);
+  }
+
+  /** Without what the cluster's feature level does not allow in a record. */
+  public ClaimState storable(IntPredicate levelReached) {
+    return metadata.isEmpty() || levelReached.test(ClaimMetadata.LEVEL)
+        ? this
+        : withMetadata(Optional.empty());
   }
 
   /** {@code namespace/name}. */

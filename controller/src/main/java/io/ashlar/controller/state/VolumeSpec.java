@@ -1,6 +1,7 @@
 package io.ashlar.controller.state;
 
 import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.FeatureLevel;
@@ -118,6 +119,10 @@ public record VolumeSpec(
 
   public int copies() {
     return replicas + 1;
+  }
+
+  public Optional<ClaimMetadata> claimMetadata() {
+    return claim.flatMap(ClaimState::metadata);
   }
 
   /** The class of the disks that its replicas belong on. */

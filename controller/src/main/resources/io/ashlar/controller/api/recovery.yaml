@@ -46,7 +46,7 @@ paths:
       operationId: getRecoveryManifests
       summary: A PersistentVolume and a claim for each volume that had a claim.
       parameters:
-        - {name: storageClass, in: query, schema: {type: string, default: ashlar}}
+        - {name: storageClass, in: query, schema: {type: string}, description: "Default: the class that each claim had, or ashlar."}
         - {name: keySecret, in: query, schema: {type: string}, description: NAMESPACE/NAME of the Secret with your own wrapping key.}
         - {name: volume, in: query, schema: {type: array, items: {type: string}}, description: Only these volumes.}
       responses:

@@ -6,6 +6,7 @@ import io.ashlar.controller.internal.volume.ClaimLabelSync;
 import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.VolumeId;
@@ -141,5 +142,23 @@ final class LabelSyncTest {
     assertThat(bench.kube.notices.getFirst().message()).contains(message);
     assertThat(label(Map.of("ashlar.io/compression", "zstd")).compression())
         .isEqualTo(Compression.ZSTD);
+  }
+
+  @Test
+  void metadataWaitsForItsFeatureLevelButNotForValidLabels() {
+    bench.featureLevel = 3;
+    label(Map.of());
+    ClaimMetadata metadata = new ClaimMetadata(Map.of("app", "db"), Map.of(), "fast", "", "{}", 1);
+    actual = new ClaimState("default", "data", Map.of(REPLICAS, "x"), Optional.of(metadata));
+    cached = actual;
+    sync.step();
+    sync.step();
+    assertThat(bench.volume().value().spec().claimMetadata()).isEmpty();
+
+    bench.featureLevel = ClaimMetadata.LEVEL;
+    sync.step();
+
+    assertThat(bench.volume().value().spec().claimMetadata()).contains(metadata);
+    assertThat(bench.kube.reasons()).containsExactly("InvalidLabels");
   }
 }

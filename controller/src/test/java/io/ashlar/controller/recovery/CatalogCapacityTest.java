@@ -9,6 +9,7 @@ import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.VolumeUse;
+import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.Compression;
@@ -41,12 +42,14 @@ final class CatalogCapacityTest {
   private final SplittableRandom random = new SplittableRandom(1);
 
   @ParameterizedTest
-  @CsvSource({"1500, false, 0", "1000, true, 0", "400, true, 10"})
-  void theDocumentedVolumesFit(int volumes, boolean encrypted, int snapshots) throws IOException {
+  @CsvSource({"1500, false, 0, 0", "1000, true, 0, 0", "400, true, 10, 0", "700, true, 0, 10"})
+  void theDocumentedVolumesFit(int volumes, boolean encrypted, int snapshots, int labels)
+      throws IOException {
     CatalogEntries.Builder entries = CatalogEntries.newBuilder();
     for (int i = 0; i < volumes; i++) {
       entries.addEntries(
-          new SavedRecord(withSnapshots(volume(encrypted), snapshots), random.nextInt(1 << 30))
+          new SavedRecord(
+                  withSnapshots(volume(encrypted, labels), snapshots), random.nextInt(1 << 30))
               .toEntry());
     }
     ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -56,7 +59,7 @@ final class CatalogCapacityTest {
     assertThat(body.size()).isLessThanOrEqualTo(BODY_BYTES_MAX);
   }
 
-  private VolumeRecord volume(boolean encrypted) {
+  private VolumeRecord volume(boolean encrypted, int labels) {
     String name = "pvc-" + uuid();
     ClaimState claim =
         new ClaimState(
@@ -73,7 +76,7 @@ final class CatalogCapacityTest {
             List.of(USE),
             Map.of(),
             List.of(),
-            Optional.of(claim),
+            Optional.of(claim.withMetadata(metadata(labels))),
             Optional.empty(),
             Optional.empty());
     List<Member> members = random.ints(0, 100).distinct().limit(3).mapToObj(this::member).toList();
@@ -132,5 +135,14 @@ final class CatalogCapacityTest {
 
   private String uuid() {
     return new UUID(random.nextLong(), random.nextLong()).toString();
+  }
+
+  private Optional<ClaimMetadata> metadata(int labels) {
+    Map<String, String> entries = new TreeMap<>();
+    for (int i = 0; i < labels; i++) {
+      entries.put("app.kubernetes.io/key-" + i, "value-%08x".formatted(random.nextInt()));
+    }
+    return Optional.of(new ClaimMetadata(entries, Map.of(), "ashlar", "", "{}", 1L << 30))
+        .filter(_ -> labels > 0);
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.controller.backup.internal.NamespacePlan;
+import io.ashlar.controller.internal.history.RestorePoint;
 import io.ashlar.controller.internal.volume.SizeRange;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.RefusedException;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
@@ -198,8 +201,27 @@ final class ClaimLife {
         volume);
   }
 
+  /** A namespace's restore takes the trash while that has the claim, and never foreign data. */
+  private void checkPlan() {
+    List<NamespacePlan.Step> steps = new ArrayList<>();
+    Optional<String> refusal = site.refusal(() -> steps.addAll(site.plan("app=" + name, false)));
+    Violation.require(
+        refusal.isEmpty() || !isPromisedInTrash(),
+        "a namespace's restore misses the trash: %s",
+        refusal);
+    for (RestorePoint point : steps.stream().flatMap(it -> it.point().stream()).toList()) {
+      Violation.require(
+          point.id().equals(volume.value())
+              || (!isPromisedInTrash()
+                  && ownTokens.contains(target.tokens.getOrDefault(point.id(), 0L))),
+          "a namespace's restore takes other data: %s",
+          point.describe());
+    }
+  }
+
   /** From the trash, or by creating the claim again. */
   void bringBack() {
+    checkPlan();
     boolean inTrash = site.find(volume).filter(VolumeRecord::trashed).isPresent();
     if (inTrash
         && site.world.random.nextInt(3) == 0

@@ -1,5 +1,6 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.orchestrator.DrainGuards;
 import io.ashlar.controller.orchestrator.Events;
@@ -11,6 +12,7 @@ import io.ashlar.controller.orchestrator.Workloads;
 import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
@@ -24,7 +26,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Nodes, pods and drain guards. It shares its API server, and so its outages, with the store. */
-final class ModelKubernetes implements Machines, Workloads, DrainGuards, Events.Sink, Claims {
+final class ModelKubernetes
+    implements Machines, Workloads, DrainGuards, Events.Sink, Claims, ClaimSource {
   final Set<NodeId> cordoned = new TreeSet<>();
   final Set<NodeId> quarantined = new TreeSet<>();
   final Set<NodeId> guards = new TreeSet<>();
@@ -48,6 +51,12 @@ final class ModelKubernetes implements Machines, Workloads, DrainGuards, Events.
   final List<ModelLauncher> launchers = new ArrayList<>();
 
   final Map<VolumeId, ClaimState> bindings = new TreeMap<>();
+
+  /** The nodes whose kubelet has not registered the driver. */
+  final Set<NodeId> unregistered = new TreeSet<>();
+
+  /** By claim name, for the claims that have more than their name as a label. */
+  final Map<String, ClaimMetadata> claimMetadata = new TreeMap<>();
 
   private final World world;
 
@@ -229,5 +238,23 @@ final class ModelKubernetes implements Machines, Workloads, DrainGuards, Events.
   @Override
   public Optional<ClaimState> reread(VolumeId volume, ClaimState claim) {
     return Optional.ofNullable(bindings.get(volume));
+  }
+
+  @Override
+  public Map<String, String> of(String namespace, String name) {
+    return stateOf(namespace, name).labels();
+  }
+
+  @Override
+  public ClaimState stateOf(String namespace, String name) {
+    ClaimMetadata metadata =
+        claimMetadata.getOrDefault(
+            name, new ClaimMetadata(Map.of("app", name), Map.of(), "ashlar", "", "{}", 0));
+    return new ClaimState(namespace, name, metadata.labels(), Optional.of(metadata));
+  }
+
+  @Override
+  public boolean hasDriver(NodeId node) {
+    return !unregistered.contains(node);
   }
 }

@@ -5,9 +5,9 @@ import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.CsiBackups;
 import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.Targets;
+import io.ashlar.controller.backup.internal.NamespacePlan;
 import io.ashlar.controller.csi.internal.CsiCalls;
 import io.ashlar.controller.internal.service.Services;
-import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
@@ -18,6 +18,7 @@ import io.ashlar.controller.state.backup.TargetSpec;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.VolumeCapability;
+import io.ashlar.model.LabelSelector;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -246,7 +247,21 @@ final class ModelSite {
   }
 
   void bind(VolumeId volume, String claim) {
-    world.kubernetes.bindings.put(volume, new ClaimState(NAMESPACE, claim, Map.of()));
+    world.kubernetes.bindings.put(volume, world.kubernetes.stateOf(NAMESPACE, claim));
+  }
+
+  /** What {@code backup restore-namespace} would do. */
+  List<NamespacePlan.Step> plan(String selector, boolean backupsOnly, String... excluded) {
+    var request =
+        new NamespacePlan.Request(
+            NAMESPACE,
+            "",
+            LabelSelector.parse(selector).orElseThrow(),
+            Set.of(excluded),
+            "",
+            backupsOnly);
+    return get(() -> restores().plan(request, it -> world.kubernetes.bindings.containsKey(it.id())))
+        .steps();
   }
 
   /** Starts a pod, unless one runs, and returns what it reads. */

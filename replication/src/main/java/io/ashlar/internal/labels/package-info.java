@@ -1,2 +1,4 @@
-/** The Kubernetes node labels that the daemons and the CLI interpret. */
+/**
+ * The labels and annotations of Kubernetes nodes and claims that the daemons and the CLI interpret.
+ */
 package io.ashlar.internal.labels;

@@ -6,11 +6,13 @@ import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.internal.volume.LabelParameters;
 import io.ashlar.controller.internal.volume.ParameterLocks;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.internal.OriginalClaim;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -69,6 +71,7 @@ public record RestoreToClaim(
         claim,
         storageClass,
         keySecret,
+        Optional.of(backup),
         inClass -> restores.create(inClass, backup, standby, keySecret));
   }
 
@@ -78,6 +81,16 @@ public record RestoreToClaim(
       String claim,
       String storageClass,
       String keySecret,
+      Function<VolumeRequest, VolumeRecord> creator) {
+    return create(request, claim, storageClass, keySecret, Optional.empty(), creator);
+  }
+
+  private VolumeRecord create(
+      VolumeRequest request,
+      String claim,
+      String storageClass,
+      String keySecret,
+      Optional<BackupRecord> backup,
       Function<VolumeRequest, VolumeRecord> creator) {
     Matcher name = CLAIM.matcher(claim);
     require(
@@ -90,11 +103,19 @@ public record RestoreToClaim(
                 storageClass,
                 request.name(),
                 request.uses().getFirst(),
-                keySecret));
+                keySecret,
+                backup.flatMap(it -> OriginalClaim.of(it, claim))));
     ParameterLocks.requireKeptInClass(chosen.parameters(), request.parameters());
     ClaimObjects claims = objects.orElseThrow();
     claims.requireBindable(chosen.template(), request.name(), request.size().requiredBytes());
     Map<String, String> parameters = new TreeMap<>(chosen.parameters());
+    backup.ifPresent(
+        it ->
+            parameters.putAll(
+                LabelParameters.of(
+                    chosen.template().labels(),
+                    chosen.parameters(),
+                    it.manifest().volume().parameters())));
     parameters.putAll(request.parameters());
     VolumeRecord volume =
         creator.apply(

@@ -123,6 +123,11 @@ public enum FindingCode {
       "Two drills were due since the last one that passed.",
       "Drill less often, or verify instead of restoring.",
       "troubleshooting.md#a-drill-fails-or-is-overdue"),
+  DRIVER_NOT_REGISTERED(
+      "A node daemon runs, but its kubelet has not registered the CSI driver, so no volume mounts"
+          + " there.",
+      "Set the chart value `node.kubeletDir` to the kubelet's root directory.",
+      ""),
   EXPIRY_PAUSED(
       "Nothing expires, because clocks disagree or the disks hold volumes without a record.",
       "Correct the clocks, or recover or discard those volumes.",
@@ -155,6 +160,11 @@ public enum FindingCode {
       "An operator accepted the loss of some blocks.",
       "Overwrite them; until then, reading them fails.",
       "troubleshooting.md#blocks-are-lost"),
+  MANIFEST_OUTDATED(
+      "Ashlar has changed the size or class of a claim that Flux, Helm, Argo CD or Strimzi"
+          + " manages.",
+      "Update the manifest, then remove the claim's annotations as the finding shows.",
+      "gitops.md#claims-that-ashlar-changes"),
   MAP_CACHE_TOO_SMALL(
       "A node's map cache is full and misses a fifth of its lookups.",
       "Raise `node.mapCache`.",

@@ -120,6 +120,7 @@ public final class StatusService {
         .ifPresent(findings::add);
     backups.ifPresent(
         it -> findings.addAll(new HistoryFindings(cluster, it, records, name).ofVolumes()));
+    findings.addAll(ManifestFindings.of(records, name));
     findings.sort(Comparator.comparing(Finding::severity));
     Severity worst = worst(findings);
     return new Status(
@@ -227,6 +228,7 @@ public final class StatusService {
         });
     all.addAll(
         VolumeFindings.of(volumes, nodes.stream().filter(it -> !it.computeOnly()).count() == 1));
+    all.addAll(ManifestFindings.of(records, name));
     FillingFindings.ofFileSystems(filling.get(), name).ifPresent(all::add);
     all.addAll(
         TrashFindings.of(

@@ -10,6 +10,7 @@ import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
+import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -17,7 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Applies edits of PVC labels to volumes. Runs on one thread of the leader.
+ * Applies edits of PVC labels to volumes, and records each claim's metadata. Runs on one thread of
+ * the leader.
  *
  * <p>It is edge-triggered: a volume's record holds the labels as last processed, and only a
  * difference is applied. An unchanged label therefore never undoes a change made in another way.
@@ -29,11 +31,15 @@ public final class ClaimLabelSync {
   /** Refused labels can become valid, for example when a node joins. */
   private static final Duration RETRY_DELAY = Duration.ofMinutes(5);
 
+  /** Some tools rewrite an annotation every few seconds, to show their progress. */
+  private static final Duration METADATA_INTERVAL = Duration.ofSeconds(10);
+
   private final Cluster cluster;
   private final Claims claims;
   private final Events events;
   private final Clock clock;
   private final Map<ClaimState, Long> refusedAtNanos = new HashMap<>();
+  private final Map<VolumeId, Long> metadataWrittenAtNanos = new HashMap<>();
 
   public ClaimLabelSync(Cluster cluster, Claims claims, Events events, Clock clock) {
     this.cluster = cluster;
@@ -47,6 +53,9 @@ public final class ClaimLabelSync {
       return;
     }
     refusedAtNanos.values().removeIf(at -> clock.nanos() - at > RETRY_DELAY.toNanos());
+    metadataWrittenAtNanos
+        .values()
+        .removeIf(at -> clock.nanos() - at > METADATA_INTERVAL.toNanos());
     Map<VolumeId, ClaimState> bound = claims.bound();
     int budget = VOLUMES_PER_STEP;
     for (Versioned<VolumeRecord> volume : cluster.volumes().cached().all()) {
@@ -57,19 +66,54 @@ public final class ClaimLabelSync {
         claims
             .reread(volume.value().id(), claim)
             .filter(now -> isPending(volume.value(), now))
-            .ifPresent(now -> sync(volume, now));
+            .ifPresent(now -> sync(volume, now.storable(cluster.volumes()::allowsLevel)));
       }
     }
   }
 
   private boolean isPending(VolumeRecord volume, ClaimState claim) {
-    return !volume.spec().claim().equals(Optional.of(claim))
+    return (hasNewLabels(volume, claim) || hasNewMetadata(volume, claim))
         && volume.visible()
-        && cluster.isSure(volume)
-        && !refusedAtNanos.containsKey(claim);
+        && cluster.isSure(volume);
+  }
+
+  private static ClaimState labelsOf(ClaimState claim) {
+    return claim.withMetadata(Optional.empty());
+  }
+
+  private boolean hasNewLabels(VolumeRecord volume, ClaimState claim) {
+    return volume
+            .spec()
+            .claim()
+            .filter(it -> it.isSameClaim(claim) && it.labels().equals(claim.labels()))
+            .isEmpty()
+        && !refusedAtNanos.containsKey(labelsOf(claim));
+  }
+
+  private boolean hasNewMetadata(VolumeRecord volume, ClaimState claim) {
+    return volume
+            .spec()
+            .claim()
+            .filter(it -> it.isSameClaim(claim) && !it.metadata().equals(claim.metadata()))
+            .isPresent()
+        && !metadataWrittenAtNanos.containsKey(volume.id())
+        && cluster.volumes().allowsLevel(ClaimMetadata.LEVEL);
+  }
+
+  private void recordMetadata(Versioned<VolumeRecord> volume, ClaimState claim) {
+    VolumeSpec spec = volume.value().spec();
+    if (write(
+        volume,
+        spec.withClaim(spec.claim().orElseThrow().withMetadata(claim.metadata()), Map.of()))) {
+      metadataWrittenAtNanos.put(volume.value().id(), clock.nanos());
+    }
   }
 
   private void sync(Versioned<VolumeRecord> volume, ClaimState claim) {
+    if (!hasNewLabels(volume.value(), claim)) {
+      recordMetadata(volume, claim);
+      return;
+    }
     refusedAtNanos.keySet().removeIf(claim::isSameClaim);
     try {
       volume
@@ -79,7 +123,7 @@ public final class ClaimLabelSync {
           .filter(claim::isSameClaim)
           .ifPresentOrElse(before -> apply(volume, before, claim), () -> adopt(volume, claim));
     } catch (RefusedException invalid) {
-      refusedAtNanos.put(claim, clock.nanos());
+      refusedAtNanos.put(labelsOf(claim), clock.nanos());
       events.volume(
           volume.value().id(),
           Events.warning("InvalidLabels", "The volume was not changed: %s", invalid.getMessage()));

@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.controller.state.ClaimState;
 import java.util.Map;
 
 /** Reads the claim that a volume is created for. Its labels override the class's parameters. */
@@ -15,6 +16,11 @@ public interface ClaimSource {
    *     WRONG_STATE if there is no such claim
    */
   Map<String, String> of(String namespace, String name);
+
+  /** Like {@link #of}, with the claim's metadata. */
+  default ClaimState stateOf(String namespace, String name) {
+    return new ClaimState(namespace, name, of(namespace, name));
+  }
 
   /**
    * False if the claim's class is known to have no allowedTopologies. The provisioner then lists

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /** Resolves the settings of a new volume from its source, its classes and its claim, which wins. */
 final class NewVolumeSettings {
@@ -45,7 +46,7 @@ final class NewVolumeSettings {
     claim =
         namespace.isEmpty() || name.isEmpty()
             ? Optional.empty()
-            : Optional.of(new ClaimState(namespace, name, claims.of(namespace, name)));
+            : Optional.of(claims.stateOf(namespace, name));
     labels = Parameters.ofClaim(claim.map(ClaimState::labels).orElse(Map.of()));
     ParameterLocks.requireKept(parameters, labels);
     effective =
@@ -63,7 +64,12 @@ final class NewVolumeSettings {
   Optional<RestoreFrom> restoreTarget() {
     return chosen(VolumeParameter.RESTORE_FROM)
         .filter(_ -> request.source() instanceof VolumeRequest.Empty)
-        .map(it -> new RestoreFrom(it, chosen(VolumeParameter.RESTORE_POINT)));
+        .map(
+            it ->
+                new RestoreFrom(
+                    it,
+                    chosen(VolumeParameter.RESTORE_POINT),
+                    claim.flatMap(ClaimState::metadata)));
   }
 
   private Optional<String> chosen(VolumeParameter parameter) {
@@ -79,10 +85,8 @@ final class NewVolumeSettings {
         .filter(on -> on || parameters.containsKey(key) || labels.containsKey(key));
   }
 
-  /**
-   * @param upgraded whether the cluster is at {@link VolumeSpec#SETTINGS_LEVEL}
-   */
-  VolumeSpec spec(long sizeBytes, Optional<SnapshotContent> source, boolean upgraded) {
+  VolumeSpec spec(long sizeBytes, Optional<SnapshotContent> source, IntPredicate levelReached) {
+    boolean upgraded = levelReached.test(VolumeSpec.SETTINGS_LEVEL);
     return new VolumeSpec(
             request.name(),
             sizeBytes,
@@ -94,7 +98,7 @@ final class NewVolumeSettings {
             request.uses(),
             settings(source),
             upgraded ? allowedTopologies() : List.of(),
-            claim.filter(_ -> upgraded))
+            claim.filter(_ -> upgraded).map(it -> it.storable(levelReached)))
         .withSize(sizeBytes, upgraded ? request.size().requiredBytes() : 0);
   }
 

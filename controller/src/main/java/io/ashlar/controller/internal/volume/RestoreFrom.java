@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.internal.labels.ClaimMetadata;
 import java.util.Optional;
 
 /**
@@ -7,4 +8,4 @@ import java.util.Optional;
  *
  * @param point the id of the backup, volume or cluster that its user has chosen
  */
-public record RestoreFrom(String target, Optional<String> point) {}
+public record RestoreFrom(String target, Optional<String> point, Optional<ClaimMetadata> claim) {}

@@ -4,8 +4,11 @@ import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.ClaimTemplate;
 import io.ashlar.controller.state.internal.TrashEntry;
+import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.Durations;
 import io.ashlar.model.VolumeParameter;
 import java.time.Duration;
@@ -20,10 +23,13 @@ import java.util.Optional;
 public record TrashPolicy(Duration keepDeleted, Optional<ClaimObjects> claims) {
   public static final TrashPolicy OFF = new TrashPolicy(Duration.ZERO, Optional.empty());
 
+  /** Long enough to notice that a tool has replaced a claim, also over a weekend. */
+  private static final Duration KEEP_OUTDATED = Duration.ofDays(3);
+
   /** Empty if the volume is deleted at once. An unfinished restore holds nothing but a backup. */
   Optional<TrashEntry> entryFor(Cluster cluster, VolumeRecord volume) {
     String own = VolumeParameter.KEEP_DELETED.in(volume.spec().settings());
-    Duration keep = own.isEmpty() ? keepDeleted : Durations.parse(own);
+    Duration keep = own.isEmpty() ? defaultFor(volume) : Durations.parse(own);
     if (keep.isZero()
         || !volume.visible()
         || RestoreChanges.isScratch(volume)
@@ -38,9 +44,32 @@ public record TrashPolicy(Duration keepDeleted, Optional<ClaimObjects> claims) {
           volume.id(),
           TrashEntry.LEVEL);
     }
+    Optional<ClaimTemplate> claim = claims.flatMap(it -> it.templateOf(volume));
+    if (isTemporary(volume, claim)) {
+      return Optional.empty();
+    }
     long now = cluster.nodes().time().latestMillis();
-    return Optional.of(
-        new TrashEntry(
-            now, now + keep.toMillis(), false, claims.flatMap(it -> it.templateOf(volume))));
+    return Optional.of(new TrashEntry(now, now + keep.toMillis(), false, claim));
+  }
+
+  /** A tool that cannot apply its manifest may delete the claim and create it again. */
+  private Duration defaultFor(VolumeRecord volume) {
+    return keepDeleted.isZero()
+            && volume.spec().claimMetadata().flatMap(ClaimMetadata::outdatedIn).isPresent()
+        ? KEEP_OUTDATED
+        : keepDeleted;
+  }
+
+  /**
+   * Such volumes would push those of users out of the trash.
+   *
+   * @param last from the PersistentVolume, which may have been rebound since the record was written
+   */
+  private static boolean isTemporary(VolumeRecord volume, Optional<ClaimTemplate> last) {
+    VolumeSpec spec = volume.spec();
+    return spec.claimMetadata().filter(ClaimMetadata::temporary).isPresent()
+        && !spec.labels().containsKey(VolumeParameter.KEEP_DELETED.key())
+        && last.stream()
+            .allMatch(it -> it.qualifiedName().equals(spec.claim().orElseThrow().qualifiedName()));
   }
 }

@@ -136,8 +136,7 @@ final class VolumeCreator {
         source
             .map(it -> Sizes.forClone(request.size(), request.uses(), it.info()))
             .orElseGet(() -> Sizes.forNew(request.size(), request.uses()));
-    VolumeSpec spec =
-        settings.spec(sizeBytes, source, cluster.volumes().allowsLevel(VolumeSpec.SETTINGS_LEVEL));
+    VolumeSpec spec = settings.spec(sizeBytes, source, cluster.volumes()::allowsLevel);
     DiskClassChecks.requireLevel(cluster, spec);
     // Placement would not notice, since a clone starts in the class of its source.
     source.ifPresent(it -> DiskClassChecks.requireChange(cluster, it.volume().spec(), spec));

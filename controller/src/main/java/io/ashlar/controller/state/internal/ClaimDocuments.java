@@ -86,6 +86,7 @@ public record ClaimDocuments(ClaimTemplate template) {
                 .retain(
                     "accessModes", "volumeMode", "storageClassName", "volumeAttributesClassName"));
     claim.withObject("/spec/resources/requests").put("storage", quantity(sizeBytes));
+    template.original().ifPresent(it -> new OriginalClaim(it).applyTo(claim, sizeBytes));
     return claim;
   }
 

@@ -70,7 +70,7 @@ final class ParameterLocksTest {
                 "locked=Replicas ashlar.io/encryption;replicas=2",
                 "replicas=02;compression=zstd",
                 null)
-            .spec(1 << 20, Optional.empty(), true);
+            .spec(1 << 20, Optional.empty(), _ -> true);
     assertThat(spec.compression()).isEqualTo(Compression.ZSTD);
     assertThat(spec.settings()).containsEntry("ashlar.io/locked", "encryption,replicas");
   }
@@ -79,7 +79,7 @@ final class ParameterLocksTest {
   void aBackupDoesNotOverrideALockedDefault() {
     assertThat(
             create("locked=replicas", null, "replicas=0")
-                .spec(1 << 20, Optional.empty(), true)
+                .spec(1 << 20, Optional.empty(), _ -> true)
                 .replicas())
         .isEqualTo(1);
   }

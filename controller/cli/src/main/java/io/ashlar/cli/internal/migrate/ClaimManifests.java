@@ -3,8 +3,11 @@ package io.ashlar.cli.internal.migrate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.cli.internal.claim.ObjectApi;
+import io.ashlar.internal.labels.DeploymentTool;
 import io.ashlar.model.VolumeParameter;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The claims that a migration creates.
@@ -40,7 +43,16 @@ record ClaimManifests(Plan plan, ObjectNode original) {
     if (!plan.sectorSize().isEmpty()) {
       claim.withObject("/metadata/labels").put(SECTOR_SIZE, plan.sectorSize());
     }
+    DeploymentTool.protection(
+            texts(claim.at("/metadata/labels")), texts(claim.at("/metadata/annotations")))
+        .forEach((key, value) -> claim.withObject("/metadata/annotations").put(key, value));
     return claim;
+  }
+
+  private static Map<String, String> texts(JsonNode object) {
+    return object
+        .propertyStream()
+        .collect(Collectors.toMap(Map.Entry::getKey, it -> it.getValue().asText()));
   }
 
   /** Has the old volume during the last pass. */
@@ -71,7 +83,8 @@ record ClaimManifests(Plan plan, ObjectNode original) {
     metadata
         .withObject("/annotations")
         .put("ashlar.io/migration-of", ObjectApi.name(original))
-        .remove("kubectl.kubernetes.io/last-applied-configuration");
+        .remove(
+            List.of("kubectl.kubernetes.io/last-applied-configuration", DeploymentTool.OUTDATED));
     return claim;
   }
 }

@@ -17,6 +17,7 @@ import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.OriginalClaim;
 import io.ashlar.controller.store.Records.Versioned;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
@@ -102,7 +103,9 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
                 : wanted.name(),
             requireNonNullElse(wanted.sizeBytes(), backup.manifest().snapshot().sizeBytes()),
             fileSystem.isEmpty() ? VolumeJson.RAW : fileSystem,
-            wanted.shared(),
+            wanted.shared()
+                || (claim != null
+                    && OriginalClaim.of(backup, claim).filter(OriginalClaim::isShared).isPresent()),
             wanted.parameters());
     VolumeRecord restored =
         wanted.claim() == null

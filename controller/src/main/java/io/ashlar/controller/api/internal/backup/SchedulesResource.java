@@ -29,6 +29,16 @@ public record SchedulesResource(Schedules schedules) implements Resource {
       String nextRunAt,
       String message,
       Optional<String> warning) {
+    ScheduleJson withWarning(String another) {
+      return new ScheduleJson(
+          name,
+          spec,
+          lastRunAt,
+          nextRunAt,
+          message,
+          Optional.of(warning.map(it -> it + " " + another).orElse(another)));
+    }
+
     static ScheduleJson of(Versioned<ScheduleRecord> stored, List<HeldPoint> expiring) {
       ScheduleRecord value = stored.value();
       return new ScheduleJson(
@@ -138,9 +148,13 @@ public record SchedulesResource(Schedules schedules) implements Resource {
   }
 
   private void put(Context exchange) {
-    respond(
+    ScheduleJson saved =
+        json(schedules.put(exchange.pathParam("name"), Json.read(exchange, ScheduleSpec.class)));
+    Json.respond(
         exchange,
-        schedules.put(exchange.pathParam("name"), Json.read(exchange, ScheduleSpec.class)));
+        200,
+        Json.TYPE,
+        schedules.loadWarning(saved.spec()).map(saved::withWarning).orElse(saved));
   }
 
   private void delete(Context exchange) {

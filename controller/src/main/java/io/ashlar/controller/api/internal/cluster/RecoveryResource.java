@@ -94,7 +94,7 @@ public record RecoveryResource(ApiServices context) implements Resource {
             : ids.stream().distinct().map(id -> context.lookup().require(id).value()).toList();
     ClaimManifests manifests =
         new ClaimManifests(
-            Requests.query(exchange, "storageClass").orElse("ashlar"),
+            Requests.query(exchange, "storageClass").orElse(""),
             Requests.query(exchange, "keySecret"));
     Json.respond(exchange, 200, Json.TYPE, manifests.of(volumes));
   }

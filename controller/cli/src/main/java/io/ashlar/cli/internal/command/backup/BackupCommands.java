@@ -38,6 +38,7 @@ import picocli.CommandLine.Parameters;
       BackupCommands.Verify.class,
       BackupCommands.Delete.class,
       RestoreCommands.Create.class,
+      RestoreNamespace.class,
       RestoreCommands.Listing.class,
       RestoreCommands.Promote.class,
       RestoreCommands.Demote.class,

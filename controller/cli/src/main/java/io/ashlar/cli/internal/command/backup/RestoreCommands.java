@@ -100,7 +100,9 @@ final class RestoreCommands {
     @Option(
         names = "--storage-class",
         paramLabel = "NAME",
-        description = "Of the claim. Default: the default class, the only one, or ashlar.")
+        description =
+            "Of the claim. Default: the class that it had, the default class, the only one, or"
+                + " ashlar.")
     private String storageClass;
 
     @Option(names = "--shared", description = "Several nodes can mount it: ReadWriteMany.")

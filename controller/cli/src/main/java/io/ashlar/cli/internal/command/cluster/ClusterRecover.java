@@ -54,10 +54,9 @@ final class ClusterRecover extends Verb {
 
   @Option(
       names = "--storage-class",
-      defaultValue = "ashlar",
       paramLabel = "NAME",
-      description = "For the manifests. Default: ${DEFAULT-VALUE}.")
-  private String storageClass;
+      description = "For the manifests. Default: the class that each claim had, or ashlar.")
+  private String storageClass = "";
 
   @Option(
       names = "--key-secret",

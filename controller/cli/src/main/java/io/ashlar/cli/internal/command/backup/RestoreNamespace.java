@@ -1,0 +1,153 @@
+package io.ashlar.cli.internal.command.backup;
+
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.generated.NewRestore;
+import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.client.generated.PlannedClaim;
+import io.ashlar.cli.internal.client.generated.Restore;
+import io.ashlar.cli.internal.client.generated.RestorePlan;
+import io.ashlar.cli.internal.client.generated.RestorePlanRequest;
+import io.ashlar.cli.internal.client.generated.TrashRestore;
+import io.ashlar.cli.internal.view.PlannedClaimView;
+import io.ashlar.cli.internal.view.Terminal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar backup restore-namespace}. */
+@Command(
+    name = "restore-namespace",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Restores a namespace's missing claims with their labels, annotations and class, so that"
+          + " operators and Helm adopt them.",
+      "Each gets its newest data, from a backup or the trash. Run it before you apply the"
+          + " manifests, and repeat it to resume.",
+      "Example: ashlar backup restore-namespace shop"
+    })
+final class RestoreNamespace extends RestoreCommands.RestoreVerb {
+  @Parameters(paramLabel = "NAMESPACE", description = "It must exist.")
+  private String namespace;
+
+  @Option(names = "--target", paramLabel = "NAME", description = "Default: all targets.")
+  private String target;
+
+  @Option(
+      names = {"-l", "--selector"},
+      paramLabel = "SELECTOR",
+      description = "Only the claims that had these labels.")
+  private String selector;
+
+  @Option(
+      names = "--exclude",
+      paramLabel = "CLAIM",
+      split = ",",
+      description = "Leave these claims out.")
+  private List<String> excluded = new ArrayList<>();
+
+  @Option(
+      names = "--from-cluster",
+      paramLabel = "ID",
+      description = "Whose data to take, if several clusters have backed the claims up.")
+  private String cluster;
+
+  @Option(
+      names = "--backups-only",
+      description = "Ignore newer data in the trash and in snapshots.")
+  private boolean backupsOnly;
+
+  @Option(
+      names = "--storage-class",
+      paramLabel = "NAME",
+      description = "For the claims from backups. Default: the class that each had.")
+  private String storageClass;
+
+  @Option(
+      names = "--key-secret",
+      paramLabel = "NAME",
+      description = "Secret in Ashlar's namespace with the wrapping key. Default: the cluster key.")
+  private String keySecret;
+
+  @Option(names = "--dry-run", description = "Only show what each claim would get.")
+  private boolean dryRun;
+
+  @Override
+  protected void run(Api api) throws Failure, InterruptedException {
+    RestorePlan plan =
+        api.call(
+            Operations.planRestore(
+                RestorePlanRequest.builder()
+                    .namespace(namespace)
+                    .target(target)
+                    .selector(selector)
+                    .exclude(excluded)
+                    .cluster(cluster)
+                    .backupsOnly(backupsOnly)
+                    .build()));
+    print(plan, new PlannedClaimView().table(plan.claims()));
+    plan.warnings().forEach(it -> notes().println("Warning: " + Terminal.printable(it)));
+    requireDecided(plan);
+    if (dryRun) {
+      return;
+    }
+    List<Restore> started = new ArrayList<>();
+    for (PlannedClaim claim : plan.claims()) {
+      start(api, claim).ifPresent(started::add);
+    }
+    notes().println("All claims exist, so you can apply the manifests. Pods wait for their data.");
+    for (Restore restore : started) {
+      var _ = await(api, restore);
+    }
+  }
+
+  /** An operator that finds only some of its claims may initialize the others. */
+  private void requireDecided(RestorePlan plan) throws Failure {
+    List<String> blocked =
+        plan.claims().stream()
+            .filter(it -> !Set.of("backup", "trash", "keep").contains(it.action()))
+            .map(PlannedClaim::name)
+            .toList();
+    if (!blocked.isEmpty()) {
+      throw failure(
+          "nothing was restored, because these claims need a decision",
+          String.join(", ", blocked),
+          "See 'ashlar volume history %s/CLAIM'. Then use --exclude, --from-cluster or --backups-only, or restore the claim with 'ashlar backup restore'."
+              .formatted(namespace));
+    }
+  }
+
+  private Optional<Restore> start(Api api, PlannedClaim claim)
+      throws Failure, InterruptedException {
+    try {
+      if (claim.action().equals("backup")) {
+        return Optional.of(
+            api.call(
+                Operations.createRestore(
+                    NewRestore.builder()
+                        .backup(claim.source().orElseThrow())
+                        .claim(namespace + "/" + claim.name())
+                        .storageClass(
+                            storageClass == null ? claim.storageClass().orElse(null) : storageClass)
+                        .keySecret(keySecret)
+                        .build())));
+      }
+      if (claim.action().equals("trash")) {
+        var _ =
+            api.call(
+                Operations.restoreTrashed(
+                    claim.source().orElseThrow(), TrashRestore.builder().build()));
+      }
+      return Optional.empty();
+    } catch (Failure failed) {
+      throw new Failure(
+          failed.exitCode(),
+          "claim %s: %s".formatted(Terminal.printable(claim.name()), failed.getMessage()),
+          "Fix the cause and repeat the command before you apply the manifests.");
+    }
+  }
+}
