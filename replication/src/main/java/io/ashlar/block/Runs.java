@@ -77,12 +77,18 @@ public final class Runs {
 
   /**
    * What the upper run says, and the lower one where that has nothing of a block. Takes both over;
-   * the bytes are copied.
+   * the bytes are copied if both contribute.
    *
    * @param lower of the same blocks, or of the first ones of them
    */
   public static BlockRun over(BlockRun upper, BlockRun lower, PayloadPool pool) {
     int count = upper.count();
+    if (lower.count() == count
+        && !upper.has(BlockKind.DATA)
+        && !upper.has(BlockKind.TOMBSTONE)
+        && !upper.has(BlockKind.CORRUPT)) {
+      return lower.at(upper.firstBlock());
+    }
     BlockKind[] kinds = upper.kinds().clone();
     long[] versions = upper.versions().clone();
     int[] crcs = upper.crcs().clone();

@@ -1,10 +1,27 @@
 package io.ashlar.model;
 
+import io.ashlar.model.internal.CloneLink;
+
 /**
- * What a copy begins with that was made from a snapshot of another volume: until it has everything
- * itself, the rest is with that volume's copy on the same node.
+ * The snapshot from which a clone's replica reads the blocks that it lacks, in the source volume's
+ * replica in the same pool.
  */
-public record CloneSource(VolumeId volume, Snapshot snapshot) {
+public record CloneSource(VolumeId volume, Snapshot snapshot, CloneLink link) {
+
+  /** The source of a full clone. */
+  public CloneSource(VolumeId volume, Snapshot snapshot) {
+    this(volume, snapshot, CloneLink.NONE);
+  }
+
+  public CloneSource withLink(CloneLink next) {
+    return new CloneSource(volume, snapshot, next);
+  }
+
+  /** Whether the replica shares the source's blocks instead of copying them. */
+  public boolean isShared() {
+    return link == CloneLink.KEPT;
+  }
+
   /** Between all versions that come from there and all that the new volume gives out itself. */
   public long settled() {
     return Version.of(Version.epoch(snapshot.version()) + 1, 0);

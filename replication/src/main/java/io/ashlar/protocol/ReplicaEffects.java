@@ -1,6 +1,7 @@
 package io.ashlar.protocol;
 
 import io.ashlar.env.Link;
+import io.ashlar.model.CloneSource;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.wire.Message;
@@ -21,5 +22,17 @@ public interface ReplicaEffects {
   /** The snapshots that the volume's replica has to keep when its coordinator wants only these. */
   default List<Snapshot> snapshotsToKeep(VolumeId volume, List<Snapshot> wanted) {
     return wanted;
+  }
+
+  /** Whether the pool has this snapshot, or is about to have it again. */
+  default boolean hasSource(CloneSource source) {
+    return false;
+  }
+
+  /**
+   * Whether a linked clone reads another snapshot of the volume than these. It starts to flatten.
+   */
+  default boolean sharesOtherSnapshots(VolumeId volume, List<Snapshot> wanted) {
+    return false;
   }
 }

@@ -5,6 +5,7 @@ import static io.ashlar.model.Invariants.check;
 import io.ashlar.block.BlockRun;
 import io.ashlar.env.Link;
 import io.ashlar.model.ReplicaMeta;
+import io.ashlar.model.internal.CloneLink;
 import io.ashlar.protocol.replica.BlockIo;
 import io.ashlar.protocol.replica.EpochGuard;
 import io.ashlar.protocol.replica.LeaseGrantor;
@@ -134,6 +135,12 @@ public final class ReplicaMachine {
    */
   public void fill(BlockRun run, ReplicaStore.Callback done) {
     blockIo.fill(run, done);
+  }
+
+  /** Records that a linked clone copies its source from now on. */
+  public void flatten() {
+    metaWriter.change(
+        old -> old.withSource(old.source().map(it -> it.withLink(CloneLink.FLATTENING))), () -> {});
   }
 
   /** Detaches a clone from its source, once all copied blocks are durable. */

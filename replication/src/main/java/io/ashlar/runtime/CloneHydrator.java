@@ -1,7 +1,6 @@
 package io.ashlar.runtime;
 
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
-import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
@@ -14,18 +13,19 @@ import io.ashlar.protocol.ReplicaMachine;
 import io.ashlar.runtime.ClonedStore.SourceState;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
-import io.ashlar.store.internal.IoOwner;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
+import java.util.Iterator;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 
 /**
  * Hydrates a clone's replica in the background until it is independent of its source snapshot.
  * Stored bytes and versions are copied verbatim, so all replicas stay identical and no key is
- * needed. It pauses after each extent for as long as the copy took, leaving at least half of the
- * disk's time to other I/O. The start can be deferred, so that a short-lived clone is never copied;
- * a restart forgets that. Loop thread only.
+ * needed. A full clone can defer the start, so that a short-lived one is never copied; a restart
+ * forgets that. A linked clone starts only when it is flattened. Loop thread only.
  */
 final class CloneHydrator {
 
@@ -41,6 +41,7 @@ final class CloneHydrator {
   private final ReplicaStore own;
   private final ClonedStore clone;
   private final ClonedStore.Sources sources;
+  private final HydrationBudget budget;
 
   private final Deque<Long> extents = new ArrayDeque<>();
   private final TreeSet<Long> damaged = new TreeSet<>();
@@ -59,7 +60,9 @@ final class CloneHydrator {
       ReplicaMachine machine,
       ReplicaStore own,
       ClonedStore clone,
-      ClonedStore.Sources sources) {
+      ClonedStore.Sources sources,
+      HydrationBudget budget) {
+    this.budget = budget;
     this.ports = ports;
     this.machine = machine;
     this.own = own;
@@ -68,21 +71,33 @@ final class CloneHydrator {
   }
 
   void start(long delayNanos) {
+    if (isLinked()) {
+      return;
+    }
     if (delayNanos > 0) {
       deferredUntilNanos = OptionalLong.of(ports.clock().nanos() + delayNanos);
     }
     after(0);
   }
 
+  private boolean isLinked() {
+    return machine.meta().source().filter(CloneSource::isShared).isPresent();
+  }
+
   /** Once false, it stays false. */
   boolean isDeferred() {
-    return deferredUntilNanos.isPresent() && !ended();
+    return (isLinked() || deferredUntilNanos.isPresent()) && !ended();
   }
 
   void endDeferral(String reason) {
-    if (isDeferred()) {
-      deferredUntilNanos = OptionalLong.empty();
-      report("event=hydration_started reason=" + reason);
+    if (!isDeferred()) {
+      return;
+    }
+    deferredUntilNanos = OptionalLong.empty();
+    report("event=hydration_started reason=" + reason);
+    if (isLinked()) {
+      machine.flatten();
+      after(0);
     }
   }
 
@@ -123,14 +138,14 @@ final class CloneHydrator {
       return;
     }
     CloneSource source = machine.meta().source().orElseThrow();
-    SourceState state = machine.ready() ? sources.state(source) : SourceState.NOT_NOW;
     reviewDeferral(source);
-    if (state != SourceState.HERE) {
-      sourceMissing(source, state);
+    // A sweep that began while the clone was linked may still unmap blocks.
+    if (!machine.ready() || !machine.whole() || sources.state(source) != SourceState.HERE) {
+      after(RETRY_NANOS);
     } else if (isDeferred()) {
       after(DEFERRED_POLL_NANOS);
     } else if (!extents.isEmpty()) {
-      copy(source, extents.poll());
+      compare(extents.poll());
     } else if (nextToList < ChangedExtents.END) {
       sources.store(source).changes(Version.NONE, nextToList, this::listed);
     } else if (damaged.isEmpty()) {
@@ -140,16 +155,8 @@ final class CloneHydrator {
     }
   }
 
-  /** The coordinator must learn that this replica is incomplete. */
-  private void sourceMissing(CloneSource source, SourceState state) {
-    if (state == SourceState.GONE && report("event=source_gone source=" + source.volume())) {
-      machine.partLost();
-    }
-    after(RETRY_NANOS);
-  }
-
   private void listed(Result result, ChangedExtents found) {
-    if (result != Result.OK) {
+    if (result != Result.OK || clone.sourceState() != SourceState.HERE) {
       after(RETRY_NANOS);
       return;
     }
@@ -159,78 +166,96 @@ final class CloneHydrator {
     step();
   }
 
-  private void copy(CloneSource source, long extent) {
-    long first = extent * EXTENT_BLOCKS;
-    long left = Blocks.blocksIn(machine.meta().sizeBytes()) - first;
-
-    int count = (int) Math.min(EXTENT_BLOCKS, left);
-    long address = Address.of(source.snapshot().number(), first);
-    ReplicaStore from = sources.store(source);
-    own.peek(
-        first,
-        count,
-        (result, its) ->
-            from.peek(
-                address,
-                count,
-                (known, below) -> {
-                  if (result != Result.OK || known != Result.OK) {
-                    again(extent);
-                  } else if (ended() || !lacksSome(its, below)) {
-                    step();
-                  } else {
-                    long begun = ports.clock().nanos();
-                    from.read(
-                        address,
-                        count,
-                        IoOwner.COPY,
-                        (outcome, run) -> copied(extent, begun, its, outcome, run));
-                  }
-                }));
+  /**
+   * An extent is compared again after each copy. A write may have overtaken it, so that the block
+   * now belongs in a snapshot, or its snapshot may have been deleted.
+   */
+  private void compare(long extent) {
+    clone.overlay(
+        extent,
+        Version.NONE,
+        (result, overlay) -> {
+          if (result != Result.OK || overlay.isMerging()) {
+            again(extent);
+          } else if (overlay.inherited().isEmpty()) {
+            step();
+          } else {
+            budget.admit(endTurn -> copy(extent, overlay.inherited(), endTurn));
+          }
+        });
   }
 
-  private static boolean lacksSome(BlockRun its, BlockRun below) {
-    for (int i = 0; i < its.count(); i++) {
-      BlockKind kind = below.kinds()[i];
-      boolean there = kind == BlockKind.DATA || kind == BlockKind.CORRUPT;
-      if (there && its.kinds()[i] == BlockKind.UNMAPPED) {
-        return true;
-      }
+  private void copy(long extent, Map<Integer, Long> masks, Runnable endTurn) {
+    clone.readSource(
+        extent,
+        (result, run) -> {
+          if (result != Result.OK) {
+            endTurn.run();
+            again(extent);
+            return;
+          }
+          long before = copiedBlocks;
+          fill(
+              run,
+              masks.entrySet().iterator(),
+              applied -> {
+                run.release();
+                endTurn.run();
+                copied(extent, applied, copiedBlocks > before);
+              });
+        });
+  }
+
+  /** Writes the intact blocks of each mask to its snapshot, or to the volume. */
+  private void fill(
+      BlockRun run, Iterator<Map.Entry<Integer, Long>> masks, ReplicaStore.Callback done) {
+    if (ended() || !masks.hasNext()) {
+      done.done(Result.OK);
+      return;
     }
-    return false;
+    Map.Entry<Integer, Long> mask = masks.next();
+    BlockRun selected = select(run, mask.getKey(), mask.getValue());
+    machine.fill(
+        selected,
+        result -> {
+          if (result == Result.OK) {
+            copiedBlocks +=
+                Arrays.stream(selected.versions()).filter(it -> it != Version.NONE).count();
+            fill(run, masks, done);
+          } else {
+            done.done(result);
+          }
+        });
   }
 
-  private void copied(long extent, long begun, BlockRun its, Result result, BlockRun run) {
+  /** The other blocks lose their versions, so that the store skips them. */
+  private static BlockRun select(BlockRun run, int snapshot, long mask) {
+    BlockKind[] kinds = new BlockKind[run.count()];
+    long[] versions = new long[run.count()];
+    for (int i = 0; i < kinds.length; i++) {
+      boolean data = run.kinds()[i] == BlockKind.DATA;
+      kinds[i] = data ? BlockKind.DATA : BlockKind.UNMAPPED;
+      versions[i] = data && (mask >>> i & 1) != 0 ? run.versions()[i] : Version.NONE;
+    }
+    if (run.payload() != null) {
+      run.payload().retain();
+    }
+    long address = Address.of(snapshot, Address.block(run.firstBlock()));
+    return new BlockRun(address, kinds, versions, run.crcs(), run.seals(), run.payload());
+  }
+
+  private void copied(long extent, Result result, boolean anyIntact) {
     if (result != Result.OK) {
+      report("event=clone_waits reason=" + result);
       again(extent);
       return;
     }
-    if (ended()) {
-      run.release();
-      return;
+    if (anyIntact) {
+      extents.addFirst(extent);
+    } else {
+      damaged.add(extent);
     }
-    int data = 0;
-    for (int i = 0; i < run.count(); i++) {
-      data += run.kinds()[i] == BlockKind.DATA ? 1 : 0;
-      if (run.kinds()[i] == BlockKind.CORRUPT) {
-        if (its.kinds()[i] == BlockKind.UNMAPPED) {
-          damaged.add(extent);
-        }
-        run.kinds()[i] = BlockKind.UNMAPPED;
-        run.versions()[i] = Version.NONE;
-      }
-    }
-    copiedBlocks += data;
-    machine.fill(
-        run.at(Address.block(run.firstBlock())),
-        applied -> {
-          if (applied == Result.OK) {
-            after(Math.max(ports.timing().clonePause(), ports.clock().nanos() - begun));
-          } else {
-            report("event=clone_waits reason=" + applied);
-            again(extent);
-          }
-        });
+    after(ports.timing().clonePause());
   }
 
   private void again(long extent) {
@@ -241,7 +266,7 @@ final class CloneHydrator {
   /** Waits for the coordinator to repair the source's corrupt blocks from another replica. */
   private void awaitRepair(CloneSource source) {
     report("event=source_damaged source=%s extents=%s".formatted(source.volume(), damaged.size()));
-    clone.damagedInSource(OptionalLong.of(damaged.first()));
+
     extents.addAll(damaged);
     damaged.clear();
     after(DAMAGED_RETRY_NANOS);
@@ -255,13 +280,11 @@ final class CloneHydrator {
     }
   }
 
-  /** Logs an event unless it repeats the previous one; returns whether it did. */
-  private boolean report(String event) {
-    boolean news = !event.equals(reported);
-    reported = event;
-    if (news) {
+  /** Logs an event unless it repeats the previous one. */
+  private void report(String event) {
+    if (!event.equals(reported)) {
+      reported = event;
       ports.log().accept(machine.meta().volume(), event);
     }
-    return news;
   }
 }

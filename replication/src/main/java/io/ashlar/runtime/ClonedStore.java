@@ -10,6 +10,7 @@ import io.ashlar.model.CloneSource;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
+import io.ashlar.model.VolumeId;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ExtentLayers;
 import io.ashlar.store.ReplicaStore;
@@ -22,7 +23,6 @@ import io.ashlar.store.ReplicaStore.TailCallback;
 import io.ashlar.store.internal.IoClass;
 import io.ashlar.store.internal.IoOwner;
 import io.ashlar.store.internal.Layers;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -30,31 +30,37 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * A clone's replica as an overlay: until {@link CloneHydrator} has finished, unmapped blocks are
- * read from the source snapshot on the same node. Afterwards it only delegates.
+ * A clone's replica as an overlay: unmapped blocks of the volume and its snapshots are read from
+ * the source snapshot in the same pool. To its callers it looks like a replica that has copied
+ * them. Once {@link CloneHydrator} has done that, it only delegates.
  *
- * <p>The clone's writes have higher versions than the source's blocks, so arrival order does not
- * matter, provided that trims keep their tombstones. No snapshot may be taken during hydration.
- * Loop thread only.
+ * <p>A hole over the source's data always has a tombstone, whose version is no lower than the
+ * source's blocks (I32). Loop thread only.
  */
 final class ClonedStore implements ReplicaStore {
-  /** Whether the source's copy can answer. */
+  /** Whether the source's replica can be read. */
   enum SourceState {
     HERE,
-    /** It is being made good, or the node has just started. */
-    NOT_NOW,
+    /** The node has just started. */
+    STARTING,
+    /** It needs a resync, or has not finished one. */
+    INCOMPLETE,
     /** It lacks the snapshot, or is gone. */
     GONE
   }
 
-  /** Where the source's copy is looked for, each time anew. */
+  /** Finds the source's replica, which can be replaced at any time. */
   interface Sources {
     SourceState state(CloneSource source);
 
     /** Only while it is HERE. */
     ReplicaStore store(CloneSource source);
+
+    /** A read of this clone gets no response, so its coordinator has to reconnect. */
+    void readFailed(VolumeId clone);
   }
 
   /** {@link ReplicaStore#read} or {@link ReplicaStore#peek}. */
@@ -65,12 +71,19 @@ final class ClonedStore implements ReplicaStore {
   private final ReplicaStore own;
   private final Sources sources;
   private final PayloadPool pool;
-  private OptionalLong damaged = OptionalLong.empty();
+  private final SharedCorruption shared = new SharedCorruption(this);
+  private long watermark;
 
   ClonedStore(ReplicaStore own, Sources sources, PayloadPool pool) {
     this.own = own;
     this.sources = sources;
     this.pool = pool;
+    this.watermark = own.meta().watermark();
+  }
+
+  /** The replica without its source. */
+  ReplicaStore own() {
+    return own;
   }
 
   private boolean filled() {
@@ -81,13 +94,16 @@ final class ClonedStore implements ReplicaStore {
     return own.meta().source().orElseThrow();
   }
 
-  private SourceState sourceState() {
-    return sources.state(source());
+  /** HERE also if it needs no source. */
+  SourceState sourceState() {
+    return filled() ? SourceState.HERE : sources.state(source());
   }
 
-  /** An extent of which the source has lost something, for another copy to make it good here. */
-  void damagedInSource(OptionalLong extent) {
-    damaged = extent;
+  /** Updates which of the source's corrupt blocks this clone reads. */
+  void checkSharedBlocks(long nowNanos) {
+    if (!filled() && sourceState() == SourceState.HERE) {
+      shared.update(sources.store(source()).corruptBlocks(), nowNanos);
+    }
   }
 
   // ---- what the source may have to answer
@@ -140,65 +156,80 @@ final class ClonedStore implements ReplicaStore {
   }
 
   private void lookBelow(Look look, BlockRun run, ReadCallback done) {
-    if (filled()) {
-      again(look, run, done);
-    } else if (sourceState() != SourceState.HERE) {
-      done.done(Result.OK, Runs.over(run, unknown(run), pool));
-    } else {
-      CloneSource source = source();
-      ReplicaStore store = sources.store(source);
-      long left = Blocks.blocksIn(store.meta().sizeBytes()) - run.firstBlock();
-      if (left <= 0) {
-        done.done(Result.OK, run);
-        return;
-      }
-      look.at(
-          store,
-          Address.of(source.snapshot().number(), run.firstBlock()),
-          (int) Math.min(run.count(), left),
-          (result, lower) -> {
-            if (result == Result.OK) {
-              done.done(Result.OK, Runs.over(run, lower, pool));
-            } else if (filled()) {
-              again(look, run, done);
-            } else {
-              done.done(Result.OK, Runs.over(run, unknown(run), pool));
-            }
-          });
+    lookAtSource(
+        look,
+        Address.block(run.firstBlock()),
+        run.count(),
+        (result, lower) -> {
+          if (result == Result.OK) {
+            done.done(result, Runs.over(run, lower, pool));
+            return;
+          }
+          run.release();
+          if (filled()) { // the blocks have been copied meanwhile
+            look.at(own, run.firstBlock(), run.count(), done);
+          } else {
+            sources.readFailed(meta().volume());
+            done.done(Result.GONE, null);
+          }
+        });
+  }
+
+  /** The run is shorter if the source ends within it. May complete inside the call. */
+  private void lookAtSource(Look look, long block, int count, ReadCallback done) {
+    if (filled() || sourceState() != SourceState.HERE) {
+      done.done(Result.GONE, null);
+      return;
     }
+    CloneSource source = source();
+    ReplicaStore store = sources.store(source);
+    long left = Blocks.blocksIn(store.meta().sizeBytes()) - block;
+    if (left <= 0) {
+      done.done(Result.OK, Runs.unmapped(block, count));
+      return;
+    }
+    look.at(
+        store,
+        Address.of(source.snapshot().number(), block),
+        (int) Math.min(count, left),
+        (result, run) -> {
+          if (result == Result.OK && sources.state(source) != SourceState.HERE) {
+            run.release(); // a resync of the source may have changed it under the read
+            done.done(Result.GONE, null);
+          } else {
+            done.done(result, run);
+          }
+        });
   }
 
-  /** What was missing when it was looked at has come meanwhile. */
-  private void again(Look look, BlockRun run, ReadCallback done) {
-    run.release();
-    look.at(own, run.firstBlock(), run.count(), done);
+  /** Reads an extent of the source for hydration; see {@link #lookAtSource}. */
+  void readSource(long extent, ReadCallback done) {
+    lookAtSource(
+        (store, first, blocks, then) -> store.read(first, blocks, IoOwner.COPY, then),
+        extent << Blocks.EXTENT_SHIFT,
+        Blocks.EXTENT_BLOCKS,
+        done);
   }
 
-  /** For whoever reads: another copy has to answer. */
-  private static BlockRun unknown(BlockRun run) {
-    BlockKind[] kinds = new BlockKind[run.count()];
-    Arrays.fill(kinds, BlockKind.CORRUPT);
-    return new BlockRun(
-        run.firstBlock(), kinds, new long[kinds.length], new int[kinds.length], null);
-  }
-
-  /** What another copy has and the source has lost is kept here, as if it had come from there. */
+  /** A block of the source is repaired there, and thereby for all of its clones. */
   @Override
   public void repair(BlockRun run, Callback done) {
     if (filled()) {
       own.repair(run, done);
       return;
     }
-    own.peek(
-        run.firstBlock(),
-        run.count(),
-        (result, its) -> {
-          if (result == Result.OK && its.has(BlockKind.UNMAPPED)) {
-            own.applyIfNewer(run, false, done);
-          } else {
-            own.repair(run, done);
-          }
-        });
+    Snapshot snapshot = source().snapshot();
+    boolean inherited =
+        run.count() == 1
+            && run.kinds()[0] == BlockKind.DATA
+            && run.versions()[0] <= snapshot.version();
+    if (inherited && sourceState() == SourceState.HERE) {
+      long address = Address.of(snapshot.number(), Address.block(run.firstBlock()));
+      run.payload().retain();
+      sources.store(source()).repair(run.at(address), _ -> own.repair(run, done));
+    } else {
+      own.repair(hidingPeerHoles(run), done);
+    }
   }
 
   @Override
@@ -263,6 +294,8 @@ final class ClonedStore implements ReplicaStore {
             done.accept(result, its);
           } else if (filled()) {
             own.changes(version, fromExtent, done);
+          } else if (its.ranges().isEmpty() && version >= source().settled()) {
+            done.accept(result, its);
           } else if (sourceState() == SourceState.HERE) {
             addSourceData(version, fromExtent, its, done);
           } else {
@@ -275,14 +308,18 @@ final class ClonedStore implements ReplicaStore {
   private void addSourceData(
       long version, long fromExtent, ChangedExtents its, BiConsumer<Result, ChangedExtents> done) {
     boolean lacksSource = version < source().settled();
+    long inherited = Math.max(Version.NONE + 1, source().snapshot().version());
     BinaryOperator<ChangedExtents.Range> overlay =
         (upper, lower) ->
-            lower != null && lower.hasData() && (upper != null || lacksSource) ? lower : upper;
+            lower != null && lower.hasData() && (upper != null || lacksSource)
+                ? new ChangedExtents.Range(
+                    lower.first(), lower.end(), upper == null ? inherited : upper.version(), true)
+                : upper;
     sources
         .store(source())
         .changes(
             Version.NONE,
-            fromExtent,
+            lacksSource ? fromExtent : its.ranges().getFirst().first(),
             (result, below) -> {
               if (filled()) { // the source may have dropped its snapshot
                 own.changes(version, fromExtent, done);
@@ -309,20 +346,35 @@ final class ClonedStore implements ReplicaStore {
       own.layers(extent, sinceVersion, done);
       return;
     }
-    own.layers(
+    overlay(
         extent,
         sinceVersion,
-        (result, its) ->
-            peek(
-                extent << Blocks.EXTENT_SHIFT,
-                Blocks.EXTENT_BLOCKS,
-                (peeked, run) -> {
-                  if (filled()) { // it may have snapshots by now
-                    own.layers(extent, sinceVersion, done);
-                  } else if (result != Result.OK || peeked != Result.OK) {
+        (result, overlay) -> {
+          if (filled()) {
+            own.layers(extent, sinceVersion, done);
+          } else {
+            done.accept(result, result == Result.OK ? overlay.layers() : null);
+          }
+        });
+  }
+
+  /** The source does not change, so the result is of the instant of the second lookup. */
+  void overlay(long extent, long sinceVersion, BiConsumer<Result, ExtentOverlay> done) {
+    lookAtSource(
+        ReplicaStore::peek,
+        extent << Blocks.EXTENT_SHIFT,
+        Blocks.EXTENT_BLOCKS,
+        (peeked, below) ->
+            own.layers(
+                extent,
+                sinceVersion,
+                (result, its) -> {
+                  if (peeked != Result.OK || result != Result.OK) {
                     done.accept(Result.GONE, null);
                   } else {
-                    done.accept(result, Layers.withoutSnapshots(its.version(), run));
+                    List<Snapshot> views =
+                        snapshots().stream().filter(it -> it.version() >= sinceVersion).toList();
+                    done.accept(result, new ExtentOverlay(its, views, Layers.of(0, below)));
                   }
                 }));
   }
@@ -335,18 +387,24 @@ final class ClonedStore implements ReplicaStore {
 
   @Override
   public boolean isComplete() {
-    return own.isComplete() && (filled() || sourceState() != SourceState.GONE);
+    SourceState state = sourceState();
+    return own.isComplete() && (state == SourceState.HERE || state == SourceState.STARTING);
   }
 
   @Override
   public List<Long> corruptBlocks() {
-    return own.corruptBlocks();
+    return filled()
+        ? own.corruptBlocks()
+        : Stream.concat(own.corruptBlocks().stream(), shared.addresses())
+            .distinct()
+            .sorted()
+            .toList();
   }
 
   @Override
   public OptionalLong damagedExtent() {
     OptionalLong its = own.damagedExtent();
-    return its.isPresent() || filled() ? its : damaged;
+    return its.isPresent() || filled() ? its : shared.nextExtent();
   }
 
   /** A tombstone hides what the source has. */
@@ -357,19 +415,42 @@ final class ClonedStore implements ReplicaStore {
     }
   }
 
-  /** Where another copy has nothing any more, this one has to hide what the source has. */
+  /**
+   * Convergence replaces blocks of the volume with a peer's. A sweep chooses its own tombstones,
+   * and unmaps blocks only on the way to a state that it verifies.
+   */
   @Override
   public void replace(BlockRun run, long keepFrom, Callback done) {
-    own.replace(filled() ? run : hiding(run, source().snapshot().version()), keepFrom, done);
+    boolean converges = keepFrom == Long.MAX_VALUE && Address.snapshot(run.firstBlock()) == 0;
+    own.replace(
+        filled() ? run : converges ? hidingPeerHoles(run) : hiding(run, false, Version.NONE),
+        keepFrom,
+        done);
   }
 
-  private static BlockRun hiding(BlockRun run, long version) {
+  /**
+   * A peer may not know when a hole was trimmed. That was no later than the watermark, which is
+   * below every write that is still to come.
+   */
+  private BlockRun hidingPeerHoles(BlockRun run) {
+    return hiding(run, true, watermark);
+  }
+
+  /** Gives tombstones a version that hides the source in the volume or snapshot of the run. */
+  private BlockRun hiding(BlockRun run, boolean alsoUnmapped, long atLeast) {
+    long lowest = Math.max(atLeast, source().snapshot().version());
+    long highest =
+        snapshots().stream()
+            .filter(it -> it.number() == Address.snapshot(run.firstBlock()))
+            .mapToLong(Snapshot::version)
+            .findAny()
+            .orElse(Long.MAX_VALUE);
     BlockKind[] kinds = run.kinds().clone();
     long[] versions = run.versions().clone();
     for (int i = 0; i < kinds.length; i++) {
-      if (kinds[i] == BlockKind.UNMAPPED) {
+      if (kinds[i] == BlockKind.TOMBSTONE || (alsoUnmapped && kinds[i] == BlockKind.UNMAPPED)) {
         kinds[i] = BlockKind.TOMBSTONE;
-        versions[i] = version;
+        versions[i] = Math.min(highest, Math.max(lowest, versions[i]));
       }
     }
     return new BlockRun(run.firstBlock(), kinds, versions, run.crcs(), run.seals(), run.payload());
@@ -399,6 +480,7 @@ final class ClonedStore implements ReplicaStore {
 
   @Override
   public void noteProgress(long watermark, long durableVersion) {
+    this.watermark = Math.max(this.watermark, watermark);
     own.noteProgress(watermark, durableVersion);
   }
 

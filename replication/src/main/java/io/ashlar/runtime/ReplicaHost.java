@@ -11,6 +11,7 @@ import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.CloneLink;
 import io.ashlar.protocol.ReplicaEffects;
 import io.ashlar.protocol.ReplicaMachine;
 import io.ashlar.protocol.ReplicaSession;
@@ -25,7 +26,6 @@ import io.ashlar.wire.Message.PullHello;
 import io.ashlar.wire.Message.Refused;
 import io.ashlar.wire.Message.Seal;
 import io.ashlar.wire.internal.Forwarded;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -51,8 +51,7 @@ public final class ReplicaHost {
   private final ResyncBudget resyncBudget;
   private final Map<VolumeId, ReplicaMachine> machines = new TreeMap<>();
   private final Map<VolumeId, ReplicaStore> stores = new TreeMap<>();
-  private final Map<VolumeId, CloneHydrator> fillings = new TreeMap<>();
-  private final ClonedStore.Sources sources = new Sources();
+  private final PoolClones clones;
   private final VolumeSequencer changes = new VolumeSequencer();
 
   /** For other threads. Brought up to date at every tick. */
@@ -100,6 +99,7 @@ public final class ReplicaHost {
     this.forwarding = hosts.isEmpty() ? new ForwardingServers() : hosts.getFirst().forwarding;
     this.ports = ports;
     this.engine = engine;
+    this.clones = new PoolClones(ports, machines, stores);
     this.startId = ports.rng().nextLong() | 1;
     this.resyncBudget = new ResyncBudget(ports.timing(), ports.clock());
   }
@@ -116,12 +116,9 @@ public final class ReplicaHost {
   private void add(ReplicaStore own, long hydrationDelayNanos) {
     if (own.meta().source().isEmpty()) {
       var _ = machine(own);
-      return;
+    } else {
+      clones.add(own, hydrationDelayNanos, this::machine);
     }
-    ClonedStore clone = new ClonedStore(own, sources, ports.pool());
-    CloneHydrator filling = new CloneHydrator(ports, machine(clone), own, clone, sources);
-    fillings.put(own.meta().volume(), filling);
-    filling.start(hydrationDelayNanos);
   }
 
   private ReplicaMachine machine(ReplicaStore store) {
@@ -175,6 +172,7 @@ public final class ReplicaHost {
       machines.values().forEach(machine -> machine.tick(now));
       machines.values().forEach(this::publish);
       resyncBudget.tick();
+      clones.tick(now);
       ports.timers().after(ports.timing().tick() * 4, this::tick);
     }
   }
@@ -207,7 +205,7 @@ public final class ReplicaHost {
     create(meta, 0, done);
   }
 
-  /** A clone starts to copy its source after this delay at the latest. */
+  /** A full clone starts to copy its source after this delay at the latest. */
   public void create(ReplicaMeta meta, long hydrationDelayNanos, Consumer<Optional<String>> done) {
     checkLoop();
     changes.begin(
@@ -216,7 +214,7 @@ public final class ReplicaHost {
 
   /** Whether the volume's replica is a clone that has not begun to copy its source. */
   public boolean isHydrationDeferred(VolumeId volume) {
-    return fillings.containsKey(volume) && fillings.get(volume).isDeferred();
+    return clones.isDeferred(volume);
   }
 
   /**
@@ -225,29 +223,13 @@ public final class ReplicaHost {
    */
   public List<Snapshot> retainForClones(VolumeId volume, List<Snapshot> wanted) {
     checkLoop();
-    List<Snapshot> retained = new ArrayList<>();
-    fillings
-        .keySet()
-        .forEach(
-            clone ->
-                stores
-                    .get(clone)
-                    .meta()
-                    .source()
-                    .filter(it -> it.volume().equals(volume) && !wanted.contains(it.snapshot()))
-                    .filter(it -> sources.state(it) == SourceState.HERE)
-                    .ifPresent(
-                        it -> {
-                          retained.add(it.snapshot());
-                          ports.timers().after(0, () -> startHydration(clone));
-                        }));
-    return retained;
+    return clones.retain(volume, wanted).stream().map(CloneSource::snapshot).toList();
   }
 
-  /** Does nothing unless hydration is deferred. */
+  /** Ends a deferral, or flattens a linked clone. */
   public void startHydration(VolumeId volume) {
     checkLoop();
-    Optional.ofNullable(fillings.get(volume)).ifPresent(it -> it.endDeferral("requested"));
+    clones.startHydration(volume);
   }
 
   private Consumer<Optional<String>> endOfTurn(VolumeId volume, Consumer<Optional<String>> done) {
@@ -268,7 +250,7 @@ public final class ReplicaHost {
       }
       return;
     }
-    if (meta.source().filter(it -> sources.state(it) != SourceState.HERE).isPresent()) {
+    if (meta.source().filter(it -> clones.state(it) != SourceState.HERE).isPresent()) {
       done.accept(Optional.of("no whole copy of " + meta.source().get() + " is here"));
       return;
     }
@@ -300,7 +282,7 @@ public final class ReplicaHost {
     }
     stores.remove(volume);
     published.remove(volume);
-    Optional.ofNullable(fillings.remove(volume)).ifPresent(CloneHydrator::stop);
+    clones.remove(volume);
     ReplicaMachine machine = machines.remove(volume);
     if (machine != null) {
       machine.shutDown("deleted");
@@ -453,6 +435,10 @@ public final class ReplicaHost {
         refuse(link, message, reason);
         return;
       }
+      if (clones.awaitsSource(volume.orElseThrow())) {
+        refuse(link, message, "the clone waits for its source's replica on this node");
+        return;
+      }
       session = machine.accept(link, message).orElse(null);
     }
 
@@ -471,29 +457,17 @@ public final class ReplicaHost {
     }
   }
 
-  /** Copies that others begin with. */
-  private final class Sources implements ClonedStore.Sources {
-    @Override
-    public SourceState state(CloneSource source) {
-      ReplicaMachine machine = machines.get(source.volume());
-      if (machine == null) {
-        return SourceState.GONE;
-      }
-      if (!machine.ready() || !machine.whole()) {
-        return SourceState.NOT_NOW;
-      }
-      return store(source).snapshots().contains(source.snapshot())
-          ? SourceState.HERE
-          : SourceState.GONE;
-    }
-
-    @Override
-    public ReplicaStore store(CloneSource source) {
-      return stores.get(source.volume());
-    }
-  }
-
   private final class Effects implements ReplicaEffects {
+    @Override
+    public boolean hasSource(CloneSource source) {
+      return clones.state(source) != SourceState.GONE;
+    }
+
+    @Override
+    public boolean sharesOtherSnapshots(VolumeId volume, List<Snapshot> wanted) {
+      return clones.retain(volume, wanted).stream().anyMatch(it -> it.link() != CloneLink.NONE);
+    }
+
     @Override
     public List<Snapshot> snapshotsToKeep(VolumeId volume, List<Snapshot> wanted) {
       List<Snapshot> retained = retainForClones(volume, wanted);
@@ -519,7 +493,7 @@ public final class ReplicaHost {
   /** The process stops: links end, and no new one is served. */
   public void stop() {
     stopped = true;
-    fillings.values().forEach(CloneHydrator::stop);
+    clones.stop();
     machines.values().forEach(machine -> machine.shutDown("the node stops"));
   }
 

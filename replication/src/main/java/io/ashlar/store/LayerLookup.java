@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.LongStream;
 
 /**
  * Reads an extent's {@link ExtentLayers}. All its leaves are cached at the moment of the lookup,
@@ -94,9 +95,15 @@ final class LayerLookup {
     return new ExtentLayers(
         maps.getFirst().extentVersion(extent),
         maps.stream()
-            .filter(map -> map.snapshot() == 0 || map.holdsData(extent))
+            .filter(map -> map.snapshot() == 0 || map.holdsData(extent) || holdsTombstones(map))
             .map(map -> Layers.of(map.snapshot(), BlockLookup.in(map, first, EXTENT_BLOCKS).run()))
             .toList());
+  }
+
+  private boolean holdsTombstones(VolumeMap map) {
+    return replica.content().snapshots().keepsTombstones()
+        && LongStream.range(first, first + EXTENT_BLOCKS)
+            .anyMatch(block -> map.version(block) != Version.NONE);
   }
 
   private void end(Runnable loaded, Result result, ExtentLayers found) {

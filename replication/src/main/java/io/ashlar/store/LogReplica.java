@@ -3,6 +3,7 @@ package io.ashlar.store;
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 import static io.ashlar.model.Invariants.check;
 
+import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRun;
 import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
@@ -146,8 +147,16 @@ public final class LogReplica implements ReplicaStore {
   private void applyHeld(BlockRun run, boolean reserved, Hold hold, Callback done) {
     RunEntries entries = new RunEntries(content.number(), run);
     for (int i = 0; i < run.count(); i++) {
-      long here = state.pendingVersion(run.firstBlock() + i);
-      if (run.versions()[i] > here || (run.isUnknown(i) && here == Version.NONE)) {
+      long address = run.firstBlock() + i;
+      boolean ofSnapshot = Address.snapshot(address) != 0;
+      // In a snapshot's map, data outranks a tombstone of any version.
+      long here =
+          ofSnapshot && state.lacksData(address) ? Version.NONE : state.pendingVersion(address);
+      if (ofSnapshot && run.kinds()[i] == BlockKind.TOMBSTONE) {
+        if (content.snapshots().keepsTombstones()) {
+          entries.takeAsRetained(i);
+        }
+      } else if (run.versions()[i] > here || (run.isUnknown(i) && here == Version.NONE)) {
         entries.take(i);
       } else {
         entries.skip(i);
@@ -247,7 +256,7 @@ public final class LogReplica implements ReplicaStore {
 
   @Override
   public void dropTombstones(long upToVersion) {
-    content.map().letGo(upToVersion);
+    content.expireTombstones(upToVersion);
   }
 
   @Override

@@ -110,7 +110,7 @@ final class ClonedStoreTest {
 
   @Test
   void nothingIsToldWithoutTheSource() {
-    state = SourceState.NOT_NOW;
+    state = SourceState.INCOMPLETE;
     assertThat(told(Version.NONE, 10)).containsExactly("GONE");
   }
 

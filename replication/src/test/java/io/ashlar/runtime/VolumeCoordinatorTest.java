@@ -224,6 +224,7 @@ final class VolumeCoordinatorTest {
     CloneSource from = new CloneSource(SOURCE, snapshot);
     host.create(
         meta(COPY, 2, 4).withSizeBytes(FAR * BLOCK_BYTES * 2).clonedFrom(from),
+        60 * SECOND,
         problem -> assertThat(problem).isEmpty());
     events.runUntil(events.now() + SECOND / 1000);
     ReplicaStore copy = host.store(COPY).orElseThrow();

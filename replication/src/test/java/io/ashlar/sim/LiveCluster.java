@@ -28,6 +28,7 @@ final class LiveCluster {
   long resyncBytes;
 
   long extentsDescribed;
+  long stamps;
 
   /** Each direction of a new connection is slower by up to this, so that others overtake it. */
   long skewNanosMax;
@@ -65,10 +66,13 @@ final class LiveCluster {
 
   /** A volume of 1 TiB on the first nodes, attached to the first. */
   LiveVolume volume(int replicas) {
-    LiveVolume volume =
-        new LiveVolume(this, new VolumeId("vol-" + volumes++), nodes.subList(0, replicas));
+    LiveVolume volume = new LiveVolume(this, nextVolumeId(), nodes.subList(0, replicas));
     volume.attach(node(0));
     return volume;
+  }
+
+  VolumeId nextVolumeId() {
+    return new VolumeId("vol-" + volumes++);
   }
 
   void pass(int seconds) {

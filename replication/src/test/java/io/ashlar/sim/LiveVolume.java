@@ -20,8 +20,10 @@ import io.ashlar.model.MembershipRules;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.internal.CloneLink;
 import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.VolumeCoordinator;
@@ -42,6 +44,7 @@ final class LiveVolume implements RecordStore {
 
   private final LiveCluster cluster;
   private final VolumeId id;
+  private final Optional<CloneSource> source;
 
   /** The stamp of every block that was ever written; 0 after a trim. */
   private final TreeMap<Long, Long> content = new TreeMap<>();
@@ -53,17 +56,47 @@ final class LiveVolume implements RecordStore {
   private Timers loop;
   private long session;
   private boolean serving;
-  private long stamps;
+
   private int outstanding;
   long writtenBytes;
 
   LiveVolume(LiveCluster cluster, VolumeId id, List<LiveNode> on) {
+    this(cluster, id, on, Optional.empty());
+  }
+
+  private LiveVolume(
+      LiveCluster cluster, VolumeId id, List<LiveNode> on, Optional<CloneSource> source) {
     this.cluster = cluster;
     this.id = id;
+    this.source = source;
+    Membership born = MembershipRules.born(77, on.stream().map(LiveVolume::member).toList());
     this.membership =
         MembershipRules.created(
-            MembershipRules.born(77, on.stream().map(LiveVolume::member).toList()));
+            source
+                .map(it -> born.withEpoch(Version.epoch(it.settled())).withSettled(it.settled()))
+                .orElse(born));
     on.forEach(this::createReplica);
+  }
+
+  /** A linked clone on the nodes with an in-sync replica, attached to the first. */
+  LiveVolume linkedClone(Snapshot snapshot) {
+    LiveVolume clone =
+        new LiveVolume(
+            cluster,
+            cluster.nextVolumeId(),
+            cluster.nodes.stream().filter(this::isInSync).toList(),
+            Optional.of(new CloneSource(id, snapshot, CloneLink.KEPT)));
+    clone.content.putAll(snapshots.get(snapshot.number()));
+    clone.attach(cluster.node(0));
+    return clone;
+  }
+
+  VolumeId id() {
+    return id;
+  }
+
+  boolean readsSourceOn(LiveNode node) {
+    return store(node).meta().source().isPresent();
   }
 
   private static Member member(LiveNode node) {
@@ -80,8 +113,13 @@ final class LiveVolume implements RecordStore {
   }
 
   private void createReplica(LiveNode node) {
+    ReplicaMeta blank = blank(id, node);
     node.host.create(
-        blank(id, node), problem -> cluster.expect(problem.isEmpty(), problem.toString()));
+        source
+            .filter(it -> node.host.store(it.volume()).isPresent())
+            .map(blank::clonedFrom)
+            .orElse(blank),
+        problem -> cluster.expect(problem.isEmpty(), problem.toString()));
     cluster.await("creation", 10, () -> node.host.store(id).isPresent());
   }
 
@@ -217,7 +255,7 @@ final class LiveVolume implements RecordStore {
   // ---- the client
 
   void write(long first, int blocks) {
-    long stamp = ++stamps;
+    long stamp = ++cluster.stamps;
     Payload payload = cluster.pool.lease(blocks * BLOCK_BYTES);
     for (int i = 0; i < blocks; i++) {
       content.put(first + i, stamp);

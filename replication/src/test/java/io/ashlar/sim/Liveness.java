@@ -38,7 +38,7 @@ final class Liveness {
     Liveness run = new Liveness(rng, DiskProfile.draw(rng), LinkProfile.draw(rng));
     int level = rng.oneIn(4) ? 3 : FeatureLevel.SUPPORTED;
     try {
-      switch (rng.nextInt(12)) {
+      switch (rng.nextInt(15)) {
         case 0 -> run.scatteredReads(level == 3 ? 1 : 1 + rng.nextInt(4), level);
         case 1 -> run.bulkWrites(level == 3 ? 1 : 2 + rng.nextInt(5), level);
         case 2 -> run.stall(rng.oneIn(2), level);
@@ -46,6 +46,8 @@ final class Liveness {
         case 4 -> run.rebuildWithSnapshots(1 + rng.nextInt(20));
         case 5 -> run.trimmedVolume();
         case 6, 7, 8 -> new SweepChurn(run.cluster(FeatureLevel.SUPPORTED, 0)).run();
+        case 12, 13, 14 ->
+            new SweepChurn(run.cluster(FeatureLevel.SUPPORTED, 0)).linked(1 + rng.nextInt(3)).run();
         default ->
             run.rebuild(
                 Interruption.values()[rng.nextInt(Interruption.values().length)],

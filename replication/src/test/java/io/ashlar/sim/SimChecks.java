@@ -239,11 +239,19 @@ final class SimChecks {
     events.runUntil(events.now() + SimCluster.SECOND);
     ReplicaStore store = engine.replica(SimCluster.VOLUME).orElseThrow();
     int unitBytes = cluster.options().unitBytes();
-    // Or it knows that it lacks what a disk had; what is with its source is not at stake.
-    boolean complete = store.isComplete() && store.meta().source().isEmpty();
+    boolean complete = store.isComplete(); // or it knows that it lacks what a disk had
     for (long block = 0; complete && block < cluster.options().blocks(); block++) {
       long at = block;
-      store.read(block, 1, (result, run) -> survived(node, at, unitBytes, cluster.opened(run)));
+      store.read(
+          block,
+          1,
+          (result, run) -> {
+            if (store.meta().source().isPresent() && run.has(BlockKind.UNMAPPED)) {
+              cluster.source().checkInherited(node, at);
+            } else {
+              survived(node, at, unitBytes, cluster.opened(run));
+            }
+          });
     }
     events.runUntil(events.now() + 10 * SimCluster.SECOND);
     engine.close();

@@ -12,18 +12,24 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.CloneLink;
 import io.ashlar.seal.BlockCipher;
 import io.ashlar.seal.SealedBlocks;
 import io.ashlar.seal.Sealer;
 import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.ReplicaStore.Result;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The volume that the volume of some runs is made from: every node with a copy of the one has a
  * copy of the other, with a snapshot, and things that were written after that. Nobody coordinates
- * it; where a disk takes a part of it away, the copy is given up.
+ * it; where a disk takes a part of it away, the copy is given up. The replicas of a linked clone
+ * are flattened one by one, in some runs.
  */
 final class SimClone {
   static final VolumeId SOURCE = new VolumeId("vol-source");
@@ -32,6 +38,10 @@ final class SimClone {
   private final SimCluster cluster;
   private final SimRng rng;
   private final Snapshot snapshot;
+  private final boolean linked;
+
+  /** The stamps in the snapshot, by unit. */
+  private final Map<Long, Long> stamps = new HashMap<>();
 
   /** What the snapshot holds, as any copy has it. */
   private final BlockRun content;
@@ -39,6 +49,10 @@ final class SimClone {
   SimClone(SimCluster cluster, SimRng rng) {
     this.cluster = cluster;
     this.rng = rng;
+    this.linked =
+        cluster.options().cloned()
+            && !cluster.hardware().startsReleased()
+            && (cluster.alwaysCloned() || !rng.fork("linked").oneIn(4));
     int blocks = cluster.options().blocks();
     this.snapshot = source(cluster.options()).snapshot();
     BlockKind[] kinds = new BlockKind[blocks];
@@ -48,6 +62,32 @@ final class SimClone {
 
   static CloneSource source(SimOptions options) {
     return new CloneSource(SOURCE, new Snapshot(1, Version.of(1, options.blocks())));
+  }
+
+  CloneSource source() {
+    return source(cluster.options()).withLink(linked ? CloneLink.KEPT : CloneLink.NONE);
+  }
+
+  boolean isLinked() {
+    return linked;
+  }
+
+  /** A further replica is linked if its node still has the source. */
+  ReplicaMeta forNewReplica(SimNode node, ReplicaMeta meta) {
+    boolean hasSource =
+        linked
+            && node.replicas().replica(SOURCE).filter(it -> it.ready() && it.whole()).isPresent();
+    return hasSource ? meta.clonedFrom(source()) : meta;
+  }
+
+  /** I11 for a block that a replica would read from the source after a power loss. */
+  void checkInherited(SimNode node, long block) {
+    int units = BLOCK_BYTES / cluster.options().unitBytes();
+    for (long unit = block * units; unit < (block + 1) * units; unit++) {
+      cluster
+          .history()
+          .checkSurvivor("the source on " + node.id(), unit, stamps.getOrDefault(unit, 0L));
+    }
   }
 
   /** Makes the copies of the source; the volume itself has none yet. */
@@ -83,6 +123,21 @@ final class SimClone {
     stores(members).forEach(store -> store.sync(result -> done(result == Result.OK)));
     settle();
     cluster.events().after(SimCluster.SECOND, this::giveUp);
+    for (Member member : members) {
+      if (linked && rng.oneIn(3)) {
+        cluster
+            .events()
+            .after(
+                rng.between(0, cluster.options().faultyNanos()),
+                () -> flatten(cluster.node(member.node())));
+      }
+    }
+  }
+
+  private static void flatten(SimNode node) {
+    if (node.up() && !node.paused()) {
+      node.replicas().startHydration(SimCluster.VOLUME);
+    }
   }
 
   private static void done(boolean well) {
@@ -111,6 +166,7 @@ final class SimClone {
       Stamps.fill(plain.view(i * unitBytes, unitBytes), unitBytes, stamp);
       if (inSnapshot) {
         cluster.history().was((long) block * units + i, stamp);
+        stamps.put((long) block * units + i, stamp);
       }
     }
     SealedBlocks sealed = sealer.seal(plain, block, version);
@@ -142,7 +198,7 @@ final class SimClone {
 
   /** Whoever looks after that volume would bring another copy, or delete it all after use. */
   private void giveUp() {
-    boolean needed = isNeeded();
+    boolean needed = linked || isNeeded();
     for (SimNode node : cluster.nodes()) {
       if (node.up()) {
         node.replicas()
@@ -172,17 +228,22 @@ final class SimClone {
     return new BlockRun(own.firstBlock(), kinds, versions, crcs, null);
   }
 
-  /** Whether any copy of the volume has yet to take something over. */
+  /** Whether any replica of the volume may still read the source. */
   boolean isNeeded() {
-    return cluster.records().view().membership().members().stream()
-        .map(member -> cluster.node(member.node()))
-        .anyMatch(node -> !node.up() || needsIt(node));
+    return anySource(_ -> true);
   }
 
-  private static boolean needsIt(SimNode node) {
-    return node.engine()
-        .replica(SimCluster.VOLUME)
-        .filter(store -> store.meta().source().isPresent())
-        .isPresent();
+  boolean isCopying() {
+    return anySource(it -> !it.isShared());
+  }
+
+  private boolean anySource(Predicate<CloneSource> which) {
+    return cluster.records().view().membership().members().stream()
+        .map(member -> cluster.node(member.node()))
+        .anyMatch(node -> !node.up() || sourceOn(node).filter(which).isPresent());
+  }
+
+  private static Optional<CloneSource> sourceOn(SimNode node) {
+    return node.engine().replica(SimCluster.VOLUME).flatMap(store -> store.meta().source());
   }
 }

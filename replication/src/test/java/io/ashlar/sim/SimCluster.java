@@ -48,6 +48,9 @@ public final class SimCluster {
   private static final VolumeKey KEY = VolumeKey.of(new DataKey(new byte[DataKey.BYTES]), VOLUME);
   private static final long QUIET_SECONDS_MAX = 300;
 
+  /** From this seed to the next range, the volume is a clone with snapshots; odd ones balance. */
+  static final long FIRST_CLONE_SEED = 100_000_000;
+
   /** From this seed through the next range, a node gets the record only while that names it. */
   static final long FIRST_WITHHOLDING_SEED = 200_000_000;
 
@@ -103,7 +106,7 @@ public final class SimCluster {
     this.verbose = verbose;
     this.rng = new SimRng(seed);
     this.hotSpots = rng.fork("hot spots");
-    this.options = SimOptions.of(rng.fork("options"), balances());
+    this.options = SimOptions.of(rng.fork("options"), balances(), alwaysCloned());
     events.runUntil(SECOND);
     this.hardware = new SimHardware(events, rng.fork("hardware"));
     this.commits = new SimCommits(this, rng.fork("commits"));
@@ -234,7 +237,7 @@ public final class SimCluster {
           .get(member.node())
           .replicas()
           .create(
-              options.cloned() ? meta.clonedFrom(SimClone.source(options)) : meta,
+              options.cloned() ? meta.clonedFrom(clone.source()) : meta,
               error -> {
                 if (error.isPresent()) {
                   throw new SimFailure(error.get());
@@ -293,7 +296,7 @@ public final class SimCluster {
     // A member that was cut off just before may have been removed only now.
     await("healed after the load", this::allWell);
     if (options.cloned()) {
-      await("taken over from its source", () -> !clone.isNeeded());
+      await("taken over from its source", () -> !clone.isCopying());
     }
     balance.awaitRest();
     if (options.damage()) {
@@ -410,7 +413,7 @@ public final class SimCluster {
   /** What every copy holds at the end is one more read of every block. */
   private void readBack() {
     for (Member member : records.view().membership().members()) {
-      ReplicaStore store = nodes.get(member.node()).engine().replica(VOLUME).orElseThrow();
+      ReplicaStore store = nodes.get(member.node()).replicas().store(VOLUME).orElseThrow();
       long start = events.now();
       for (long block = 0; block < options.blocks(); block++) {
         long at = block;
@@ -578,7 +581,12 @@ public final class SimCluster {
   }
 
   boolean balances() {
-    return seed >= FIRST_BALANCING_SEED && seed < FIRST_CONTENDED_SEED;
+    return (seed >= FIRST_BALANCING_SEED && seed < FIRST_CONTENDED_SEED)
+        || (alwaysCloned() && seed % 2 == 1);
+  }
+
+  boolean alwaysCloned() {
+    return seed >= FIRST_CLONE_SEED && seed < FIRST_WITHHOLDING_SEED;
   }
 
   SimBalance balance() {

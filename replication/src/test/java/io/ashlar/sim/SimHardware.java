@@ -28,6 +28,10 @@ final class SimHardware {
     this.upgrades = rng.oneIn(2);
   }
 
+  boolean startsReleased() {
+    return startsReleased;
+  }
+
   /** Null for disks that load never slows. */
   DiskProfile disk() {
     return disk;

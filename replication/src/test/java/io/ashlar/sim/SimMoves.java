@@ -102,12 +102,16 @@ final class SimMoves {
     cluster.events().after(5 * SimCluster.SECOND, () -> making = false);
     node.replicas()
         .create(
-            ReplicaMeta.created(
-                SimCluster.VOLUME,
-                replica,
-                incarnation,
-                cluster.records().view().sizeBytes(),
-                before),
+            cluster
+                .source()
+                .forNewReplica(
+                    node,
+                    ReplicaMeta.created(
+                        SimCluster.VOLUME,
+                        replica,
+                        incarnation,
+                        cluster.records().view().sizeBytes(),
+                        before)),
             error -> {
               if (error.isEmpty() && node.life() == life) {
                 name(node, replica, incarnation);

@@ -25,7 +25,7 @@ import io.ashlar.model.FailureMode;
  * @param snapshots are taken and deleted all the time
  * @param encrypted whether the volume is
  * @param moves copies go from node to node
- * @param cloned it is made from a snapshot of another one, and takes that over while it is used
+ * @param cloned it is made from a snapshot of another one, as a full or a linked clone
  * @param largeEntries so many are worth a batch of the log beside those in flight; requests are
  *     small here
  * @param writeBack disks answer when a write is in memory that outlives the process
@@ -56,7 +56,7 @@ public record SimOptions(
     int largeEntries,
     boolean writeBack) {
 
-  static SimOptions of(SimRng rng, boolean severalDisks) {
+  static SimOptions of(SimRng rng, boolean severalDisks, boolean alwaysCloned) {
     SimRng clones = rng.fork("clones");
     SimRng copiesMove = rng.fork("moves");
     SimRng batches = rng.fork("batches");
@@ -73,10 +73,10 @@ public record SimOptions(
     int blocks = rng.oneIn(3) ? EXTENT_BLOCKS * (8 + rng.nextInt(40)) : 24 + rng.nextInt(3) * 60;
     // A disk with room for about 600 blocks of data, for a volume that may be larger. A copy that
     // was away needs room to come back, so other copies have to go on and make some, by trims.
-    boolean tight = rng.oneIn(5) && !severalDisks;
+    boolean tight = rng.oneIn(5) && !severalDisks && !alwaysCloned;
     blocks = tight ? EXTENT_BLOCKS * (8 + rng.nextInt(5)) : blocks;
     mode = tight ? FailureMode.ALWAYSON : mode;
-    boolean cloned = !tight && clones.oneIn(6);
+    boolean cloned = !tight && (alwaysCloned || clones.oneIn(6));
     // Its source needs room, too.
     blocks = cloned ? Math.min(blocks, EXTENT_BLOCKS * 22) : blocks;
     long diskBytes = tight ? 5L << 20 : 28L << 20;
@@ -99,7 +99,7 @@ public record SimOptions(
         tight ? 1 : Math.max(severalDisks ? 2 : 1, 1 + rng.nextInt(3)),
         EXTENT_SHIFT + rng.nextInt(3),
         compression(rng, tight),
-        !tight && rng.oneIn(2),
+        !tight && (rng.oneIn(2) || alwaysCloned),
         rng.oneIn(3),
         nodes > copies && !tight && !copiesMove.oneIn(3),
         cloned,

@@ -70,7 +70,8 @@ final class SimSnapshots {
       delete(there.get(rng.nextInt(there.size())));
     }
     Optional<VolumeCoordinator> serving = cluster.serving();
-    boolean whole = !cluster.options().cloned() || !cluster.source().isNeeded();
+    boolean whole =
+        !cluster.options().cloned() || cluster.source().isLinked() || !cluster.source().isNeeded();
     if (!waiting && serving.isPresent() && cluster.loadOn() && whole && fitsOnOneDisk()) {
       take(serving.get());
     }
@@ -204,7 +205,7 @@ final class SimSnapshots {
    */
   private Map<Long, Long> read(Snapshot snapshot, int from, Member member) {
     ReplicaStore store =
-        cluster.node(member.node()).engine().replica(SimCluster.VOLUME).orElseThrow();
+        cluster.node(member.node()).replicas().store(SimCluster.VOLUME).orElseThrow();
     Map<Long, Long> stamps = new TreeMap<>();
     List<Long> answered = new ArrayList<>();
     int blocks = cluster.options().blocks();

@@ -12,7 +12,8 @@ import java.util.List;
  * hold. A stored block appears once, however many snapshots contain it.
  *
  * @param version the extent's version
- * @param layers the volume's, then those of snapshots that hold data, newest first
+ * @param layers the volume's, then those of snapshots that hold data or retained tombstones, newest
+ *     first
  */
 public record ExtentLayers(long version, List<Layer> layers) {
   /** The version of a block whose index page was lost. */

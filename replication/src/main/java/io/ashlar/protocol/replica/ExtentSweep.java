@@ -3,6 +3,7 @@ package io.ashlar.protocol.replica;
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 
 import io.ashlar.model.Blocks;
+import io.ashlar.model.CloneSource;
 import io.ashlar.model.Version;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ChangedExtents.Range;
@@ -75,7 +76,7 @@ final class ExtentSweep {
     }
     if (transfer.isGranted() && listed.isEmpty() && !listing && listedEnd < ChangedExtents.END) {
       listing = true;
-      base = bases.at(listedEnd);
+      base = baseAt(listedEnd);
       new SourceQuery<>(
               transfer,
               listedEnd,
@@ -87,6 +88,13 @@ final class ExtentSweep {
                       changes.highest(), () -> listOwn(own -> findHoles(changes, own))))
           .send();
     }
+  }
+
+  /** Even an empty linked clone has everything that the volume began with. */
+  private ResyncMarks.Mark baseAt(long extent) {
+    ResyncMarks.Mark known = bases.at(extent);
+    long inherited = store.meta().source().map(CloneSource::settled).orElse(Version.NONE);
+    return new ResyncMarks.Mark(known.end(), Math.max(known.version(), inherited));
   }
 
   private void copy(long extent, double itsWeight) {

@@ -87,6 +87,11 @@ public final class ResyncTarget {
   public void begin(ReplicaSession session, Sweep.Begin begin) {
     // A duplicate would drop the snapshots that were taken since.
     if (!attemptIs(begin.attempt()) && (sweep == null || sweep.attempt() != begin.attempt())) {
+      if (effects.sharesOtherSnapshots(status.meta().volume(), begin.snapshots())) {
+        // The volume has lost that snapshot, so this may be the last copy of the clone's data.
+        session.done(begin.request(), Outcome.REFUSED, 0);
+        return;
+      }
       open(session, begin, begin.attempt(), begin.lastInSync())
           .ifPresent(
               base -> {
@@ -103,7 +108,9 @@ public final class ResyncTarget {
   }
 
   public void begin(ReplicaSession session, BeginAttempt begin) {
-    open(session, begin, begin.attempt(), begin.empty() ? Version.NONE : begin.lastInSync())
+    // An unfinished clone is rebuilt from its peers, which may have released the source.
+    boolean rebuild = begin.empty() || metaWriter.latest().source().isPresent();
+    open(session, begin, begin.attempt(), rebuild ? Version.NONE : begin.lastInSync())
         .ifPresent(
             base ->
                 blockIo.afterApplied(() -> store(begin, base, () -> begun(session, begin, base))));
@@ -118,9 +125,7 @@ public final class ResyncTarget {
     }
     ticket.attemptBegins();
     abort("attempt " + attempt + " begins");
-    // An unfinished clone is rebuilt from its peers, which may have released the source.
-    boolean rebuild = metaWriter.latest().source().isPresent();
-    long fresh = rebuild ? Version.NONE : Math.min(lastInSync, blockIo.durableVersion());
+    long fresh = Math.min(lastInSync, blockIo.durableVersion());
     long base = before.map(old -> Math.min(old.base(), fresh)).orElse(fresh);
     return OptionalLong.of(base);
   }

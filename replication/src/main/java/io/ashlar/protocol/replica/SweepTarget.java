@@ -1,8 +1,10 @@
 package io.ashlar.protocol.replica;
 
 import io.ashlar.model.Blocks;
+import io.ashlar.model.CloneSource;
 import io.ashlar.model.ReplicaMeta.Incomplete;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.Version;
 import io.ashlar.model.internal.ChangedExtents;
 import io.ashlar.model.internal.ResyncMarks;
 import io.ashlar.protocol.ReplicaSession;
@@ -97,12 +99,18 @@ final class SweepTarget {
         wanted.stream().takeWhile(new HashSet<>(store.snapshots())::contains).toList();
     // A snapshot that is created late lacks what was replaced after its version.
     long cap = kept.size() < wanted.size() ? wanted.get(kept.size()).version() : Long.MAX_VALUE;
-    long base = Math.min(knownBase, cap);
+    Optional<CloneSource> source = metaWriter.latest().source();
+    Optional<CloneSource> link =
+        source.filter(it -> it.isShared() && context.effects().hasSource(it));
+    // Without its source, a clone lacks blocks in extents that it never changed (I33).
+    boolean unlinks = !link.equals(source);
+    long base = unlinks ? Version.NONE : Math.min(knownBase, cap);
     ResyncMarks marks =
         metaWriter
             .latest()
             .incomplete()
             .filter(old -> old.attempt() > begin.token() && store.isComplete())
+            .filter(_ -> !unlinks)
             .map(old -> old.progress().atMost(cap))
             .orElse(ResyncMarks.NONE);
     Runnable prepared =
@@ -113,7 +121,7 @@ final class SweepTarget {
     metaWriter.change(
         old ->
             old.withIncomplete(Optional.of(new Incomplete(attempt(), base)))
-                .withSource(Optional.empty())
+                .withSource(link)
                 .withSizeBytes(Math.max(old.sizeBytes(), begin.sizeBytes())),
         unlessClosed(() -> storeMarks(_ -> marks, () -> createSnapshots(begin, kept, prepared))));
   }

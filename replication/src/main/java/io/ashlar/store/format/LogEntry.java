@@ -5,7 +5,9 @@ import static io.ashlar.model.Blocks.BLOCK_BYTES;
 import io.ashlar.block.BlockSeal;
 import io.ashlar.block.Codec;
 import io.ashlar.model.Address;
+import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.internal.CloneLink;
 import io.ashlar.store.internal.PackedList;
 import java.nio.ByteBuffer;
 
@@ -17,7 +19,8 @@ import java.nio.ByteBuffer;
  *   0    4 replica      number of the replica on this disk, never 0, never reused while it matters
  *   4    1 kind         see EntryKind
  *   5    1 flags        bit 0: DATA, BAD: collection has moved it; NODE: it is not a leaf; UNMAPPED: no
- *                       snapshot keeps what was there; bits 4-7: DATA: codec (0 raw, 1 LZ4, 2 ZSTD)
+ *                       snapshot keeps what was there; TOMBSTONE: retained, so it replaces no data;
+ *                       META: a linked clone; bits 4-7: DATA: codec (0 raw, 1 LZ4, 2 ZSTD)
  *   6    2 storedBytes  DATA: 4096 if raw, else less; BAD with bit 0: as before if less, else 0;
  *                       META, NODE: its length; else 0
  *   8    8 first        bits 0-39: block, first block or first extent; NODE: which one of its level;
@@ -123,6 +126,11 @@ public record LogEntry(
     return new LogEntry(EntryKind.META, replica, false, 0, 0, 0, crc, storedBytes);
   }
 
+  /** Flags a linked clone, because replay reads a replica's metadata only after its blocks. */
+  public static LogEntry meta(int replica, ReplicaMeta meta, int crc, int storedBytes) {
+    return new LogEntry(EntryKind.META, replica, CloneLink.isIn(meta), 0, 0, 0, crc, storedBytes);
+  }
+
   public static LogEntry progress(int replica, long watermark, long durableVersion) {
     return new LogEntry(EntryKind.PROGRESS, replica, false, 0, durableVersion, watermark, 0, 0);
   }
@@ -156,6 +164,11 @@ public record LogEntry(
   /** Whether this entry locates a single block, intact or corrupt. */
   public boolean isBlock() {
     return kind == EntryKind.DATA || kind == EntryKind.BAD;
+  }
+
+  /** Whether this adds tombstones to a linked clone's snapshot, without replacing data. */
+  public boolean isRetainedTombstone() {
+    return kind == EntryKind.TOMBSTONE && flag;
   }
 
   /** The previous location of a moved BAD block. */

@@ -8,6 +8,7 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.Spread;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.CloneLink;
 import io.ashlar.model.internal.ResyncMarks;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -23,7 +24,7 @@ import java.util.Optional;
  *
  * <pre>
  * volume text | replica 8 | incarnation 8 | sizeBytes 8 | watermark 8 | durableVersion 8
- * | flags 1 (1 unclean, 2 closed, 4 cloned, 8 resync marks) | runningOn text
+ * | flags 1 (1 unclean, 2 closed, 4 cloned, 8 resync marks, 16 linked, 32 flattening) | runningOn text
  * | promise: epoch 4 | view: epoch 4, lineage 8, generation 8, count 2, replica ids 8 each
  * | holder optional: node text, stateDirId 8, instance 8
  * | incomplete optional: attempt 8, base 8, and with marks: count 1, end 8 and version 8 each | spread: sequence 8, shardShift 1, disks 1, disk ids 8 each, shards 2, each 1 (see Spread)
@@ -35,6 +36,8 @@ public final class MetaCodec {
   private static final int CLOSED = 2;
   private static final int CLONED = 4;
   private static final int MARKS = 8;
+  private static final int LINKED = 16;
+  private static final int FLATTENING = 32;
 
   private MetaCodec() {}
 
@@ -57,7 +60,7 @@ public final class MetaCodec {
   private static byte flags(ReplicaMeta meta) {
     int flags = meta.unclean() ? UNCLEAN : 0;
     flags |= meta.closed() ? CLOSED : 0;
-    flags |= meta.source().isPresent() ? CLONED : 0;
+    flags |= meta.source().map(MetaCodec::sourceFlags).orElse(0);
     flags |=
         meta.incomplete().filter(it -> !it.progress().marks().isEmpty()).isPresent() ? MARKS : 0;
     return (byte) flags;
@@ -116,7 +119,7 @@ public final class MetaCodec {
         watermark,
         durableVersion,
         spread(in),
-        (flags & CLONED) == 0 ? Optional.empty() : Optional.of(source(in)));
+        (flags & CLONED) == 0 ? Optional.empty() : Optional.of(source(in, flags)));
   }
 
   private static void putSource(ByteBuffer out, CloneSource source) {
@@ -124,8 +127,20 @@ public final class MetaCodec {
     out.putInt(source.snapshot().number()).putLong(source.snapshot().version());
   }
 
-  private static CloneSource source(ByteBuffer in) {
-    return new CloneSource(new VolumeId(text(in)), new Snapshot(in.getInt(), in.getLong()));
+  private static int sourceFlags(CloneSource source) {
+    return switch (source.link()) {
+      case NONE -> CLONED;
+      case KEPT -> CLONED | LINKED;
+      case FLATTENING -> CLONED | FLATTENING;
+    };
+  }
+
+  private static CloneSource source(ByteBuffer in, int flags) {
+    CloneLink link =
+        (flags & FLATTENING) != 0
+            ? CloneLink.FLATTENING
+            : (flags & LINKED) != 0 ? CloneLink.KEPT : CloneLink.NONE;
+    return new CloneSource(new VolumeId(text(in)), new Snapshot(in.getInt(), in.getLong()), link);
   }
 
   private static void putSpread(ByteBuffer out, Spread spread) {

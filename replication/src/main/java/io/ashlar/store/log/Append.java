@@ -86,7 +86,7 @@ public final class Append {
   public static Append ofMeta(OpenReplica replica, ReplicaMeta meta, Done done) {
     ByteBuffer bytes = MetaCodec.encode(meta);
     int crc = Format.crc(bytes, 0, bytes.limit());
-    LogEntry entry = LogEntry.meta(replica.content().number(), crc, bytes.limit());
+    LogEntry entry = LogEntry.meta(replica.content().number(), meta, crc, bytes.limit());
     return new Append(
         replica, new LogEntry[] {entry}, new int[1], null, null, bytes, meta, 0, done);
   }

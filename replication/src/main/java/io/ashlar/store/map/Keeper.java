@@ -26,4 +26,12 @@ public interface Keeper {
    * @param by the replacing version; 0 for an unmap
    */
   VolumeMap keeperOf(long version, long by);
+
+  /** Whether snapshots also retain replaced tombstones, as those of a linked clone must. */
+  default boolean keepsTombstones() {
+    return false;
+  }
+
+  /** Offers replaced tombstones to the snapshots; the versions are as in {@link #keeperOf}. */
+  default void retainTombstones(long firstBlock, long endBlock, long version, long by) {}
 }

@@ -23,8 +23,6 @@ public final class VolumeMap {
   /** Extents per interior page. */
   public static final int EXTENTS_IN_NODE = InteriorPage.LEAVES;
 
-  private static final int MID_BLOCKS_SHIFT = EXTENT_SHIFT + InteriorPage.LEAVES_SHIFT;
-
   /** A map without roots, and what else a disk keeps for each snapshot. */
   private static final int OVERHEAD_BYTES = 512;
 
@@ -384,7 +382,7 @@ public final class VolumeMap {
     return version <= letGo ? 0 : version;
   }
 
-  private static int inLeaf(long block) {
+  static int inLeaf(long block) {
     return (int) block & (EXTENT_BLOCKS - 1);
   }
 
@@ -468,9 +466,13 @@ public final class VolumeMap {
 
   /** Passes a block that is being replaced to the snapshot that needs it. */
   private static void retainInSnapshot(Keeper keeper, Leaf leaf, int i, long by) {
+    long block = (leaf.number() << EXTENT_SHIFT) + i;
+    if (leaf.page(i) == 0 && leaf.version(i) != Version.NONE) {
+      keeper.retainTombstones(block, block + 1, leaf.version(i), by);
+    }
     VolumeMap other = leaf.page(i) == 0 ? null : keeper.keeperOf(leaf.version(i), by);
     if (other != null) {
-      long block = (leaf.number() << EXTENT_SHIFT) + i;
+
       if (leaf.place(i) == Place.LOST) {
         other.putLost(block, leaf.mid.version(leaf.index));
       } else {
@@ -562,7 +564,7 @@ public final class VolumeMap {
     raiseVersions(mid, index, version);
   }
 
-  private void raiseVersions(InteriorPage mid, int index, long version) {
+  void raiseVersions(InteriorPage mid, int index, long version) {
     if (version > mid.version(index)) {
       cache.markDirty(mid);
       mid.setVersion(index, version);
@@ -587,7 +589,13 @@ public final class VolumeMap {
    * detached unread and reclaimed later, unless a snapshot may need their blocks.
    */
   public void assign(long first, long end, long version) {
-    assign(keeper, first, end, version);
+    new RangeAssignment(this, cache, keeper, version).assign(first, end);
+    highestVersion = Math.max(highestVersion, version);
+  }
+
+  /** {@link RangeAssignment#addTombstones}. */
+  public void addTombstones(long first, long end, long version) {
+    new RangeAssignment(this, cache, keeper, version).addTombstones(first, end);
   }
 
   /**
@@ -595,7 +603,7 @@ public final class VolumeMap {
    * or every start would take a shard that has moved away for a leftover, and drop it again.
    */
   public void forget(long first, long end) {
-    assign(Keeper.NONE, first, end, 0);
+    new RangeAssignment(this, cache, Keeper.NONE, 0).assign(first, end);
     long extent = Math.ceilDiv(first, EXTENT_BLOCKS);
     while (extent < end >>> EXTENT_SHIFT) {
       long until = Math.min(end >>> EXTENT_SHIFT, firstExtentOf(midOf(extent) + 1));
@@ -611,57 +619,14 @@ public final class VolumeMap {
     }
   }
 
-  private void assign(Keeper to, long first, long end, long version) {
-    long block = first;
-    while (block < end) {
-      long midEnd = ((block >>> MID_BLOCKS_SHIFT) + 1) << MID_BLOCKS_SHIFT;
-      long until = Math.min(end, midEnd);
-      boolean whole = until - block == 1L << MID_BLOCKS_SHIFT;
-      if (!whole || !assignMid(to, block >>> EXTENT_SHIFT, version)) {
-        assignInMid(to, block, until, version);
-      }
-      block = until;
-    }
-    highestVersion = Math.max(highestVersion, version);
-  }
-
-  /** Trims an uncached interior page whole; returns false if it must be loaded. */
-  private boolean assignMid(Keeper to, long firstExtent, long version) {
-    long word = midWord(firstExtent);
-    if (mid(firstExtent) != null || !fitsWhole(firstExtent, version) || mustDescend(to, word)) {
-      return false;
-    }
-    long number = firstExtent >>> InteriorPage.LEAVES_SHIFT;
-    if (word == NodeWord.NONE && version == 0) {
-      return true;
-    }
-    reclaimSubtree(false, number, word);
-    Shard shard = shardForWrite(number);
-    shard.setWord(indexInShard(number), NodeWord.TOMBSTONES);
-    shard.setVersion(indexInShard(number), version);
-    return true;
-  }
-
-  /** Whether the versions allow one reference to represent the whole trimmed page. */
-  private boolean fitsWhole(long firstExtent, long version) {
-    return version == 0
-        ? midWord(firstExtent) == NodeWord.NONE
-        : version >= midVersion(firstExtent);
-  }
-
-  private static boolean mustDescend(Keeper to, long word) {
-    boolean data = NodeWord.isNode(word) && NodeWord.mappedBlocks(word) > 0;
-    return !to.isEmpty() && (data || word == NodeWord.LOST);
-  }
-
   /** Whether {@link #assign} can skip loading this interior page. */
   boolean assignsWholeMid(long firstExtent, long version) {
-    return fitsWhole(firstExtent, version) && !mustDescend(keeper, midWord(firstExtent));
+    return new RangeAssignment(this, cache, keeper, version).skipsMid(firstExtent);
   }
 
   /** Whether {@link #assign} can skip loading this leaf. */
   boolean assignsWholeLeaf(long word) {
-    return !mustDescend(keeper, word);
+    return !RangeAssignment.mustDescend(keeper, word);
   }
 
   /**
@@ -684,10 +649,11 @@ public final class VolumeMap {
 
   /** Whether snapshots may need blocks under this extent's interior page. */
   public boolean mayBeKept(long extent) {
-    return !keeper.isEmpty() && (mid(extent) != null || mustDescend(keeper, midWord(extent)));
+    return !keeper.isEmpty()
+        && (mid(extent) != null || RangeAssignment.mustDescend(keeper, midWord(extent)));
   }
 
-  private void reclaimSubtree(boolean leaf, long number, long word) {
+  void reclaimSubtree(boolean leaf, long number, long word) {
     if (NodeWord.isNode(word)) {
       mappedBlocks -= NodeWord.mappedBlocks(word);
       restartCount();
@@ -696,45 +662,14 @@ public final class VolumeMap {
     }
   }
 
-  private void assignInMid(Keeper to, long first, long end, long version) {
-    long extent = first >>> EXTENT_SHIFT;
-    InteriorPage mid = mid(extent) != null ? mid(extent) : cache.loadInterior(this, extent);
-    cache.markDirty(mid);
-    for (long block = first; block < end; ) {
-      extent = block >>> EXTENT_SHIFT;
-      long until = Math.min(end, (extent + 1) << EXTENT_SHIFT);
-      assignInExtent(to, mid, block, until, version);
-      raiseVersions(mid, indexInMid(extent), version);
-      block = until;
+  /** Makes one block of a dirty leaf a tombstone, or unmapped for version 0. */
+  void clear(Keeper to, Leaf leaf, int i, long version) {
+    retainInSnapshot(to, leaf, i, version);
+    if (leaf.page(i) != 0) {
+      mappedBlocks--;
     }
-  }
-
-  private void assignInExtent(Keeper to, InteriorPage mid, long first, long end, long version) {
-    long extent = first >>> EXTENT_SHIFT;
-    int index = indexInMid(extent);
-    Leaf leaf = mid.leaf(index);
-    boolean whole = end - first == EXTENT_BLOCKS;
-    if (leaf == null && whole && !mustDescend(to, mid.word(index))) {
-      reclaimSubtree(true, extent, mid.word(index));
-      mid.setWord(index, NodeWord.NONE);
-      if (version == 0) {
-        return;
-      }
-      if (version >= mid.version(index)) {
-        mid.setWord(index, NodeWord.TOMBSTONES);
-        return;
-      }
-    }
-    Leaf filled = leaf != null ? leaf : cache.loadLeaf(this, extent);
-    cache.markDirty(filled);
-    for (long block = first; block < end; block++) {
-      retainInSnapshot(to, filled, inLeaf(block), version);
-      if (filled.page(inLeaf(block)) != 0) {
-        mappedBlocks--;
-      }
-      releaseBlock(filled, inLeaf(block));
-      filled.set(inLeaf(block), version, 0, 0);
-    }
+    releaseBlock(leaf, i);
+    leaf.set(i, version, 0, 0);
   }
 
   /**

@@ -491,6 +491,9 @@ public final class Recovery {
     if (entry.kind() == EntryKind.META) { // a replica's first entry, and never after its DELETE
       contents.computeIfAbsent(number, absent -> new ReplicaContent(absent, cache));
       lastMetas.put(number, replayed);
+      if (entry.flag()) {
+        contents.get(number).snapshots().setKeepsTombstones(true);
+      }
       return;
     }
     ReplicaContent content = contents.get(number);

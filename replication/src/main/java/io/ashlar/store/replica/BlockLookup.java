@@ -52,6 +52,10 @@ public record BlockLookup(BlockRun run, long[] places, int[] snapshots) {
       return kinds[index] != null;
     }
 
+    boolean isUnmapped(int index) {
+      return kinds[index] == BlockKind.UNMAPPED;
+    }
+
     /** Takes the block's entry from this map. */
     void take(int index, VolumeMap map, long block) {
       versions[index] = map.version(block);

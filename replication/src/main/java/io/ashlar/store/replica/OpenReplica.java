@@ -19,6 +19,7 @@ import io.ashlar.store.format.SnapshotStep;
 import io.ashlar.store.internal.IoOwner;
 import io.ashlar.store.map.Hold;
 import io.ashlar.store.map.MapCache.Need;
+import io.ashlar.store.map.Place;
 import io.ashlar.store.map.VolumeMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,8 +102,11 @@ public final class OpenReplica {
     for (LogEntry entry : entries) {
       switch (entry.kind()) {
         case DATA, BAD -> pending.addBlock(entry.first(), entry.version(), ticket);
-        case TOMBSTONE, UNMAPPED ->
+        case TOMBSTONE, UNMAPPED -> {
+          if (!entry.isRetainedTombstone()) {
             pending.addRange(entry.first(), entry.end(), visible(entry.version()), ticket);
+          }
+        }
         default -> {}
       }
     }
@@ -117,7 +121,11 @@ public final class OpenReplica {
   public void dequeued(LogEntry entry, long ticket) {
     switch (entry.kind()) {
       case DATA, BAD -> pending.removeBlock(entry.first(), ticket);
-      case TOMBSTONE, UNMAPPED -> pending.removeRange(entry.first(), entry.end(), ticket);
+      case TOMBSTONE, UNMAPPED -> {
+        if (!entry.isRetainedTombstone()) {
+          pending.removeRange(entry.first(), entry.end(), ticket);
+        }
+      }
       default -> {}
     }
   }
@@ -133,6 +141,14 @@ public final class OpenReplica {
   public boolean isLost(long address) {
     VolumeMap map = content.map(Address.snapshot(address));
     return map != null && pending.version(address) < 0 && map.isLost(Address.block(address));
+  }
+
+  /** Whether the block is a tombstone or unmapped, and no queued write changes that. */
+  public boolean lacksData(long address) {
+    VolumeMap map = content.map(Address.snapshot(address));
+    return map != null
+        && pending.version(address) < 0
+        && map.place(Address.block(address)) == Place.NONE;
   }
 
   /** Pins the run's index pages, then continues in submission order. */

@@ -72,7 +72,7 @@ public final class RangeUnmap {
     }
     long from = Math.max(first, extent << EXTENT_SHIFT);
     first = pageEnd(from);
-    if (discard) {
+    if (discard || map.wholeTombstones(extent) > 0) {
       unmap(from, first, Hold.of(List.of()));
     } else {
       merge(from);

@@ -9,6 +9,7 @@ import io.ashlar.model.Address;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
+import io.ashlar.model.internal.CloneLink;
 import io.ashlar.store.format.EntryKind;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.format.SnapshotStep;
@@ -133,7 +134,13 @@ public final class ReplicaContent {
           to.put(first, entry.version(), place, entry.crc(), entry.seal());
         }
       }
-      case TOMBSTONE -> to.assign(first, end, entry.version());
+      case TOMBSTONE -> {
+        if (entry.flag()) {
+          to.addTombstones(first, end, entry.version());
+        } else {
+          to.assign(first, end, entry.version());
+        }
+      }
       case EXTENTS -> to.raise(first, end, entry.version());
       default -> {
         if (entry.flag()) {
@@ -189,6 +196,18 @@ public final class ReplicaContent {
     watermark = Math.max(watermark, meta.watermark());
     durableVersion = Math.max(durableVersion, meta.durableVersion());
     writtenMeta = meta;
+    if (CloneLink.isIn(meta)) {
+      snapshots.setKeepsTombstones(true);
+    }
+  }
+
+  /**
+   * Also ends the retention of tombstones. Metadata without a source does not, because reads use
+   * the source until that is durable on all disks.
+   */
+  public void expireTombstones(long upToVersion) {
+    snapshots.setKeepsTombstones(false);
+    map.letGo(upToVersion);
   }
 
   private void applyProgress(LogEntry entry) {
@@ -224,7 +243,26 @@ public final class ReplicaContent {
       lookUpIn(each, highest, firstBlock, count, found);
     }
     lookUpIn(map, highest, firstBlock, count, found);
+    if (snapshots.keepsTombstones()) {
+      snapshots
+          .from(snapshot)
+          .forEach(each -> findTombstones(each, highest, firstBlock, count, found));
+      findTombstones(map, highest, firstBlock, count, found);
+    }
     return found.build();
+  }
+
+  /** A hole was trimmed if any of the maps has a tombstone that the snapshot includes (I32). */
+  private static void findTombstones(
+      VolumeMap from, long highest, long firstBlock, int count, BlockLookup.Builder found) {
+    for (int i = 0; i < count; i++) {
+      long block = firstBlock + i;
+      if (found.isUnmapped(i)
+          && from.place(block) == Place.NONE
+          && from.version(block) <= highest) {
+        found.take(i, from, block);
+      }
+    }
   }
 
   private void lookUpIn(

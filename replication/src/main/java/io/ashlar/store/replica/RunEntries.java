@@ -36,10 +36,16 @@ public final class RunEntries {
         entries.add(LogEntry.data(replica, block, version, run.crcs()[index], run.seal(index)));
         countPayload(index);
       }
-      case TOMBSTONE -> addToRange(EntryKind.TOMBSTONE, index, version);
-      case UNMAPPED -> addToRange(EntryKind.UNMAPPED, index, 0);
+      case TOMBSTONE -> addToRange(EntryKind.TOMBSTONE, false, index, version);
+      case UNMAPPED -> addToRange(EntryKind.UNMAPPED, false, index, 0);
       case CORRUPT -> entries.add(LogEntry.bad(replica, block, version, run.crcs()[index]));
     }
+    lastTaken = index;
+  }
+
+  /** Takes a tombstone as {@link LogEntry#isRetainedTombstone}. */
+  public void takeAsRetained(int index) {
+    addToRange(EntryKind.TOMBSTONE, true, index, run.versions()[index]);
     lastTaken = index;
   }
 
@@ -54,7 +60,7 @@ public final class RunEntries {
     dataBytes += run.storedBytes(index);
   }
 
-  private void addToRange(EntryKind kind, int index, long version) {
+  private void addToRange(EntryKind kind, boolean flag, int index, long version) {
     LogEntry last = entries.isEmpty() ? null : entries.getLast();
     if (lastTaken == index - 1
         && last != null
@@ -62,9 +68,10 @@ public final class RunEntries {
         && last.version() == version) {
       entries.set(
           entries.size() - 1,
-          LogEntry.range(kind, replica, last.first(), last.count() + 1, version));
+          new LogEntry(kind, replica, flag, last.first(), last.count() + 1, version, 0, 0, null));
     } else {
-      entries.add(LogEntry.range(kind, replica, run.firstBlock() + index, 1, version));
+      entries.add(
+          new LogEntry(kind, replica, flag, run.firstBlock() + index, 1, version, 0, 0, null));
     }
   }
 

@@ -42,6 +42,7 @@ public final class SnapshotChain implements Keeper {
   private final MapCache cache;
   private final int replica;
   private final TreeMap<Integer, Layer> all = new TreeMap<>();
+  private boolean keepsTombstones;
 
   SnapshotChain(MapCache cache, int replica) {
     this.cache = cache;
@@ -82,6 +83,16 @@ public final class SnapshotChain implements Keeper {
           @Override
           public VolumeMap keeperOf(long version, long by) {
             return keeper(newestBelow(number), version, by);
+          }
+
+          @Override
+          public boolean keepsTombstones() {
+            return keepsTombstones;
+          }
+
+          @Override
+          public void retainTombstones(long firstBlock, long endBlock, long version, long by) {
+            retainBelow(number, firstBlock, endBlock, version, by);
           }
         };
     Layer layer = new Layer(snapshot, new VolumeMap(cache, replica, number, older));
@@ -146,6 +157,30 @@ public final class SnapshotChain implements Keeper {
   @Override
   public VolumeMap keeperOf(long version, long by) {
     return all.isEmpty() ? null : keeper(newestBelow(Integer.MAX_VALUE), version, by);
+  }
+
+  public void setKeepsTombstones(boolean keeps) {
+    keepsTombstones = keeps;
+  }
+
+  @Override
+  public boolean keepsTombstones() {
+    return keepsTombstones;
+  }
+
+  @Override
+  public void retainTombstones(long firstBlock, long endBlock, long version, long by) {
+    retainBelow(Integer.MAX_VALUE, firstBlock, endBlock, version, by);
+  }
+
+  private void retainBelow(int number, long firstBlock, long endBlock, long version, long by) {
+    VolumeMap map =
+        keepsTombstones && version != Version.NONE
+            ? keeper(newestBelow(number), version, by)
+            : null;
+    if (map != null) {
+      map.addTombstones(firstBlock, endBlock, version);
+    }
   }
 
   /**

@@ -1,0 +1,165 @@
+package io.ashlar.runtime;
+
+import io.ashlar.model.CloneSource;
+import io.ashlar.model.ReplicaMeta;
+import io.ashlar.model.Snapshot;
+import io.ashlar.model.VolumeId;
+import io.ashlar.protocol.ReplicaMachine;
+import io.ashlar.runtime.ClonedStore.SourceState;
+import io.ashlar.store.ReplicaStore;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** The clones in one pool, and the state of the replicas that they read. Loop thread only. */
+final class PoolClones implements ClonedStore.Sources {
+  private record Clone(ReplicaMachine machine, ClonedStore store, CloneHydrator hydrator) {}
+
+  private final NodePorts ports;
+  private final Map<VolumeId, ReplicaMachine> machines;
+  private final Map<VolumeId, ReplicaStore> stores;
+  private final HydrationBudget budget;
+  private final Map<VolumeId, Clone> clones = new TreeMap<>();
+  private final Map<VolumeId, SourceState> lastStates = new HashMap<>();
+
+  /** The maps are the host's, and have all replicas of the pool. */
+  PoolClones(
+      NodePorts ports, Map<VolumeId, ReplicaMachine> machines, Map<VolumeId, ReplicaStore> stores) {
+    this.ports = ports;
+    this.machines = machines;
+    this.stores = stores;
+    this.budget = new HydrationBudget(ports.clock(), ports.timers());
+  }
+
+  void add(
+      ReplicaStore own, long hydrationDelayNanos, Function<ReplicaStore, ReplicaMachine> host) {
+    ClonedStore store = new ClonedStore(own, this, ports.pool());
+    ReplicaMachine machine = host.apply(store);
+    CloneHydrator hydrator = new CloneHydrator(ports, machine, own, store, this, budget);
+    clones.put(own.meta().volume(), new Clone(machine, store, hydrator));
+    hydrator.start(hydrationDelayNanos);
+  }
+
+  void remove(VolumeId volume) {
+    lastStates.remove(volume);
+    Optional.ofNullable(clones.remove(volume)).ifPresent(it -> it.hydrator.stop());
+  }
+
+  void stop() {
+    clones.values().forEach(it -> it.hydrator.stop());
+  }
+
+  /** A coordinator learns only from a new handshake whether a replica is complete. */
+  void tick(long nowNanos) {
+    clones.forEach(
+        (volume, clone) -> {
+          SourceState state = clone.store.sourceState();
+          if (state == SourceState.STARTING
+              || !clone.machine.ready()
+              || clone.machine.meta().source().isEmpty()) {
+            return;
+          }
+          if (state != lastStates.getOrDefault(volume, SourceState.HERE)) {
+            lastStates.put(volume, state);
+            ports
+                .log()
+                .accept(
+                    volume,
+                    "event=source_%s source=%s"
+                        .formatted(
+                            state.name().toLowerCase(Locale.ROOT),
+                            clone.machine.meta().source().get().volume()));
+            clone.machine.partLost();
+          }
+          clone.store.checkSharedBlocks(nowNanos);
+        });
+  }
+
+  @Override
+  public void readFailed(VolumeId volume) {
+    ports.timers().after(0, () -> find(volume).ifPresent(it -> it.machine.partLost()));
+  }
+
+  private Optional<Clone> find(VolumeId volume) {
+    return Optional.ofNullable(clones.get(volume));
+  }
+
+  /**
+   * Whether the volume's replica accepts no connection for now. A resync would end the link,
+   * whereas the source's own resync restores it for all clones.
+   */
+  boolean awaitsSource(VolumeId volume) {
+    return find(volume)
+        .flatMap(it -> it.machine.meta().source())
+        .filter(
+            it ->
+                state(it) == SourceState.STARTING
+                    || (it.isShared() && state(it) == SourceState.INCOMPLETE))
+        .isPresent();
+  }
+
+  boolean isDeferred(VolumeId volume) {
+    return find(volume).filter(it -> it.hydrator.isDeferred()).isPresent();
+  }
+
+  void startHydration(VolumeId volume) {
+    find(volume).ifPresent(it -> it.hydrator.endDeferral("requested"));
+  }
+
+  /** The volume's snapshots that clones read although they are not wanted. Those clones hydrate. */
+  List<CloneSource> retain(VolumeId volume, List<Snapshot> wanted) {
+    List<CloneSource> retained = new ArrayList<>();
+    clones.forEach(
+        (id, clone) ->
+            clone
+                .store
+                .meta()
+                .source()
+                .filter(it -> it.volume().equals(volume) && !wanted.contains(it.snapshot()))
+                .filter(it -> state(it) == SourceState.HERE || state(it) == SourceState.STARTING)
+                .ifPresent(
+                    it -> {
+                      retained.add(it);
+                      ports.timers().after(0, () -> startHydration(id));
+                    }));
+    return retained;
+  }
+
+  @Override
+  public SourceState state(CloneSource source) {
+    ReplicaMachine machine = machines.get(source.volume());
+    if (machine == null) {
+      return SourceState.GONE;
+    }
+    ReplicaStore store = store(source);
+    SourceState below = store instanceof ClonedStore clone ? clone.sourceState() : SourceState.HERE;
+    if (!machine.ready() || below == SourceState.STARTING) {
+      return SourceState.STARTING;
+    }
+    ReplicaStore own = store instanceof ClonedStore clone ? clone.own() : store;
+    if (below != SourceState.HERE
+        || !own.isComplete()
+        || mayDiffer(machine.meta(), own, source.snapshot())) {
+      return SourceState.INCOMPLETE;
+    }
+    return store.snapshots().contains(source.snapshot()) ? SourceState.HERE : SourceState.GONE;
+  }
+
+  /** A resync leaves the snapshots below its base alone, unless a shard was lost (I33). */
+  private static boolean mayDiffer(ReplicaMeta meta, ReplicaStore store, Snapshot snapshot) {
+    return meta.incomplete()
+        .filter(
+            it -> it.attempt() < 0 || it.base() <= snapshot.version() || !store.fresh().isEmpty())
+        .isPresent();
+  }
+
+  @Override
+  public ReplicaStore store(CloneSource source) {
+    return stores.get(source.volume());
+  }
+}
