@@ -8,10 +8,15 @@ import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import io.ashlar.block.BlockKind;
+import io.ashlar.block.BlockRun;
 import io.ashlar.block.PayloadPool;
+import io.ashlar.block.Runs;
+import io.ashlar.model.Address;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
@@ -27,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.mockito.ArgumentCaptor;
 
 /** What a copy tells of that still has part of its content in another volume's. */
 final class ClonedStoreTest {
@@ -119,5 +125,22 @@ final class ClonedStoreTest {
   void tombstonesAreKeptUntilTheCloneIsIndependent() {
     store().dropTombstones(OWN);
     verify(own, never()).dropTombstones(anyLong());
+  }
+
+  /** A full copy forgets its tombstones, and a lost index page must not uncover the source. */
+  @Test
+  void aHoleFromAPeerIsRepairedAsATombstoneThatItsViewIncludes() {
+    ClonedStore store = store();
+    when(own.snapshots()).thenReturn(List.of(new Snapshot(1, OWN)));
+    store.noteProgress(OWN + 5, OWN);
+    store.repair(Runs.unmapped(70, 1), _ -> {});
+    store.repair(Runs.unmapped(Address.of(1, 70), 1), _ -> {});
+
+    ArgumentCaptor<BlockRun> runs = ArgumentCaptor.forClass(BlockRun.class);
+    verify(own, times(2)).repair(runs.capture(), any());
+    assertThat(runs.getAllValues())
+        .allMatch(run -> run.has(BlockKind.TOMBSTONE))
+        .extracting(run -> run.versions()[0])
+        .containsExactly(OWN + 5, OWN);
   }
 }
