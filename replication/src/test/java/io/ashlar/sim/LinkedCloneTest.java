@@ -2,6 +2,7 @@ package io.ashlar.sim;
 
 import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.ashlar.model.Address;
 import io.ashlar.model.FeatureLevel;
@@ -54,6 +55,10 @@ final class LinkedCloneTest {
     write(0, 8);
   }
 
+  private static void assertContent(LiveVolume volume) {
+    assertThatCode(volume::verify).doesNotThrowAnyException();
+  }
+
   private long ownBlocks(LiveNode node) {
     return clone.store(node).mappedBlocks() + clone.store(node).snapshotBlocks();
   }
@@ -86,14 +91,14 @@ final class LinkedCloneTest {
     trim(0, blocks);
     clone.snapshot(ALL);
     write(0, 8);
-    clone.verify();
+    assertContent(clone);
 
     clone.change(old -> MembershipRules.withoutSnapshot(old, holder.number()));
     cluster.pass(3);
     second.kill();
     second.start();
     cluster.pass(10);
-    clone.verify();
+    assertContent(clone);
     assertThat(ownBlocks(second)).isEqualTo(8);
   }
 
@@ -105,7 +110,7 @@ final class LinkedCloneTest {
     second.start();
     awaitInSync(clone, second);
 
-    clone.verify();
+    assertContent(clone);
     assertThat(ownBlocks(second)).isEqualTo(8);
   }
 
@@ -125,7 +130,7 @@ final class LinkedCloneTest {
     awaitInSync(clone, second);
     write(0, 4);
 
-    clone.verify();
+    assertContent(clone);
     assertThat(clone.readsSourceOn(second)).isTrue();
   }
 
@@ -139,7 +144,7 @@ final class LinkedCloneTest {
     clone.addReplica(third);
     awaitInSync(clone, third);
 
-    clone.verify();
+    assertContent(clone);
     assertThat(ownBlocks(third)).isEqualTo(8);
     assertThat(cluster.extentsDescribed).isEqualTo(3);
   }
@@ -152,7 +157,7 @@ final class LinkedCloneTest {
     cluster.await("unlinking", 30, () -> !clone.readsSourceOn(second));
     awaitInSync(clone, second);
 
-    clone.verify();
+    assertContent(clone);
     assertThat(ownBlocks(second)).isEqualTo(EXTENTS * EXTENT_BLOCKS + 8);
   }
 
@@ -177,8 +182,8 @@ final class LinkedCloneTest {
     }
     cluster.await("flattening", 30, () -> !clone.readsSourceOn(first));
 
-    clone.verify();
-    child.verify();
+    assertContent(clone);
+    assertContent(child);
     assertThat(ownBlocks(first)).isEqualTo(EXTENTS * EXTENT_BLOCKS + ownBlocks(second));
   }
 
@@ -191,7 +196,7 @@ final class LinkedCloneTest {
     second.start();
     awaitInSync(source, second);
 
-    clone.verify();
+    assertContent(clone);
     assertThat(clone.readsSourceOn(second)).isFalse();
   }
 
@@ -205,7 +210,7 @@ final class LinkedCloneTest {
     clone.attach(first);
     clone.expectContentOf(before);
 
-    clone.verify();
+    assertContent(clone);
     assertThat(clone.readsSourceOn(first)).isTrue();
   }
 
@@ -226,7 +231,7 @@ final class LinkedCloneTest {
     cluster.pass(5);
 
     assertThat(clone.store(first).storedBytes()).isZero();
-    source.verify();
+    assertContent(source);
   }
 
   @Test
@@ -248,7 +253,7 @@ final class LinkedCloneTest {
 
   @Test
   void aSweepToleratesWritesSnapshotsAndFlattening() {
-    assertThat(LongStream.range(0, Long.getLong("seeds", 3)))
+    assertThat(LongStream.range(0, 3))
         .allSatisfy(
             seed ->
                 new SweepChurn(cluster(seed, DiskProfile.HDD)).linked(1 + (int) (seed % 3)).run());
