@@ -37,7 +37,9 @@ final class CgroupV2Test {
     Path script = top.resolve("sanity-tests/kubernetes/cluster");
     GuestImage image = GuestImage.of(top, "6.1", "amd64");
     try (DevCluster network = DevCluster.up(top, folder.resolve("c"), 0);
-        Guest guest = Guest.boot(network, "node1", image, List.of(top, cache), "")) {
+        Guest guest =
+            Guest.boot(
+                network, "node1", image, List.of(top, cache), "", "-smp", "2", "-m", "3072")) {
       System.out.println(guest.run(UP, script, cache));
 
       guest.await("/disk/k/bin/kubectl create --validate=false -f - <<<\"---\n$1\"", POD);

@@ -220,10 +220,10 @@ final class DependencyFaultsTest {
     cluster.write(exposed, "node2");
     return Undo.of(
         () -> {
-          cluster.cli(
-              "disk add --node node2 --size 1G "
-                  + cluster.machines.folder("node2").resolve("replacement"));
-          cluster.cli("disk remove --node node2 " + id);
+          Path node = cluster.machines.folder("node2");
+          String socket = " --socket " + node.resolve("state/admin.sock");
+          cluster.cli("disk add --size 1G " + node.resolve("replacement") + socket);
+          cluster.cli("disk remove " + id + socket);
           cluster.await("/volumes/exposed", it -> it.path("state").asText().equals("Healthy"));
           discard(exposed, "node2");
         });
