@@ -7,13 +7,15 @@ import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Stops and starts the workloads of a claim by scaling them. The caller stores the result of {@link
- * #find} before it stops them, since that overwrites their replica counts.
+ * Stops and starts the workloads of a claim by scaling them. Unlike a rewind, a migration deletes
+ * the claim, which a running StatefulSet would create again.
  */
 public record ClaimWorkloads(ObjectApi api, ClaimId claim) {
   private static final List<String> KINDS = List.of("StatefulSet", "Deployment", "ReplicaSet");
@@ -62,18 +64,17 @@ public record ClaimWorkloads(ObjectApi api, ClaimId claim) {
     }
   }
 
-  /** Returns once no pod uses the claim. */
-  public void stop(List<Workload> workloads) throws Failure, Pending, InterruptedException {
+  /**
+   * Returns once no pod uses the claim.
+   *
+   * @param scaled those that this step has scaled down before; is added to
+   */
+  public void stop(List<Workload> workloads, Set<String> scaled)
+      throws Failure, Pending, InterruptedException {
     for (Workload workload : workloads) {
       Optional<JsonNode> object = api.find(path(workload));
-      if (object.isPresent() && replicas(object.get()) > workload.stoppedReplicas()) {
-        // In one patch, or the StatefulSet would delete the claims of the pods that it stops.
-        ObjectNode patch = ObjectApi.object();
-        patch.withObject("/spec").put("replicas", workload.stoppedReplicas());
-        if (deletesClaims(object.get())) {
-          patch.withObject(RETENTION).put("whenScaled", "Retain");
-        }
-        api.patch(path(workload), object.get(), patch);
+      if (object.isPresent()) {
+        scaleDown(workload, object.get(), scaled);
       }
     }
     for (JsonNode pod : allPods()) {
@@ -85,6 +86,46 @@ public record ClaimWorkloads(ObjectApi api, ClaimId claim) {
     }
   }
 
+  private void scaleDown(Workload workload, JsonNode object, Set<String> scaled)
+      throws Failure, Pending, InterruptedException {
+    Optional<ScaleDown> before = ScaleDown.of(object);
+    ScaleDown next = before.orElse(alone(workload)).with(claim.name(), workload.stoppedReplicas());
+    boolean runs = replicas(object) > workload.stoppedReplicas();
+    if (runs && scaled.contains(workload.reference())) {
+      throw new Failure(
+          ExitCodes.FAILED,
+          "%s was scaled up again by %s".formatted(workload.reference(), replicasManager(object)),
+          "Suspend that for this workload, and repeat the command.");
+    }
+    if (runs || !before.equals(Optional.of(next))) {
+      // In one patch, or the StatefulSet would delete the claims of the pods that it stops.
+      ObjectNode patch = next.patch();
+      patch.withObject("/spec").put("replicas", Math.min(replicas(object), next.current()));
+      if (deletesClaims(object)) {
+        patch.withObject(RETENTION).put("whenScaled", "Retain");
+      }
+      api.patch(path(workload), object, patch);
+    }
+    scaled.add(workload.reference());
+  }
+
+  private ScaleDown alone(Workload workload) {
+    return new ScaleDown(
+        workload.replicas(),
+        workload.deletesClaims(),
+        Map.of(claim.name(), workload.stoppedReplicas()));
+  }
+
+  private static String replicasManager(JsonNode workload) {
+    return workload
+        .at("/metadata/managedFields")
+        .valueStream()
+        .filter(it -> it.at("/fieldsV1/f:spec").has("f:replicas"))
+        .map(it -> it.path("manager").asText())
+        .findFirst()
+        .orElse("another controller");
+  }
+
   /** Keeps a replica count that has been changed since {@link #stop}. */
   public void start(List<Workload> workloads) throws Failure, Pending, InterruptedException {
     for (Workload workload : workloads) {
@@ -92,14 +133,17 @@ public record ClaimWorkloads(ObjectApi api, ClaimId claim) {
       if (object.isEmpty()) {
         continue;
       }
-      ObjectNode patch = ObjectApi.object();
-      if (replicas(object.get()) == workload.stoppedReplicas()) {
-        patch.withObject("/spec").put("replicas", workload.replicas());
+      // Release 0.3.0 wrote no annotation, and a GitOps tool may have removed it.
+      ScaleDown before = ScaleDown.of(object.get()).orElse(alone(workload));
+      ScaleDown next = before.without(claim.name());
+      ObjectNode patch = next.patch();
+      if (replicas(object.get()) == before.current()) {
+        patch.withObject("/spec").put("replicas", next.current());
       }
-      if (workload.deletesClaims() && !deletesClaims(object.get())) {
+      if (next.claims().isEmpty() && next.deletesClaims() && !deletesClaims(object.get())) {
         patch.withObject(RETENTION).put("whenScaled", "Delete");
       }
-      if (!patch.isEmpty()) {
+      if (ScaleDown.of(object.get()).isPresent() ? !next.equals(before) : patch.has("spec")) {
         api.patch(path(workload), object.get(), patch);
       }
     }
@@ -112,13 +156,14 @@ public record ClaimWorkloads(ObjectApi api, ClaimId claim) {
         OptionalInt stopped =
             mounts(object.at("/spec/template")) ? OptionalInt.of(0) : podIndex(object);
         if (stopped.isPresent() && controller(object).isMissingNode()) {
+          Optional<ScaleDown> shared = ScaleDown.of(object);
           found.add(
               new Workload(
                   kind,
                   ObjectApi.name(object),
-                  replicas(object),
+                  Math.max(replicas(object), shared.map(ScaleDown::replicas).orElse(0)),
                   stopped.getAsInt(),
-                  deletesClaims(object)));
+                  shared.map(ScaleDown::deletesClaims).orElse(deletesClaims(object))));
         }
       }
     }
@@ -150,7 +195,7 @@ public record ClaimWorkloads(ObjectApi api, ClaimId claim) {
         .orElse(owner);
   }
 
-  private static JsonNode controller(JsonNode object) {
+  static JsonNode controller(JsonNode object) {
     return object
         .at("/metadata/ownerReferences")
         .valueStream()

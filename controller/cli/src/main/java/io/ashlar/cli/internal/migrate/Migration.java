@@ -5,12 +5,15 @@ import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.claim.ClaimBinding;
 import io.ashlar.cli.internal.claim.ClaimId;
+import io.ashlar.cli.internal.claim.ClaimOwner;
 import io.ashlar.cli.internal.claim.ClaimWorkloads;
 import io.ashlar.cli.internal.claim.ObjectApi;
 import io.ashlar.cli.internal.claim.Pending;
 import io.ashlar.cli.internal.claim.Workload;
 import io.ashlar.cli.internal.client.binding.Urls;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /** Starts, resumes or rolls back the migration of one claim, and runs its steps. */
@@ -23,6 +26,8 @@ public final class Migration {
   private final String runner = UUID.randomUUID().toString();
   private Optional<Phase> announced = Optional.empty();
   private String image;
+  private final Set<String> scaled = new HashSet<>();
+  private boolean operatorPaused;
 
   /** The user of the command. */
   public interface Operator {
@@ -67,6 +72,12 @@ public final class Migration {
     this.image = image;
     this.operator = operator;
     this.store = new MigrationStore(api, namespace, id);
+  }
+
+  /** Takes the user's word that no operator creates the claim again. */
+  public Migration withOperatorPaused(boolean paused) {
+    operatorPaused = paused;
+    return this;
   }
 
   public Outcome migrate(MigrationRequest request) throws Failure, InterruptedException {
@@ -155,6 +166,9 @@ public final class Migration {
         text.append("You will have to stop pod %s before the last pass. ".formatted(pod));
       }
     }
+    api.find(id.path())
+        .flatMap(ClaimOwner::of)
+        .ifPresent(it -> text.append("%s must be paused for the last pass. ".formatted(it)));
     return text
         + "Move claim %s to a volume of %s in class %s?"
             .formatted(id, plan.size(), plan.storageClass());
@@ -177,7 +191,8 @@ public final class Migration {
               .formatted(state.target, id, state.plan.source().name()));
     }
     state.runner = runner;
-    new MigrationSteps(api, store, id, state).beginRollback();
+    new MigrationSteps(api, store, id, state, new MigrationSteps.Run(operatorPaused, scaled))
+        .beginRollback();
     return state;
   }
 
@@ -205,7 +220,8 @@ public final class Migration {
       announced = Optional.of(state.phase);
       operator.announce(state.phase.description());
     }
-    MigrationSteps steps = new MigrationSteps(api, store, id, state);
+    MigrationSteps steps =
+        new MigrationSteps(api, store, id, state, new MigrationSteps.Run(operatorPaused, scaled));
     switch (state.phase) {
       case COPYING -> {
         steps.copy(image());

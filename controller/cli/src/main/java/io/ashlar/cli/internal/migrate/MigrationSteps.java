@@ -5,12 +5,14 @@ import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.claim.ClaimBinding;
 import io.ashlar.cli.internal.claim.ClaimId;
+import io.ashlar.cli.internal.claim.ClaimOwner;
 import io.ashlar.cli.internal.claim.ClaimWorkloads;
 import io.ashlar.cli.internal.claim.ObjectApi;
 import io.ashlar.cli.internal.claim.Pending;
 import io.ashlar.cli.internal.claim.Workload;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What each {@link Phase} does. A step is repeated from its beginning until it returns, and stores
@@ -24,6 +26,7 @@ final class MigrationSteps {
   private final MigrationStore store;
   private final ClaimId id;
   private final MigrationState state;
+  private final Run run;
   private final Plan plan;
   private final String source;
   private final ClaimBinding binding;
@@ -33,7 +36,15 @@ final class MigrationSteps {
   private final CopyPod firstPod;
   private final CopyPod lastPod;
 
-  MigrationSteps(ObjectApi api, MigrationStore store, ClaimId id, MigrationState state) {
+  /**
+   * What one command knows beyond the stored state.
+   *
+   * @param scaled the workloads that it has scaled down in the current phase
+   */
+  record Run(boolean operatorPaused, Set<String> scaled) {}
+
+  MigrationSteps(ObjectApi api, MigrationStore store, ClaimId id, MigrationState state, Run run) {
+    this.run = run;
     this.api = api;
     this.store = store;
     this.id = id;
@@ -104,6 +115,10 @@ final class MigrationSteps {
   }
 
   private void requireStoppable() throws Failure, Pending, InterruptedException {
+    Optional<ClaimOwner> owner = ClaimOwner.of(api.find(id.path()).orElse(state.claim));
+    if (owner.isPresent() && !run.operatorPaused()) {
+      owner.get().requirePaused(api);
+    }
     workloads.requireStoppable(List.of(firstPod.name()));
   }
 
@@ -236,7 +251,7 @@ final class MigrationSteps {
         workloads.find().stream().filter(it -> !known.contains(it.reference())).toList())) {
       store.save(state);
     }
-    workloads.stop(state.workloads);
+    workloads.stop(state.workloads, run.scaled());
   }
 
   private boolean claimNames(String volume) throws Failure, Pending, InterruptedException {
@@ -283,6 +298,7 @@ final class MigrationSteps {
     if (next == Phase.DONE || next == Phase.COPYING) {
       state.workloads.clear(); // they run, and their counts may change before the next stop
     }
+    run.scaled().clear();
     state.phase = next;
     store.save(state);
   }

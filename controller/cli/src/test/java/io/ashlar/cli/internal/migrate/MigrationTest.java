@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.claim.ClaimBinding;
+import io.ashlar.cli.internal.claim.ClaimId;
 import io.ashlar.cli.internal.claim.ObjectApi;
 import io.ashlar.cli.internal.claim.Pending;
 import io.ashlar.cli.internal.migrate.Migration.Result;
@@ -209,6 +210,80 @@ final class MigrationTest {
     assertThatThrownBy(this::rollBack).hasMessageContaining("may be blank");
     assertRuns();
     assertThat(volume()).isEqualTo(target);
+  }
+
+  @Test
+  void theLastOfTwoMigrationsRestoresTheCount() throws Exception {
+    for (String other : List.of("data-db-0", "data-db-2")) {
+      for (boolean otherEndsFirst : List.of(true, false)) {
+        reset(0);
+        Action second =
+            () ->
+                new Migration(
+                        cluster, "ashlar", new ClaimId("shop", other), "image", new TestOperator())
+                    .migrate(DEFAULTS);
+        runUntilVerifying();
+        while (cluster.names(PODS).stream().filter(it -> it.endsWith("-last")).count() < 2) {
+          assertThat(isInterrupted(2, second)).isTrue();
+        }
+        (otherEndsFirst ? second : (Action) this::migrate).run();
+        cluster.settle();
+        assertThat(cluster.names(PODS))
+            .doesNotContain(otherEndsFirst ? "db-1" : other.replace("data-", ""));
+        assertThat(cluster.get(SET).findPath("whenScaled").asText()).isEqualTo("Retain");
+        second.run();
+        migrate();
+        if (other.equals("data-db-2")) {
+          neighbour = cluster.get(CLAIMS + "/" + other).at("/metadata/uid");
+        }
+        assertMigrated();
+        assertThat(cluster.get(CLAIMS + "/" + other).at("/spec/storageClassName").asText())
+            .isEqualTo("ashlar");
+        assertThat(cluster.get(SET).at("/metadata/annotations")).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void itNamesTheControllerThatScalesTheWorkloadUpAgain() throws Exception {
+    TestOperator healed =
+        new TestOperator() {
+          @Override
+          public void await(Pending pending) throws Failure, InterruptedException {
+            cluster.change(
+                SET,
+                "{spec: {replicas: 3}, metadata: {managedFields: [{manager: argocd, fieldsV1:"
+                    + " {'f:spec': {'f:replicas': {}}}}]}}");
+            super.await(pending);
+          }
+        };
+    assertThatThrownBy(
+            () -> new Migration(cluster, "ashlar", CLAIM, "image", healed).migrate(DEFAULTS))
+        .hasMessage("statefulset/db was scaled up again by argocd");
+    migrate();
+    assertMigrated();
+  }
+
+  @Test
+  void anOperatorsClaimIsReplacedOnlyWhileThatIsPaused() throws Exception {
+    String clusters = "/apis/postgresql.cnpg.io/v1/namespaces/shop/clusters";
+    cluster.add(clusters, "metadata: {name: db}");
+    cluster.change(
+        CLAIM.path(),
+        "metadata: {ownerReferences: [{apiVersion: postgresql.cnpg.io/v1, kind: Cluster, name: db,"
+            + " controller: true}]}");
+    JsonNode before = cluster.get(SET);
+    assertThatThrownBy(this::migrate).hasMessageContaining("is controlled by Cluster db");
+    assertThat(cluster.get(SET)).isEqualTo(before);
+
+    cluster.change(
+        clusters + "/db", "metadata: {annotations: {cnpg.io/reconciliationLoop: disabled}}");
+    migrate();
+    assertMigrated();
+
+    cluster.add(clusters, "metadata: {name: db}");
+    assertThatThrownBy(this::rollBack).hasMessageContaining("is controlled by Cluster db");
+    assertRolledBack(migration().withOperatorPaused(true).rollBack());
   }
 
   @Test

@@ -65,6 +65,11 @@ public final class MigrateCommand extends Verb {
       description = "Ashlar's image, for the copy pods. Default: that of the node daemons.")
   private String image = "";
 
+  @Option(
+      names = "--operator-paused",
+      description = "Confirm that the operator that controls the claim will not create it again.")
+  private boolean operatorPaused;
+
   @Option(names = "--yes", description = "Do not ask before stopping the workload.")
   private boolean yes;
 
@@ -85,7 +90,8 @@ public final class MigrateCommand extends Verb {
     Migration.Outcome outcome;
     try (TerminalOperator operator = new TerminalOperator(notes(), yes, timeout())) {
       Migration migration =
-          new Migration(new RemoteObjects(kubernetes), kubernetes.namespace(), id, image, operator);
+          new Migration(new RemoteObjects(kubernetes), kubernetes.namespace(), id, image, operator)
+              .withOperatorPaused(operatorPaused);
       outcome = rollback ? migration.rollBack() : migration.migrate(request);
     }
     print(Document.listOfRecords(List.of(outcome)), text(outcome));
