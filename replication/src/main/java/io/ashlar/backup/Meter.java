@@ -28,6 +28,12 @@ public final class Meter {
     done.addAndGet(blocks * BLOCK_BYTES);
   }
 
+  /** For work that is measured elsewhere. */
+  public void report(long doneBytes, long totalBytes) {
+    total.set(totalBytes);
+    done.set(doneBytes);
+  }
+
   void checkpoint(int section) {
     nextSection = section;
   }

@@ -16,6 +16,10 @@ public final class CoordinatorCounters {
   public long blocksConverged;
   public long blocksRepaired;
   public long blocksRolledBack;
+
+  /** How far a rollback has come through the volume. */
+  public long rollbackPositionBytes;
+
   public long readsOverlappingWrites;
   public long uncertainSwaps;
 }

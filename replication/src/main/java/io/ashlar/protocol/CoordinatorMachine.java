@@ -331,6 +331,7 @@ public final class CoordinatorMachine {
     counters.readsOverlappingWrites = reads.overlapping();
     counters.blocksRepaired = reads.repaired();
     rollback.ifPresent(it -> counters.blocksRolledBack = it.blocksDone());
+    rollback.ifPresent(it -> counters.rollbackPositionBytes = it.positionBytes());
     return counters;
   }
 

@@ -1,6 +1,7 @@
 package io.ashlar.protocol.snapshot;
 
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
+import static io.ashlar.model.Blocks.EXTENT_BLOCKS;
 
 import io.ashlar.block.BlockKind;
 import io.ashlar.block.BlockRequest;
@@ -74,6 +75,13 @@ public final class Rollback {
   /** Blocks compared so far, whether they differed or not. */
   public long blocksDone() {
     return blocksDone + scan.equalBlocks();
+  }
+
+  /** How far the writing pass has come through the volume's addresses. */
+  public long positionBytes() {
+    long extentBytes = (long) EXTENT_BLOCKS * BLOCK_BYTES;
+    long extent = pieces.isEmpty() ? scan.position() : pieces.peek().firstBlock / EXTENT_BLOCKS;
+    return dryRun ? 0 : Math.min(extent, context.sizeBytes() / extentBytes) * extentBytes;
   }
 
   /** What blocks the rollback, for operators; "" if nothing does. */

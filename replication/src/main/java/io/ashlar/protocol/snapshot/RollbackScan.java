@@ -55,6 +55,11 @@ final class RollbackScan {
     nextToList = 0;
   }
 
+  /** The extents below this one have been handed out. */
+  long position() {
+    return toCompare.isEmpty() ? nextToList : toCompare.peek();
+  }
+
   long equalBlocks() {
     return equalBlocks;
   }
