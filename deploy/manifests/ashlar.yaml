@@ -887,7 +887,14 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get]
-  # A rewind stops and starts the claim's workloads. The scale subresource cannot change what they run.
+  # A rewind or a replacement deletes the claim's pods, and the attachments that they leave behind.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [delete]
+  - apiGroups: [storage.k8s.io]
+    resources: [volumeattachments]
+    verbs: [delete]
+  # A rewind scales a workload only to have an encrypted volume staged again. The scale subresource cannot change what a workload runs.
   - apiGroups: [apps]
     resources: [deployments, replicasets, statefulsets]
     verbs: [get]
@@ -1045,6 +1052,10 @@ rules:
     resources: [secrets]
     resourceNames: ["ashlar-backup"]
     verbs: [get]
+  # The records of kubectl ashlar migrate.
+  - apiGroups: [""]
+    resources: [configmaps]
+    verbs: [list]
   # Capacity objects, owned by the Deployment.
   - apiGroups: [storage.k8s.io]
     resources: [csistoragecapacities]

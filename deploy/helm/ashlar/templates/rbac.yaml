@@ -168,6 +168,10 @@ rules:
     resourceNames: {{ toJson . }}
     verbs: [get]
   {{- end }}
+  # The records of kubectl ashlar migrate.
+  - apiGroups: [""]
+    resources: [configmaps]
+    verbs: [list]
   # Capacity objects, owned by the Deployment.
   - apiGroups: [storage.k8s.io]
     resources: [csistoragecapacities]

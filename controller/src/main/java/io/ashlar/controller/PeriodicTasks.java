@@ -15,6 +15,7 @@ import io.ashlar.controller.internal.observe.UnguardedNodes;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.internal.volume.ClaimLabelSync;
+import io.ashlar.controller.internal.volume.ReplaceReconciler;
 import io.ashlar.controller.internal.volume.RewindReconciler;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.orchestrator.Orchestrator;
@@ -53,6 +54,7 @@ final class PeriodicTasks {
   private final UnguardedNodes unguarded;
   private final FileSystemSurvey fileSystems;
   private final boolean rebalance;
+  private final Duration keepDeleted;
 
   /** Empty if pods are never deleted. */
   private final Optional<NodeLossDetector> detector;
@@ -71,6 +73,7 @@ final class PeriodicTasks {
     unguarded = new UnguardedNodes(cluster, orchestrator.flatMap(Orchestrator::guards), clock);
     fileSystems = new FileSystemSurvey(cluster, stats);
     rebalance = automation.rebalance();
+    keepDeleted = automation.keepDeleted();
     detector =
         orchestrator
             .filter(_ -> automation.podFailover())
@@ -126,6 +129,7 @@ final class PeriodicTasks {
     term.every(TICK, "recovery-catalog", new CatalogPublisher(cluster, events)::step);
     term.every(TICK.dividedBy(2), "trash", new TrashCollector(cluster, events)::step);
     leadRewinds(term);
+    claimObjects.ifPresent(it -> leadReplacements(term, it));
     leadShares(term);
     orchestrator.ifPresent(it -> lead(term, it));
   }
@@ -135,6 +139,13 @@ final class PeriodicTasks {
     ReconcileLoop loop = new ReconcileLoop("rewind", rewinds::step, cluster.platform());
     term.onClose(loop::close);
     term.every(TICK, "rewinds", () -> rewinds.active().forEach(loop::kick));
+  }
+
+  private void leadReplacements(Periodic term, ClaimObjects claims) {
+    ReplaceReconciler replacements = new ReplaceReconciler(cluster, claims, keepDeleted, events);
+    ReconcileLoop loop = new ReconcileLoop("replace", replacements::step, cluster.platform());
+    term.onClose(loop::close);
+    term.every(TICK, "replacements", () -> replacements.active().forEach(loop::kick));
   }
 
   private void leadShares(Periodic term) {

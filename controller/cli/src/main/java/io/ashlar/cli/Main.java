@@ -18,6 +18,7 @@ import io.ashlar.cli.internal.command.migrate.MigrateCommand;
 import io.ashlar.cli.internal.command.node.NodeCommands;
 import io.ashlar.cli.internal.command.schedule.ScheduleCommands;
 import io.ashlar.cli.internal.command.snapshot.SnapshotCommands;
+import io.ashlar.cli.internal.command.volume.OperationCommands;
 import io.ashlar.cli.internal.command.volume.ParameterHelp;
 import io.ashlar.cli.internal.command.volume.TrashCommands;
 import io.ashlar.cli.internal.command.volume.VolumeCommands;
@@ -48,6 +49,7 @@ import picocli.CommandLine.Command;
       TrashCommands.class,
       BackupCommands.class,
       ScheduleCommands.class,
+      OperationCommands.class,
       NodeCommands.class,
       DiskCommands.class,
       ClusterCommands.class,

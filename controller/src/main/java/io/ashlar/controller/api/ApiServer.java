@@ -27,7 +27,9 @@ import io.ashlar.controller.api.internal.snapshot.SnapshotsResource;
 import io.ashlar.controller.api.internal.volume.AttachmentsResource;
 import io.ashlar.controller.api.internal.volume.DiagnosisResource;
 import io.ashlar.controller.api.internal.volume.IoResource;
+import io.ashlar.controller.api.internal.volume.OperationsResource;
 import io.ashlar.controller.api.internal.volume.PowerLossResource;
+import io.ashlar.controller.api.internal.volume.ReplacementsResource;
 import io.ashlar.controller.api.internal.volume.RewindResource;
 import io.ashlar.controller.api.internal.volume.TrashResource;
 import io.ashlar.controller.api.internal.volume.VolumesResource;
@@ -159,6 +161,8 @@ public final class ApiServer implements AutoCloseable {
     all.add(new PowerLossResource(context));
     all.add(new TrashResource(context));
     all.add(new RewindResource(context));
+    all.add(new ReplacementsResource(context));
+    all.add(new OperationsResource(context));
     all.add(new DisksResource(context));
     all.add(new IoResource(context));
     all.add(new DiagnosisResource(context));

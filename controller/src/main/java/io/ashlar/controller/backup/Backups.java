@@ -16,8 +16,7 @@ import io.ashlar.controller.state.backup.Attempt;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.BackupRecord.Phase;
 import io.ashlar.controller.state.backup.BackupRecord.Verification;
-import io.ashlar.controller.state.backup.Restore;
-import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import java.time.Instant;
@@ -44,11 +43,7 @@ public record Backups(BackupContext context) {
 
   /** Idempotent by name. In a group, each backup's name ends with part of its volume's id. */
   public List<BackupRecord> create(Request request) {
-    for (VolumeRecord volume : request.volumes()) {
-      if (RestoreChanges.active(volume).filter(Restore::demoted).isPresent()) {
-        RestoreChanges.requireFinished(volume); // another backup would supersede the final one
-      }
-    }
+    request.volumes().forEach(it -> Exclusion.require(it, Exclusion.Request.BACKUP));
     return create(request, "");
   }
 
@@ -68,7 +63,6 @@ public record Backups(BackupContext context) {
       if (!volume.visible()) {
         throw VolumeRecords.notFound(volume.spec().name());
       }
-      RestoreChanges.requireConsistent(volume);
     }
     requireNoPartialGroup(request, volumes);
     List<BackupRecord> created = new ArrayList<>();
@@ -254,15 +248,30 @@ public record Backups(BackupContext context) {
   /** Also cancels one that is running. */
   public void delete(BackupRecord backup) {
     new Targets(context).requireWritable(backup.target());
+    context.catalog().update(backup.id(), Backups::deleting);
+  }
+
+  /** Deletes a backup only while it is unfinished. */
+  public void cancel(BackupRecord backup) {
     context
         .catalog()
         .update(
             backup.id(),
-            now ->
-                now.phase() == Phase.DELETING
-                    ? now.with(now.attempt().retried())
-                    : now.in(Phase.DELETING, now.manifest())
-                        .with(now.attempt().started() ? now.attempt() : Attempt.NONE));
+            now -> {
+              if (!now.unfinished() && now.phase() != Phase.DELETING) {
+                throw new RefusedException(
+                    Kind.WRONG_STATE, "backup '%s' has ended", now.manifest().name());
+              }
+              return deleting(now);
+            });
+  }
+
+  private static BackupRecord deleting(BackupRecord backup) {
+    return backup.phase() == Phase.DELETING
+        ? backup.with(backup.attempt().retried())
+        : backup
+            .in(Phase.DELETING, backup.manifest())
+            .with(backup.attempt().started() ? backup.attempt() : Attempt.NONE);
   }
 
   public void verify(BackupRecord backup) {

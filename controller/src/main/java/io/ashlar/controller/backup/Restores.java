@@ -208,6 +208,7 @@ public record Restores(BackupContext context) {
   public JobStatus progress(VolumeRecord volume) {
     return RestoreChanges.active(volume)
         .map(Restore::attempt)
+        .or(() -> volume.rollbackJob().map(RollbackJob::attempt))
         .filter(Attempt::started)
         .map(it -> context.movers().poll(it, PROGRESS_TIMEOUT))
         .orElse(JobStatus.getDefaultInstance());

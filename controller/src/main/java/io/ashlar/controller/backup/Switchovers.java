@@ -16,7 +16,7 @@ import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.TargetRecord;
-import io.ashlar.controller.state.internal.RollbackJob;
+import io.ashlar.controller.state.internal.Exclusion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -183,12 +183,7 @@ record Switchovers(
 
   private void requireDemotable(VolumeRecord volume) {
     String name = volume.spec().name();
-    if (RestoreChanges.active(volume).filter(it -> it.phase() == Phase.DEMOTING).isEmpty()) {
-      RestoreChanges.requireFinished(volume);
-    }
-    if (RollbackJob.isRunning(volume)) {
-      throw RollbackJob.inProgress(volume);
-    }
+    Exclusion.require(volume, Exclusion.Request.DEMOTE);
     if (volume.membership().inUse() || volume.share().isPresent()) {
       throw new RefusedException(
           Kind.WRONG_STATE,
@@ -196,12 +191,7 @@ record Switchovers(
               + " command",
           name);
     }
-    if (volume.membership().rollback() != 0) {
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "volume %s has a pending rollback: attach it once, or cancel the rollback",
-          name);
-    }
+
     if (volume.operations().fencing().isPresent() || hasPendingBackup(volume)) {
       throw new RefusedException(
           Kind.IN_PROGRESS,

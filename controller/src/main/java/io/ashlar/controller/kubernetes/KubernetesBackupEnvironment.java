@@ -72,7 +72,10 @@ record KubernetesBackupEnvironment(
                           .stream())
               .toList();
     } catch (KubernetesClientException failed) {
-      throw new RefusedException(Kind.UNREACHABLE, "cannot list claims: %s", failed.getMessage());
+      throw new RefusedException(
+          failed.getCode() == 400 ? Kind.INVALID : Kind.UNREACHABLE,
+          "cannot list claims: %s",
+          failed.getMessage());
     }
   }
 

@@ -7,33 +7,39 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.ClaimTemplate;
+import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.ScaledWorkload;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.VolumeId;
 import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** {@link ClaimObjects} on the API server. It changes no existing claim or PersistentVolume. */
+/** {@link ClaimObjects} on the API server. It changes no existing claim. */
 final class KubernetesClaimObjects implements ClaimObjects {
   private final KubernetesClient client;
   private final Bindings bindings;
   private final KubernetesClaims claims;
-  private final WorkloadScaler scaler;
+  private final String ownNamespace;
 
-  KubernetesClaimObjects(KubernetesClient client, Bindings bindings, KubernetesClaims claims) {
+  KubernetesClaimObjects(
+      KubernetesClient client, String ownNamespace, Bindings bindings, KubernetesClaims claims) {
     this.client = client;
     this.bindings = bindings;
     this.claims = claims;
-    this.scaler = new WorkloadScaler(client);
+    this.ownNamespace = ownNamespace;
   }
 
   @Override
@@ -67,7 +73,7 @@ final class KubernetesClaimObjects implements ClaimObjects {
         .filter(it -> isOf(it, volume.id()) && it.getSpec().getClaimRef() != null);
   }
 
-  private static boolean isOf(PersistentVolume object, VolumeId volume) {
+  static boolean isOf(PersistentVolume object, VolumeId volume) {
     return object.getSpec().getCsi() != null
         && volume.value().equals(object.getSpec().getCsi().getVolumeHandle());
   }
@@ -79,9 +85,27 @@ final class KubernetesClaimObjects implements ClaimObjects {
         : "ashlar-" + VolumeKeys.ofName(volumeName);
   }
 
+  /** A volume that has replaced this one has inherited its PersistentVolume's name. */
+  private String freeName(String volumeName) {
+    String key = VolumeKeys.ofName(volumeName);
+    boolean inherited =
+        Optional.ofNullable(client.persistentVolumes().withName(objectName(volumeName)).get())
+            .flatMap(KubernetesClaimObjects::volumeIn)
+            .flatMap(it -> VolumeKeys.ofId(it.value()))
+            .filter(it -> !it.equals(key))
+            .isPresent();
+    return inherited ? "displaced-" + key : objectName(volumeName);
+  }
+
+  private static Optional<VolumeId> volumeIn(PersistentVolume object) {
+    return Optional.ofNullable(object.getSpec().getCsi())
+        .filter(it -> it.getDriver().equals(Bindings.DRIVER))
+        .flatMap(it -> Bindings.volumeId(it.getVolumeHandle()));
+  }
+
   @Override
   public void requireBindable(ClaimTemplate claim, String volumeName, long sizeBytes) {
-    String name = objectName(volumeName);
+    String name = call(() -> freeName(volumeName));
     run(
         () -> {
           Optional.ofNullable(client.persistentVolumes().withName(name).get())
@@ -132,7 +156,8 @@ final class KubernetesClaimObjects implements ClaimObjects {
             || !volumeName.equals(existing.getSpec().getVolumeName()))) {
       throw new RefusedException(
           Kind.WRONG_STATE,
-          "claim %s already exists: choose another name, or stop its pods and delete it first",
+          "claim %s already exists: choose another name. A restore from the trash or a backup can"
+              + " also replace its data, with --replace",
           claim.qualifiedName());
     }
     return existing != null;
@@ -159,7 +184,7 @@ final class KubernetesClaimObjects implements ClaimObjects {
   @Override
   public void bind(ClaimTemplate claim, VolumeRecord volume) {
     ClaimManifest manifest = new ClaimManifest(claim);
-    String name = objectName(volume.spec().name());
+    String name = call(() -> freeName(volume.spec().name()));
     long sizeBytes = volume.spec().sizeBytes();
     run(
         () -> {
@@ -185,38 +210,142 @@ final class KubernetesClaimObjects implements ClaimObjects {
 
   @Override
   public Users usersOf(VolumeRecord volume) {
-    return call(
-        () ->
-            persistentVolume(volume)
-                .filter(this::hasClaim)
-                .map(it -> it.getSpec().getClaimRef())
-                .map(it -> scaler.usersOf(it.getNamespace(), it.getName()))
-                .orElse(Users.NONE));
-  }
-
-  /** A retained PersistentVolume still names a claim whose name may have been reused. */
-  private boolean hasClaim(PersistentVolume volume) {
-    ObjectReference reference = volume.getSpec().getClaimRef();
-    PersistentVolumeClaim claim =
-        client
-            .persistentVolumeClaims()
-            .inNamespace(reference.getNamespace())
-            .withName(reference.getName())
-            .get();
-    return claim != null && claim.getMetadata().getUid().equals(reference.getUid());
+    return call(() -> podsOf(volume).map(ClaimPods::users).orElse(Users.NONE));
   }
 
   @Override
-  public void stop(ScaledWorkload workload) {
-    run(() -> scaler.scale(workload, now -> Math.min(now, workload.stoppedReplicas())));
+  public Held hold(VolumeRecord volume) {
+    return call(
+        () ->
+            claimOf(volume)
+                .map(
+                    it -> new AttachmentHolds(client).hold(volume, it.getNamespace(), it.getName()))
+                .orElse(Held.NONE));
+  }
+
+  @Override
+  public Optional<String> release(VolumeRecord volume) {
+    return call(
+        () ->
+            new AttachmentHolds(client)
+                .release(volume, () -> podsOf(volume).map(ClaimPods::nodes).orElse(Set.of())));
   }
 
   @Override
   public void start(ScaledWorkload workload) {
     run(
         () ->
-            scaler.scale(
-                workload, now -> now == workload.stoppedReplicas() ? workload.replicas() : now));
+            new WorkloadScaler(client)
+                .scale(workload, workload.stoppedReplicas(), workload.replicas()));
+  }
+
+  @Override
+  public void stop(ScaledWorkload workload) {
+    run(
+        () ->
+            new WorkloadScaler(client)
+                .scale(workload, workload.replicas(), workload.stoppedReplicas()));
+  }
+
+  @Override
+  public List<ScaledWorkload> workloadsToStop(VolumeRecord volume) {
+    return call(
+        () ->
+            volume
+                .key()
+                .filter(it -> !it.needsClusterKey() && !volume.shared())
+                .flatMap(_ -> persistentVolume(volume))
+                .map(it -> it.getSpec().getCsi())
+                .filter(
+                    it ->
+                        it.getNodeStageSecretRef() != null && it.getNodePublishSecretRef() == null)
+                .flatMap(_ -> podsOf(volume))
+                .map(new WorkloadScaler(client)::deploymentsOf)
+                .orElse(List.of()));
+  }
+
+  @Override
+  public Optional<VolumeId> volumeOf(String namespace, String claim) {
+    return call(
+        () ->
+            Optional.ofNullable(
+                    client.persistentVolumeClaims().inNamespace(namespace).withName(claim).get())
+                .flatMap(this::volumeOf));
+  }
+
+  /** Any claim can name any PersistentVolume; only the reverse reference proves the binding. */
+  private Optional<VolumeId> volumeOf(PersistentVolumeClaim claim) {
+    return Optional.ofNullable(claim.getSpec().getVolumeName())
+        .map(it -> client.persistentVolumes().withName(it).get())
+        .filter(
+            it ->
+                it.getSpec().getClaimRef() != null
+                    && claim.getMetadata().getUid().equals(it.getSpec().getClaimRef().getUid()))
+        .flatMap(KubernetesClaimObjects::volumeIn);
+  }
+
+  @Override
+  public Optional<Replacement.Binding> bindingOf(VolumeRecord volume) {
+    return call(
+        () ->
+            persistentVolume(volume)
+                .flatMap(
+                    object ->
+                        claimOf(object)
+                            .filter(it -> it.getDeletionTimestamp() == null)
+                            .map(
+                                it ->
+                                    new Replacement.Binding(
+                                        templateOf(object, volume.spec().claim()),
+                                        it.getUid(),
+                                        object.getMetadata().getName()))));
+  }
+
+  @Override
+  public Optional<String> rebind(Replacement replacement, long sizeBytes) {
+    return call(() -> new VolumeSwap(client, replacement).step(sizeBytes));
+  }
+
+  @Override
+  public List<Migration> migrations() {
+    return call(
+            () ->
+                client
+                    .configMaps()
+                    .inNamespace(ownNamespace)
+                    .withLabel("app.kubernetes.io/component", "migration")
+                    .list())
+        .getItems()
+        .stream()
+        .filter(it -> it.getData().keySet().containsAll(List.of("claim", "phase")))
+        .map(
+            it ->
+                new Migration(
+                    it.getData().get("claim"),
+                    it.getData().get("phase").toLowerCase(Locale.ROOT),
+                    Instant.parse(it.getMetadata().getCreationTimestamp()).toEpochMilli()))
+        .toList();
+  }
+
+  private Optional<ClaimPods> podsOf(VolumeRecord volume) {
+    return claimOf(volume).map(it -> ClaimPods.read(client, it.getNamespace(), it.getName()));
+  }
+
+  private Optional<ObjectMeta> claimOf(VolumeRecord volume) {
+    return persistentVolume(volume).flatMap(this::claimOf);
+  }
+
+  /** A retained PersistentVolume still names a claim whose name may have been reused. */
+  private Optional<ObjectMeta> claimOf(PersistentVolume volume) {
+    ObjectReference reference = volume.getSpec().getClaimRef();
+    return Optional.ofNullable(
+            client
+                .persistentVolumeClaims()
+                .inNamespace(reference.getNamespace())
+                .withName(reference.getName())
+                .get())
+        .map(PersistentVolumeClaim::getMetadata)
+        .filter(it -> it.getUid().equals(reference.getUid()));
   }
 
   private static void run(Runnable requests) {

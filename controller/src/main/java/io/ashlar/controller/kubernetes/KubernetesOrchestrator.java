@@ -46,7 +46,7 @@ public final class KubernetesOrchestrator implements AutoCloseable {
     backupEnvironment =
         new KubernetesBackupEnvironment(client, namespace, bindings, reservedSecrets);
     claims = new KubernetesClaims(client, bindings);
-    claimObjects = new KubernetesClaimObjects(client, bindings, claims);
+    claimObjects = new KubernetesClaimObjects(client, namespace, bindings, claims);
     guards =
         guardTemplate.map(
             name -> new KubernetesDrainGuards(client, namespace, name, machines::taints));

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** {@link Workloads} from Pods, VolumeAttachments and the status of Nodes. */
 final class KubernetesWorkloads implements Workloads {
   /** Of our volumes in the status of a Node. */
-  private static final String VOLUME_PREFIX = "kubernetes.io/csi/" + Bindings.DRIVER + "^";
+  static final String VOLUME_PREFIX = "kubernetes.io/csi/" + Bindings.DRIVER + "^";
 
   private final KubernetesClient client;
   private final Bindings bindings;
@@ -51,21 +51,31 @@ final class KubernetesWorkloads implements Workloads {
 
   @Override
   public void restart(Workload pod) {
-    delete(pod, new DeleteOptionsBuilder());
+    delete(client, pod.namespace(), pod.name(), pod.uid(), new DeleteOptionsBuilder());
   }
 
   @Override
   public void forceDelete(Workload pod) {
-    delete(pod, new DeleteOptionsBuilder().withGracePeriodSeconds(0L));
+    delete(
+        client,
+        pod.namespace(),
+        pod.name(),
+        pod.uid(),
+        new DeleteOptionsBuilder().withGracePeriodSeconds(0L));
   }
 
   /** By uid, which the client's DSL cannot express: a StatefulSet reuses the name. */
-  private void delete(Workload pod, DeleteOptionsBuilder options) {
+  static void delete(
+      KubernetesClient client,
+      String namespace,
+      String name,
+      String uid,
+      DeleteOptionsBuilder options) {
     try {
       client.raw(
-          "/api/v1/namespaces/%s/pods/%s".formatted(pod.namespace(), pod.name()),
+          "/api/v1/namespaces/%s/pods/%s".formatted(namespace, name),
           "DELETE",
-          options.withNewPreconditions(null, pod.uid()).build());
+          options.withNewPreconditions(null, uid).build());
     } catch (KubernetesClientException failed) {
       if (failed.getCode() != HTTP_NOT_FOUND && failed.getCode() != HTTP_CONFLICT) {
         throw failed;
@@ -103,7 +113,7 @@ final class KubernetesWorkloads implements Workloads {
   }
 
   /** As Kubernetes derives it. */
-  private static String attachmentName(VolumeId volume, NodeId node) {
+  static String attachmentName(VolumeId volume, NodeId node) {
     return "csi-" + Sha256.hex(volume + Bindings.DRIVER + node);
   }
 }

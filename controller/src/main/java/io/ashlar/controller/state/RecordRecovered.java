@@ -1,6 +1,7 @@
 package io.ashlar.controller.state;
 
 import io.ashlar.controller.state.internal.RecoveredSnapshots;
+import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.model.Attachment;
@@ -31,7 +32,7 @@ public final class RecordRecovered {
     VolumeRecord formatted = formatted(old, copies);
     VolumeRecord right =
         TrashEntry.recovered(
-            Rewind.recovered(formatted)
+            Replacement.recovered(Rewind.recovered(formatted))
                 .withSnapshots(book(formatted, membership.snapshots(), nowMillis))
                 .withEra(era)
                 .withMembership(membership));

@@ -9,6 +9,7 @@ import io.ashlar.controller.state.Operations.Deleting;
 import io.ashlar.controller.state.Operations.Expanding;
 import io.ashlar.controller.state.Operations.Fencing;
 import io.ashlar.controller.state.internal.DataLoss;
+import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.SnapshotTerms;
@@ -63,7 +64,8 @@ public record VolumeRecord(
     @StoredAs(value = "trash", since = TrashEntry.LEVEL) Optional<TrashEntry> trash,
     @StoredAs(value = "rewind", since = Rewind.LEVEL) Optional<Rewind> rewind,
     @StoredAs(value = "history", since = VolumeHistory.LEVEL) Optional<VolumeHistory> history,
-    @StoredAs(value = "rollbackJob", since = RollbackJob.LEVEL) Optional<RollbackJob> rollbackJob)
+    @StoredAs(value = "rollbackJob", since = RollbackJob.LEVEL) Optional<RollbackJob> rollbackJob,
+    @StoredAs(value = "replacement", since = Replacement.LEVEL) Optional<Replacement> replacement)
     implements Indexed {
 
   public VolumeRecord {
@@ -77,9 +79,10 @@ public record VolumeRecord(
     rewind = Objects.requireNonNullElse(rewind, Optional.empty());
     history = Objects.requireNonNullElse(history, Optional.empty());
     rollbackJob = Objects.requireNonNullElse(rollbackJob, Optional.empty());
+    replacement = Objects.requireNonNullElse(replacement, Optional.empty());
   }
 
-  /** With no history or rollback job. */
+  /** With no history, rollback job or replacement. */
   public VolumeRecord(
       VolumeId id,
       VolumeSpec spec,
@@ -112,6 +115,7 @@ public record VolumeRecord(
         loss,
         trash,
         rewind,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }
@@ -553,6 +557,10 @@ public record VolumeRecord(
     return with(copy -> copy.rollbackJob = next);
   }
 
+  public VolumeRecord withReplacement(Optional<Replacement> next) {
+    return with(copy -> copy.replacement = next);
+  }
+
   private VolumeRecord with(Consumer<Builder> change) {
     Builder copy = new Builder();
     change.accept(copy);
@@ -577,6 +585,7 @@ public record VolumeRecord(
     Optional<Rewind> rewind = rewind();
     Optional<VolumeHistory> history = history();
     Optional<RollbackJob> rollbackJob = rollbackJob();
+    Optional<Replacement> replacement = replacement();
 
     VolumeRecord build() {
       return new VolumeRecord(
@@ -596,7 +605,8 @@ public record VolumeRecord(
           trash,
           rewind,
           history,
-          rollbackJob);
+          rollbackJob,
+          replacement);
     }
   }
 }

@@ -4,7 +4,7 @@ paths:
       - {name: volume, in: path, required: true, description: "Its id, name or claim.", schema: {type: string}}
     get:
       operationId: planRewind
-      summary: The snapshot that a rewind would use, and the workloads that it would stop. Changes nothing.
+      summary: The snapshot that a rewind would use, and the pods that it would delete. Changes nothing.
       parameters:
         - {name: to, in: query, description: "Required. A snapshot's name or id, an age such as '10m ago', or a time with its zone.", schema: {type: string}}
       responses:
@@ -23,7 +23,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: rewindVolume
-      summary: Begins to stop the workloads, take a safety snapshot, roll back and start them. Joins an unfinished rewind to the same snapshot.
+      summary: Begins to hold the volume, delete its pods, take a safety snapshot and roll back. Joins an unfinished rewind to the same snapshot.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewRewind"}}}
@@ -43,6 +43,32 @@ paths:
         "200":
           description: The new volume.
           content: {application/json: {schema: {$ref: "#/components/schemas/BoundVolume"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rewind-plan:
+    get:
+      operationId: planGroupRewind
+      summary: The group snapshot that a rewind of up to 64 volumes would use. Changes nothing.
+      parameters:
+        - {name: to, in: query, description: "Required. A group snapshot's name or id, the id of a member, an age, or a time with its zone.", schema: {type: string}}
+        - {name: volumes, in: query, description: "Ids, names or claims, separated by commas.", schema: {type: string}}
+        - {name: namespace, in: query, description: "Or the claims of this namespace.", schema: {type: string}}
+        - {name: selector, in: query, description: "Of those, the ones with these labels.", schema: {type: string}}
+      responses:
+        "200":
+          description: The plan.
+          content: {application/json: {schema: {$ref: "#/components/schemas/RewindPlan"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rewinds:
+    post:
+      operationId: rewindGroup
+      summary: Begins to return volumes to one group snapshot, all or none. Joins an unfinished rewind of the same volumes to the same snapshot.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewGroupRewind"}}}
+      responses:
+        "200":
+          description: The operation.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Operation"}}}
         default: {$ref: "#/components/responses/Problem"}
 components:
   responses:
@@ -73,10 +99,13 @@ components:
         snapshotName: {type: string}
         created: {type: string, format: date-time}
         workloads: {type: array, items: {$ref: "#/components/schemas/ScaledWorkload"}}
+        pods: {type: array, items: {type: string}, description: "Those that are deleted, and that their controllers create again."}
+        volumes: {type: array, items: {$ref: "#/components/schemas/OperationVolume"}}
         obstacles: {type: array, items: {type: string}, description: Why a rewind in place would be refused now.}
         notes: {type: array, items: {type: string}, description: "What to know before confirming, such as a backup that is closer to the time."}
     ScaledWorkload:
       type: object
+      description: A Deployment is scaled only if its volume's key is in a node-stage Secret, and in no node-publish Secret.
       additionalProperties: false
       required: [namespace, reference, replicas, stoppedReplicas]
       properties:
@@ -86,7 +115,7 @@ components:
         stoppedReplicas: {type: integer, description: What it is scaled to during the rewind.}
     RewindState:
       enum: [stopping, saving, rolling-back, starting, pending, done, failed]
-      description: A pending rewind has started its workloads, and ends when a pod mounts the volume.
+      description: A pending rewind has released its volume, and ends when a pod mounts the volume.
     Rewind:
       type: object
       additionalProperties: false
@@ -99,3 +128,11 @@ components:
         workloads: {type: array, items: {$ref: "#/components/schemas/ScaledWorkload"}}
         failure: {type: string, description: Why the volume was left unchanged.}
         waitingFor: {type: string, description: Why the rollback makes no progress.}
+    NewGroupRewind:
+      type: object
+      additionalProperties: false
+      required: [volumes, to]
+      properties:
+        volumes: {type: array, items: {type: string}, description: "Ids, names or claims."}
+        to: {type: string, description: "As for the plan. Send the plan's snapshot, so that a repeated request means the same."}
+        safetySnapshot: {type: boolean, description: "Default: true."}

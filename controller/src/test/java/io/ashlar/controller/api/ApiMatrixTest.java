@@ -120,7 +120,14 @@ final class ApiMatrixTest {
                     .build())
             .getVolume()
             .getVolumeId();
+    api.admin("POST /snapshots {'name':'%s-point','volume':'%s'}".formatted(namespace, restored));
+    String operation =
+        api.admin("POST /rewinds {'to':'%s-point','volumes':['%s']}".formatted(namespace, restored))
+            .text("id");
+    await(() -> api.admin("GET /operations/" + operation).text("state").equals("done"));
     return Map.of(
+        "operation",
+        operation,
         "volume",
         volume,
         "trashed",
@@ -169,6 +176,8 @@ final class ApiMatrixTest {
             "backup",
             "/restores",
             "restored",
+            "/operations?all=true",
+            "operation",
             "/events",
             "restored");
     for (Map.Entry<String, String> list : expected.entrySet()) {
@@ -189,6 +198,8 @@ final class ApiMatrixTest {
     for (String template :
         List.of(
             "POST /volumes/{volume}/rewind-copy {'to':'shop-snapshot','name':'bank/copy'}",
+            "POST /replacements {'trashed':'{trashed}','claim':'bank/data'}",
+            "POST /replacements {'backup':'{backup}','claim':'bank/data'}",
             "POST /trash/{trashed}/restore {'claim':'bank/copy'}",
             "POST /restores {'backup':'{backup}','claim':'bank:copy'}",
             "POST /restores {'backup':'{backup}','name':'unclaimed'}",

@@ -155,6 +155,38 @@ final class UndoApiTest {
     assertThat(api.get("/volumes/ledger/history?at=noon").status()).isEqualTo(400);
   }
 
+  @Test
+  void severalVolumesGoBackToOneGroupSnapshot() throws Exception {
+    snapshot("alone", create("data", "0").text("id"));
+    var _ = create("wal", "0");
+    for (String to : List.of("alone", "0s")) {
+      assertThat(api.get("/rewind-plan?volumes=data,wal&to=" + to).text("detail"))
+          .contains("no group snapshot");
+    }
+    Eventually.await(
+        () -> post("/group-snapshots", "{'name':'both','volumes':['data','wal']}").status() == 200);
+    snapshot("newer", "wal");
+    assertThat(api.get("/rewind-plan?volumes=data,wal&to=0s").text("snapshotName"))
+        .isEqualTo("both");
+    for (String invalid :
+        List.of("{'to':'both'}", "{'to':'both','volumes':[null]}", "{'volumes':['data']}")) {
+      assertThat(post("/rewinds", invalid).status()).as(invalid).isEqualTo(400);
+    }
+
+    String path =
+        "/operations/" + post("/rewinds", "{'to':'both','volumes':['wal','data']}").text("id");
+    Eventually.await(() -> api.get(path).text("state").equals("done"));
+
+    assertThat(post(path + "/cancel", "{}").text("detail"))
+        .contains("has ended", "volume rewind data wal --to before-rewind-");
+    assertThat(api.get("/operations?volume=wal").body().findValuesAsText("kind")).isEmpty();
+    assertThat(api.get("/operations?volume=wal&all=true").body().findValuesAsText("kind"))
+        .containsExactly("rewind");
+    assertThat(api.get("/rewind-plan?volumes=data,wal&to=0s").text("snapshotName"))
+        .isEqualTo("both");
+    assertThat(api.get("/operations/rewind-0").status()).isEqualTo(404);
+  }
+
   private static ApiClient.Answer rewind(String to) throws Exception {
     assertThat(post("/volumes/ledger/rewind", "{'to':'%s'}".formatted(to)).status()).isEqualTo(200);
     Eventually.await(() -> api.get("/volumes/ledger/rewind").text("state").equals("done"));

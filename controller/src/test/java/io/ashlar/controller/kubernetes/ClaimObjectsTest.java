@@ -4,96 +4,64 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.state.internal.ClaimTemplate;
-import io.ashlar.controller.state.internal.ScaledWorkload;
 import io.ashlar.model.VolumeId;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The pure parts of {@link KubernetesClaimObjects}. */
 final class ClaimObjectsTest {
   private static final KubernetesSerialization YAML = new KubernetesSerialization();
-  private static final String VOLUME =
-      "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]";
+  private static final String VOLUME = "{name: data, persistentVolumeClaim: {claimName: db-data}}";
+  private static final String OWNER = "{controller: true, kind: Cluster, name: db}";
 
-  private static String owner(String reference) {
-    return reference.isEmpty()
-        ? ""
-        : ", ownerReferences: [{controller: true, kind: "
-            + reference.replace("/", ", name: ")
-            + "}]";
-  }
-
-  private static HasMetadata object(String kind, String name, String owner, String spec) {
-    return YAML.unmarshal(
-        "apiVersion: %s\nkind: %s\nmetadata: {namespace: shop, name: %s%s}\nspec: {%s}"
-            .formatted(kind.equals("Pod") ? "v1" : "apps/v1", kind, name, owner(owner), spec));
-  }
-
-  private static ClaimObjects.Users users(String pod, String owner, HasMetadata... owners) {
-    return WorkloadScaler.usersOf(
-        "data",
-        List.of((Pod) object("Pod", pod, owner, VOLUME), (Pod) object("Pod", "other", "", "")),
-        wanted ->
-            Stream.of(owners).filter(it -> it.getKind().equals(wanted.getKind())).findFirst());
+  private static ClaimObjects.Users users(String owner, String volume, String status) {
+    Pod pod =
+        YAML.unmarshal(
+            "apiVersion: v1\nkind: Pod\nmetadata: {name: db, ownerReferences: [%s]}\nspec: {volumes: [%s]}\nstatus: {%s}"
+                .formatted(owner, volume, status));
+    return new ClaimPods("db-data", List.of(pod)).users();
   }
 
   @Test
-  void aDeploymentIsScaledToZero() {
-    assertThat(
-            users(
-                "web-a-b",
-                "ReplicaSet/web-a",
-                object("ReplicaSet", "web-a", "Deployment/web", "replicas: 2"),
-                object("Deployment", "web", "", "replicas: 2")))
-        .isEqualTo(
-            new ClaimObjects.Users(
-                List.of("web-a-b"),
-                List.of(new ScaledWorkload("shop", "deployment/web", 2, 0)),
-                List.of()));
+  void anyControllersPodMayBeDeleted() {
+    assertThat(users(OWNER, VOLUME, "phase: Running"))
+        .isEqualTo(new ClaimObjects.Users(List.of("db"), List.of("db"), List.of()));
+    assertThat(users("", VOLUME, "phase: Succeeded")).isEqualTo(ClaimObjects.Users.NONE);
+    assertThat(users("", "", "phase: Running")).isEqualTo(ClaimObjects.Users.NONE);
   }
 
   @Test
-  void aStatefulSetKeepsItsLowerOrdinals() {
-    String spec =
-        "replicas: 3, ordinals: {start: 5}, volumeClaimTemplates: [{apiVersion: v1, kind:"
-            + " PersistentVolumeClaim}], template: {spec: {}}";
-    assertThat(users("db-6", "StatefulSet/db", object("StatefulSet", "db", "", spec)).workloads())
-        .containsExactly(new ScaledWorkload("shop", "statefulset/db", 3, 1));
+  void aPendingPodRunsOnceItHasMountedItsVolumes() {
+    assertThat(users(OWNER, VOLUME, "phase: Pending").running()).isEmpty();
     assertThat(
-            users(
-                    "db-6",
-                    "StatefulSet/db",
-                    object(
-                        "StatefulSet",
-                        "db",
-                        "",
-                        spec + ", persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}"))
-                .obstacles())
-        .singleElement()
-        .asString()
-        .contains("deletes its claims");
-  }
-
-  @Test
-  void barePodsAndOperatorsAreObstacles() {
-    assertThat(users("bare", "").obstacles())
-        .singleElement()
-        .asString()
-        .contains("pod bare cannot be stopped");
-    assertThat(
-            users(
-                    "db-0",
-                    "StatefulSet/db",
-                    object("StatefulSet", "db", "Cluster/db", "replicas: 1"))
-                .obstacles())
+            users(OWNER, VOLUME, "phase: Pending, initContainerStatuses: [{containerID: a}]")
+                .running())
         .hasSize(1);
+    assertThat(
+            users(
+                    OWNER,
+                    VOLUME,
+                    "phase: Pending, conditions: [{type: PodReadyToStartContainers, status:"
+                        + " 'True'}]")
+                .running())
+        .hasSize(1);
+  }
+
+  @Test
+  void barePodsAndEphemeralClaimsAreObstacles() {
+    assertThat(users("", VOLUME, "phase: Running").obstacles())
+        .singleElement()
+        .asString()
+        .contains("pod db has no controller");
+    assertThat(users(OWNER, "{name: data, ephemeral: {}}", "phase: Running").obstacles())
+        .singleElement()
+        .asString()
+        .contains("would be deleted with pod db");
   }
 
   @Test

@@ -88,6 +88,7 @@ final class MixedRun {
         Map.entry("rewinds", () -> claim().rewind()),
         Map.entry("rewinds", () -> claim().rewind()),
         Map.entry("rollbacks", this::rollBack),
+        Map.entry("overlaps", () -> new OverlapEpisode(west, timeline).run()),
         Map.entry("copies", this::copy),
         Map.entry("clones", () -> claim().cloneTwice()),
         Map.entry("migrations", () -> claim().migrate()),

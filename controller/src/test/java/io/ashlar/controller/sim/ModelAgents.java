@@ -266,4 +266,9 @@ class ModelAgents implements NodeAgents {
   public boolean releaseAnswers(CoordinatorRef coordinator, VolumeId volume, long token) {
     return true;
   }
+
+  @Override
+  public void sync(NodeId node, VolumeId volume, Duration timeout) throws AgentException {
+    var _ = reach(node); // the model has no page cache
+  }
 }

@@ -7,7 +7,9 @@ import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.backup.internal.NamespacePlan;
 import io.ashlar.controller.csi.internal.CsiCalls;
+import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.internal.service.Services;
+import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
@@ -42,6 +44,7 @@ final class ModelSite {
   final World world;
   final ModelMovers movers;
   final ModelClones clones;
+  final ModelWorkloads workloads;
 
   /** When each token was written, in either cluster. */
   private final Map<Long, Long> writtenMillis;
@@ -58,6 +61,8 @@ final class ModelSite {
     world.interleaving = world.pick(List.of(0, 5));
     movers = new ModelMovers(world, target);
     clones = new ModelClones(world);
+    workloads = new ModelWorkloads(world);
+    world.controllers.claimObjects = Optional.of(workloads);
     world.controllers.channels = movers;
     world.controllers.agents = () -> clones;
     world.addNode("zone0", POOL_BYTES);
@@ -78,6 +83,19 @@ final class ModelSite {
 
   Restores restores() {
     return new Restores(backups());
+  }
+
+  OperationService operations() {
+    Services services = services();
+    return new OperationService(
+        services.cluster(),
+        new VolumeLookup(services.cluster(), services.records(), Optional.of(world.kubernetes)),
+        services.claimObjects(),
+        services.volumes(),
+        services.rewinds(),
+        services.replacements(),
+        Optional.of(new Backups(backups())),
+        Optional.of(restores()));
   }
 
   long now() {
@@ -114,6 +132,7 @@ final class ModelSite {
   void checkRound() {
     movers.step();
     clones.step();
+    workloads.step();
     Violation.require(
         !world.counters.containsKey("in_sync_clones_lost_source"), "a clone has lost its source");
     for (VolumeRecord volume : world.records()) {
@@ -295,6 +314,11 @@ final class ModelSite {
   /** Returns the new token. */
   long write(VolumeId volume) {
     var _ = read(volume);
+    return writeMounted(volume);
+  }
+
+  /** For a volume that another model's pod has mounted. */
+  long writeMounted(VolumeId volume) {
     long token = writtenMillis.size() + 1L;
     writtenMillis.put(token, now());
     content(volume).write(token);

@@ -1,12 +1,12 @@
 package io.ashlar.controller.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.controller.state.internal.ClaimTemplate;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.ScaledWorkload;
@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Rewinds on the simulator's ports, with a workload that can be scaled. */
+/** Rewinds on the simulator's ports, with a pod that is replaced on its node. */
 final class RewindTest {
   private static final long DAMAGE = 7;
 
@@ -30,45 +30,28 @@ final class RewindTest {
   /** False for a pod that never ends. */
   private boolean stops = true;
 
-  private final class Scalable implements ClaimObjects {
-    @Override
-    public Optional<ClaimTemplate> templateOf(VolumeRecord volume) {
-      return Optional.empty();
-    }
-
-    @Override
-    public void requireBindable(ClaimTemplate template, String volumeName, long sizeBytes) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void bind(ClaimTemplate template, VolumeRecord volume) {
-      throw new UnsupportedOperationException();
+  private final class OnePod extends ModelWorkloads {
+    OnePod() {
+      super(world);
     }
 
     @Override
     public ClaimObjects.Users usersOf(VolumeRecord volume) {
-      return new ClaimObjects.Users(
-          claim.podNode == null ? List.of() : List.of("db-0"),
-          claim.wantsPod ? List.of(new ScaledWorkload("shop", "statefulset/db", 1, 0)) : List.of(),
-          List.of());
+      List<String> names = claim.podNode == null ? List.of() : List.of("db-0");
+      return new ClaimObjects.Users(names, names, List.of());
     }
 
     @Override
-    public void stop(ScaledWorkload workload) {
-      assertThat(rewind().workloads()).as("recorded before it is stopped").contains(workload);
-      claim.wantsPod = !stops;
-    }
-
-    @Override
-    public void start(ScaledWorkload workload) {
-      claim.wantsPod = true;
+    public ClaimObjects.Held hold(VolumeRecord volume) {
+      return new ClaimObjects.Held(
+          stops ? List.of() : List.of("db-0"),
+          RollbackJob.holds(volume) ? List.of() : volume.membership().attachedNodes());
     }
   }
 
   private void install(long seed) {
     world = new World(seed, 2);
-    world.controllers.claimObjects = Optional.of(new Scalable());
+    world.controllers.claimObjects = Optional.of(new OnePod());
     movers = new ModelMovers(world);
     world.controllers.channels = movers;
     timeline = new Timeline(world, movers::step);
@@ -120,7 +103,11 @@ final class RewindTest {
     assertThat(record().membership().rollback()).isZero();
     assertThat(claim.volume.content.token()).isZero();
     assertThat(SnapshotChanges.taken(record(), rewind().safetySnapshot(), false)).isPresent();
-    assertThat(claim.wantsPod).isTrue();
+    assertThat(
+            timeline.runUntil(
+                Duration.ofMinutes(10),
+                () -> claim.podNode != null && record().usedBy(claim.podNode.id)))
+        .isTrue();
   }
 
   @Test
@@ -146,16 +133,36 @@ final class RewindTest {
   }
 
   @Test
-  void aPodThatReturnsAfterTheSafetySnapshotGetsAnotherOne() {
+  void aNewPodWaitsUntilItHasEnded() {
     install(1);
     retry(client -> client.rewind(claim.volume.id, "good"));
     awaitPhase(Rewind.Phase.SAVING);
-    String first = rewind().safetySnapshot();
-    claim.wantsPod = true; // as a GitOps controller would
-    claim.step();
-    assertThat(record().membership().attachment()).isPresent();
+    assertThatThrownBy(
+            () -> world.controllers.any().client().publish(claim.volume.id, claim.podNode.id))
+        .hasMessageContaining("is being rewound");
     assertRewound();
-    assertThat(rewind().safetySnapshot()).isNotEqualTo(first);
+  }
+
+  @Test
+  void itScalesUpWhatAnEarlierReleaseHasStopped() {
+    install(1);
+    retry(client -> client.rewind(claim.volume.id, "good"));
+    var _ =
+        world
+            .controllers
+            .any()
+            .backups()
+            .services()
+            .records()
+            .update(
+                claim.volume.id.value(),
+                it ->
+                    it.withRewind(
+                        rewind()
+                            .withWorkloads(
+                                List.of(new ScaledWorkload("shop", "statefulset/db", 1, 0)))));
+    assertRewound();
+    assertThat(world.counters).containsKey("workloads_scaled_up");
   }
 
   @Test
@@ -215,7 +222,11 @@ final class RewindTest {
         .cancelRollback(claim.volume.id.value(), false, OptionalLong.empty());
     timeline.runUntilCalm();
     assertThat(rewind().failure()).contains("cancelled");
-    assertThat(claim.wantsPod).isTrue();
+    assertThat(
+            timeline.runUntil(
+                Duration.ofMinutes(10),
+                () -> claim.podNode != null && record().usedBy(claim.podNode.id)))
+        .isTrue();
     assertThat(claim.volume.content.token()).isEqualTo(DAMAGE);
     assertThat(record().history()).isEmpty();
   }
@@ -226,7 +237,11 @@ final class RewindTest {
     retry(client -> client.rewind(claim.volume.id, rewind().safetySnapshot()));
     timeline.runUntilCalm();
     assertThat(rewind().failure()).isEmpty();
-    assertThat(claim.wantsPod).isTrue();
+    assertThat(
+            timeline.runUntil(
+                Duration.ofMinutes(10),
+                () -> claim.podNode != null && record().usedBy(claim.podNode.id)))
+        .isTrue();
     assertThat(claim.volume.content.token()).isEqualTo(DAMAGE);
   }
 

@@ -67,7 +67,8 @@ final class StoredSchemaTest {
       assertThat(field.accessor().getAnnotation(StoredAs.class)).as("%s", field).isNotNull();
       if (field.accessor().getReturnType() == List.class
           && field.type().isRecord()
-          && field.type() != NodeId.class) {
+          && field.type() != NodeId.class
+          && field.type() != VolumeId.class) {
         assertThat(StoredField.of(field.type()))
             .as("identity of %s", field)
             .anyMatch(StoredField::identity);

@@ -3,6 +3,9 @@ package io.ashlar.controller.api.internal;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.controller.api.ClusterStatus;
 import io.ashlar.controller.backup.BackupContext;
+import io.ashlar.controller.backup.Backups;
+import io.ashlar.controller.backup.Restores;
+import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.status.StatusService;
 import io.ashlar.controller.internal.trust.TrustService;
@@ -48,5 +51,18 @@ public record ApiServices(
 
   public Map<NodeId, NodeStatsReply> statsOfAllNodes() {
     return stats.of(cluster().nodes().all().stream().map(NodeStatus::id).toList());
+  }
+
+  /** For one request. */
+  public OperationService operations() {
+    return new OperationService(
+        cluster(),
+        lookup(),
+        services.claimObjects(),
+        services.volumes(),
+        services.rewinds(),
+        services.replacements(),
+        backups.map(Backups::new),
+        backups.map(Restores::new));
   }
 }

@@ -232,4 +232,8 @@ public final class Scope {
       throw new RefusedException(RefusedException.Kind.FORBIDDEN, "%s needs the admin role", what);
     }
   }
+
+  public boolean seesNamespace(String namespace) {
+    return !isTenant() || namespaces().contains(namespace);
+  }
 }

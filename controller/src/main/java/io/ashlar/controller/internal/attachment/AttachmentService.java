@@ -11,12 +11,12 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.Operations.Fencing;
 import io.ashlar.controller.state.Publication;
-import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeUse;
-import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.Exclusion;
+import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Attachment;
@@ -76,7 +76,7 @@ public final class AttachmentService {
     Versioned<VolumeRecord> volume = records.require(request.volumeId());
     NodeStatus node = requireNode(request.nodeId());
     requireSameAccessType(volume.value(), request.use());
-    if (RollbackJob.isRunning(volume.value())) {
+    if (RollbackJob.isRunning(volume.value()) && Rewind.unfinished(volume.value()).isEmpty()) {
       var _ =
           reconciliation.awaitWhile(
               volume.key(),
@@ -121,9 +121,7 @@ public final class AttachmentService {
   private Optional<VolumeRecord> tryAttach(AttachRequest request, NodeStatus node) {
     Versioned<VolumeRecord> volume = records.require(request.volumeId());
     VolumeRecord record = volume.value();
-    RestoreChanges.requireFinished(record);
-    RecoveredRollback.requireDecided(record);
-    RollbackJob.requireReleased(record);
+    Exclusion.require(record, Exclusion.Request.ATTACH);
     if (record.operations().fencing().isPresent()) {
       return Optional.empty();
     }

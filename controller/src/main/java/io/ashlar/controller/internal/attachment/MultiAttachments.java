@@ -6,12 +6,10 @@ import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.request.VolumeUses;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.Cluster;
-import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.controller.state.backup.RestoreChanges;
-import io.ashlar.controller.state.internal.RollbackJob;
+import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
@@ -67,9 +65,7 @@ final class MultiAttachments {
       Versioned<VolumeRecord> volume, NodeStatus node, boolean readOnly) {
     VolumeRecord record = volume.value();
     Membership now = record.membership();
-    RestoreChanges.requireFinished(record);
-    RecoveredRollback.requireDecided(record);
-    RollbackJob.requireReleased(record);
+    Exclusion.require(record, Exclusion.Request.ATTACH);
     VolumeRecord next =
         record.withMembership(
             MultiAttachRules.added(now, node.id(), node.record().bootId(), readOnly));

@@ -7,12 +7,12 @@ import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.share.ShareAccess;
 import io.ashlar.controller.state.Publication;
-import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.store.Records.Versioned;
 import java.time.Duration;
@@ -54,9 +54,7 @@ public final class SharedAttachments {
     if (!record.visible()) {
       throw VolumeRecords.notFound(record.id().value());
     }
-    RestoreChanges.requireFinished(record);
-    RecoveredRollback.requireDecided(record);
-    RollbackJob.requireReleased(record);
+    Exclusion.require(record, Exclusion.Request.ATTACH);
     Optional<Publication> known = Share.of(record).client(client.node());
     if (known.isPresent()) {
       if (!known.get().equals(client)) {

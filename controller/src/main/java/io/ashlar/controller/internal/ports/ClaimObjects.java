@@ -2,13 +2,16 @@ package io.ashlar.controller.internal.ports;
 
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.ClaimTemplate;
+import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.ScaledWorkload;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Creates the orchestrator's claims, and stops and starts their workloads. Calls block, and throw a
- * {@link RefusedException} that says what to do.
+ * Creates the orchestrator's claims, and holds their volumes. Calls block, and throw a {@link
+ * RefusedException} that says what to do.
  */
 public interface ClaimObjects {
   /** Empty if the volume has no PersistentVolume that names a claim. */
@@ -23,18 +26,66 @@ public interface ClaimObjects {
   /** Who uses the volume's claim now. */
   Users usersOf(VolumeRecord volume);
 
-  /** Scales a workload down, unless it is gone. Idempotent. */
+  /**
+   * Keeps new pods from mounting the volume where it is attached, and gracefully deletes the pods
+   * that have it. The caller must already refuse attachments. Idempotent.
+   */
+  Held hold(VolumeRecord volume);
+
+  /** Prepares the end of a hold. Returns what that still waits for. Idempotent. */
+  Optional<String> release(VolumeRecord volume);
+
+  /**
+   * The exception to holding: Deployments whose new pod would keep the volume staged, when only
+   * staging it again can unlock it.
+   */
+  List<ScaledWorkload> workloadsToStop(VolumeRecord volume);
+
+  /** Scales a workload down, unless it is gone or has been scaled since. Idempotent. */
   void stop(ScaledWorkload workload);
 
-  /** Scales it up again, unless it is gone or has been scaled since. Idempotent. */
+  /** Scales it up again, likewise. */
   void start(ScaledWorkload workload);
+
+  /** A consistent read. Empty unless the claim is bound to an Ashlar volume. */
+  Optional<VolumeId> volumeOf(String namespace, String claim);
+
+  /** Empty unless the volume is bound to a claim that is not being deleted. */
+  Optional<Replacement.Binding> bindingOf(VolumeRecord volume);
+
+  /**
+   * Makes the claim's PersistentVolume name the incoming volume. The displaced one must be held and
+   * detached. Returns what that still waits for. Idempotent.
+   */
+  Optional<String> rebind(Replacement replacement, long sizeBytes);
+
+  /** Those that the CLI has recorded. */
+  List<Migration> migrations();
 
   /**
    * @param pods the names of those that have not ended
-   * @param workloads those that have yet to be scaled down
-   * @param obstacles why scaling cannot end some pods, with the remedy
+   * @param running those of them that have started
+   * @param obstacles why some must not be deleted, with the remedy
    */
-  record Users(List<String> pods, List<ScaledWorkload> workloads, List<String> obstacles) {
+  record Users(List<String> pods, List<String> running, List<String> obstacles) {
     public static final Users NONE = new Users(List.of(), List.of(), List.of());
+  }
+
+  /**
+   * @param stopping the pods that may still write
+   * @param nodes where the orchestrator asks for the attachment again
+   */
+  record Held(List<String> stopping, List<NodeId> nodes) {
+    public static final Held NONE = new Held(List.of(), List.of());
+  }
+
+  /**
+   * @param claim NAMESPACE/NAME
+   * @param phase in lower case
+   */
+  record Migration(String claim, String phase, long startedMillis) {
+    public boolean isDone() {
+      return phase.equals("done");
+    }
   }
 }

@@ -13,6 +13,7 @@ import io.ashlar.controller.internal.snapshot.GroupSnapshotService;
 import io.ashlar.controller.internal.snapshot.SnapshotIndex;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.internal.volume.ClaimSource;
+import io.ashlar.controller.internal.volume.ReplaceService;
 import io.ashlar.controller.internal.volume.RewindService;
 import io.ashlar.controller.internal.volume.TrashPolicy;
 import io.ashlar.controller.internal.volume.TrashService;
@@ -129,5 +130,9 @@ public record Services(
   /** Empty without an orchestrator. */
   public Optional<ClaimObjects> claimObjects() {
     return ports.trash().claims();
+  }
+
+  public ReplaceService replacements() {
+    return new ReplaceService(cluster(), records, claimObjects());
   }
 }

@@ -14,8 +14,7 @@ import io.ashlar.controller.state.SnapshotBook;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.controller.state.backup.RestoreChanges;
-import io.ashlar.controller.state.internal.RollbackJob;
+import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.SnapshotTerms;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.CoordinatorRef;
@@ -191,16 +190,7 @@ public final class SnapshotService {
 
   /** Refuses if the volume cannot take another snapshot now. */
   public static void requirePossible(VolumeRecord record) {
-    RestoreChanges.requireConsistent(record);
-    if (record.membership().rollback() != 0) {
-      if (RollbackJob.isRunning(record)) {
-        throw RollbackJob.inProgress(record);
-      }
-      throw new RefusedException(
-          Kind.WRONG_STATE,
-          "volume %s has a pending rollback, which runs at its next attachment: attach it first",
-          record.id());
-    }
+    Exclusion.require(record, Exclusion.Request.SNAPSHOT);
     if (record.snapshots().all().size() >= PER_VOLUME_MAX) {
       throw new RefusedException(
           Kind.EXHAUSTED,

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
 
 /**
  * The space that a rollback takes. It writes the target's blocks again, and the blocks that these
@@ -34,6 +35,17 @@ public record RollbackSpace(long growthBytes, long presentBytes) {
    */
   public static RollbackSpace measure(
       Cluster cluster, VolumeRecord volume, int target, Duration timeout) {
+    return measure(cluster, volume, target, timeout, false);
+  }
+
+  /** Always lists blocks, for a rollback that shares its pools with others. */
+  public static RollbackSpace count(
+      Cluster cluster, VolumeRecord volume, int target, Duration timeout) {
+    return measure(cluster, volume, target, timeout, true);
+  }
+
+  private static RollbackSpace measure(
+      Cluster cluster, VolumeRecord volume, int target, Duration timeout, boolean exact) {
     String failure = "no in-sync replica is reachable";
     for (Member member : volume.membership().members()) {
       if (member.inSync() && cluster.nodes().isReachable(member.node())) {
@@ -51,7 +63,8 @@ public record RollbackSpace(long growthBytes, long presentBytes) {
                     cluster.platform().nanos() + timeout.toNanos()),
                 volume,
                 target,
-                replica.get());
+                replica.get(),
+                exact);
           }
         } catch (AgentException failed) {
           failure = failed.getMessage();
@@ -65,7 +78,7 @@ public record RollbackSpace(long growthBytes, long presentBytes) {
   }
 
   private static RollbackSpace measure(
-      Listing listing, VolumeRecord volume, int target, ObservedReplica replica)
+      Listing listing, VolumeRecord volume, int target, ObservedReplica replica, boolean exact)
       throws AgentException {
     long size = volume.spec().sizeBytes();
     int newest =
@@ -74,7 +87,7 @@ public record RollbackSpace(long growthBytes, long presentBytes) {
         new RollbackSpace(
             Math.min(replica.snapshotBytes(), size),
             replica.storedBytes() + replica.snapshotBytes());
-    if (bound.shortage(listing.cluster.space().view().ledger(), volume).isEmpty()) {
+    if (!exact && bound.shortage(listing.cluster.space().view().ledger(), volume).isEmpty()) {
       return bound;
     }
     long pinned = newest == target ? 0 : listing.bytes(newest, target).orElse(size);
@@ -105,7 +118,14 @@ public record RollbackSpace(long growthBytes, long presentBytes) {
 
   /** Why it does not fit; empty if it does. */
   public Optional<String> shortage(Ledger ledger, VolumeRecord volume) {
+    return shortage(ledger, volume, _ -> growthBytes);
+  }
+
+  /** The same for a growth that differs between the volume's pools. */
+  public static Optional<String> shortage(
+      Ledger ledger, VolumeRecord volume, ToLongFunction<PoolId> growth) {
     for (Account account : accounts(ledger, volume)) {
+      long growthBytes = growth.applyAsLong(account.id());
       long own =
           account.claims().stream()
               .filter(it -> it.volume().id().equals(volume.id()))

@@ -26,7 +26,8 @@ final class TrashFindings {
                 Finding.Severity.WARNING,
                 FindingCode.TRASH_HELD,
                 trash.stream().filter(it -> it.trash().orElseThrow().held()).toList(),
-                "held in the trash after an interrupted restore or a metadata recovery.",
+                "held in the trash after an interrupted restore, a metadata recovery, or the"
+                    + " replacement of a retained volume.",
                 "A held volume is never purged automatically. Restore or purge it."),
             finding(
                 Finding.Severity.INFO,

@@ -11,7 +11,7 @@ public record ClaimName(String namespace, String name) {
       Pattern.compile("(?:([a-z0-9][-a-z0-9]{0,62})/)?([a-z0-9][-.a-z0-9]{0,252})");
 
   /** From {@code NAMESPACE/NAME}, or a name in the given namespace. */
-  static ClaimName parse(String text, String defaultNamespace) {
+  public static ClaimName parse(String text, String defaultNamespace) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches()) {
       throw Checks.invalid(

@@ -6,16 +6,28 @@ import io.ashlar.controller.internal.history.RestorePoint;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSnapshot;
+import io.ashlar.controller.state.internal.SnapshotTerms;
 import io.ashlar.model.Durations;
+import io.ashlar.model.VolumeId;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Finds the snapshot that a user means by a name or a time. Pure. */
@@ -38,13 +50,7 @@ public final class RewindPoints {
     Predicate<RestorePoint> isSnapshot = it -> it.kind() == RestorePoint.Kind.SNAPSHOT;
     Optional<RestorePoint> named =
         Stream.concat(Stream.of(own), history.branches().stream())
-            .flatMap(
-                it ->
-                    it
-                        .newest(
-                            isSnapshot.and(
-                                point -> point.name().equals(text) || point.id().equals(text)))
-                        .stream())
+            .flatMap(it -> it.newest(isSnapshot.and(point -> isNamed(point, text))).stream())
             .findFirst();
     if (named.isPresent()) {
       return new Found(taken(history, named.get()), Optional.empty());
@@ -75,6 +81,105 @@ public final class RewindPoints {
                                                         + " that are left"))
                             .orElse("take snapshots regularly with 'ashlar schedule set'")));
     return new Found(taken(history, snapshot), best.filter(isSnapshot.negate()));
+  }
+
+  private static boolean isNamed(RestorePoint point, String text) {
+    return point.name().equals(text)
+        || point.id().equals(text)
+        || point.name().equals(SnapshotTerms.memberName(text, new VolumeId(point.volume())));
+  }
+
+  /** The members of one group snapshot, in the order of the volumes. */
+  static List<TakenSnapshot> resolveGroup(
+      List<VolumeRecord> volumes,
+      Function<VolumeRecord, ClaimHistory> histories,
+      String text,
+      Instant now) {
+    Set<String> common = groupsOf(volumes.getFirst());
+    volumes.forEach(it -> common.retainAll(groupsOf(it)));
+    Optional<String> named =
+        volumes.stream()
+            .flatMap(
+                volume ->
+                    volume.snapshots().all().stream()
+                        .filter(
+                            it ->
+                                !it.hidden()
+                                    && (it.group().equals(text)
+                                        || isNamed(RestorePoint.of(volume, it), text))))
+            .map(VolumeSnapshot::group)
+            .findFirst();
+    String group =
+        named
+            .or(
+                () ->
+                    groupAt(
+                        volumes,
+                        histories,
+                        common,
+                        requireTime(text, now, "neither a snapshot of these volumes nor")))
+            .filter(common::contains)
+            .orElseThrow(
+                () ->
+                    new RefusedException(
+                        RefusedException.Kind.WRONG_STATE,
+                        "'%s' selects no group snapshot of all %d volumes: take such snapshots with"
+                            + " 'ashlar schedule set --group', or rewind each volume by itself",
+                        text,
+                        volumes.size()));
+    return volumes.stream()
+        .map(it -> new TakenSnapshot(it, SnapshotChanges.inGroup(it, group).orElseThrow()))
+        .toList();
+  }
+
+  private static Set<String> groupsOf(VolumeRecord volume) {
+    return volume.snapshots().all().stream()
+        .filter(it -> it.isOfGroup() && !it.hidden() && SnapshotChanges.isTaken(volume, it))
+        .map(VolumeSnapshot::group)
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  /** The newest group from which the content of every volume then descended. */
+  private static Optional<String> groupAt(
+      List<VolumeRecord> volumes,
+      Function<VolumeRecord, ClaimHistory> histories,
+      Set<String> groups,
+      Instant time) {
+    List<ClaimHistory> known = volumes.stream().map(histories).toList();
+    Set<String> candidates = new HashSet<>(groups);
+    while (true) {
+      List<VolumeSnapshot> chosen =
+          IntStream.range(0, volumes.size())
+              .boxed()
+              .flatMap(i -> memberAt(known.get(i), volumes.get(i), candidates, time).stream())
+              .toList();
+      if (chosen.size() < volumes.size()) {
+        return Optional.empty();
+      }
+      String newest =
+          chosen.stream()
+              .max(Comparator.comparingLong(VolumeSnapshot::createdMillis))
+              .orElseThrow()
+              .group();
+      if (chosen.stream().allMatch(it -> it.group().equals(newest))) {
+        return Optional.of(newest);
+      }
+      candidates.remove(newest);
+    }
+  }
+
+  private static Optional<VolumeSnapshot> memberAt(
+      ClaimHistory history, VolumeRecord volume, Set<String> groups, Instant time) {
+    Map<String, VolumeSnapshot> byId =
+        volume.snapshots().all().stream()
+            .filter(it -> groups.contains(it.group()))
+            .collect(Collectors.toMap(it -> SnapshotIds.of(volume.id(), it.number()), it -> it));
+    return history
+        .at(
+            history.branch(volume.id().value()).orElseThrow(),
+            time.toEpochMilli(),
+            it -> byId.containsKey(it.id()))
+        .map(it -> byId.get(it.id()));
   }
 
   /** How to get a point that is no snapshot. */

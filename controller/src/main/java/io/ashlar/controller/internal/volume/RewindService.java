@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.controller.internal.history.ClaimHistory;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.request.Checks;
@@ -13,23 +14,31 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.Sha256;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
-import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.ClaimTemplate;
+import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.ScaledWorkload;
+import io.ashlar.model.VolumeId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /** Plans and requests rewinds, which {@link RewindReconciler} carries out. */
 public final class RewindService {
+  /** Each record of a group lists all its volumes. */
+  private static final int VOLUMES_MAX = 64;
+
   private final Cluster cluster;
   private final VolumeRecords records;
   private final VolumeService volumes;
   private final Histories histories;
   private final Optional<ClaimObjects> claims;
+  private final VolumeHolds holds;
 
   public RewindService(
       Cluster cluster,
@@ -42,16 +51,19 @@ public final class RewindService {
     this.volumes = volumes;
     this.histories = histories;
     this.claims = claims;
+    this.holds = new VolumeHolds(cluster, claims);
   }
 
   /**
    * What a rewind would do.
    *
+   * @param pods those that are deleted
    * @param obstacles why it cannot be done in place now
    * @param notes what the user should know before confirming
    */
   public record Plan(
       TakenSnapshot target,
+      List<String> pods,
       List<ScaledWorkload> workloads,
       List<String> obstacles,
       List<String> notes) {}
@@ -68,10 +80,29 @@ public final class RewindService {
    */
   public Plan plan(String volumeId, String to) {
     VolumeRecord volume = records.require(volumeId).value();
-    RewindPoints.Found found = find(volume, to);
+    return plan(volume, find(volume, to));
+  }
+
+  /** For each volume. Several go back to one group snapshot. */
+  public List<Plan> plan(List<String> volumeIds, String to) {
+    List<VolumeRecord> all =
+        volumeIds.stream().distinct().sorted().map(it -> records.require(it).value()).toList();
+    if (all.isEmpty() || all.size() > VOLUMES_MAX) {
+      throw Checks.invalid("a rewind takes 1 to %d volumes, not %d", VOLUMES_MAX, all.size());
+    }
+    return all.size() == 1
+        ? List.of(plan(all.getFirst(), find(all.getFirst(), to)))
+        : RewindPoints.resolveGroup(all, this::historyOf, to, now()).stream()
+            .map(it -> plan(it.volume(), new RewindPoints.Found(it, Optional.empty())))
+            .toList();
+  }
+
+  private Plan plan(VolumeRecord volume, RewindPoints.Found found) {
     TakenSnapshot target = found.snapshot();
-    RestoreChanges.requireFinished(volume);
-    ClaimObjects.Users users = claims.map(it -> it.usersOf(volume)).orElse(ClaimObjects.Users.NONE);
+    if (Rewind.unfinished(volume).isEmpty()) {
+      Exclusion.require(volume, Exclusion.Request.REWIND);
+    }
+    ClaimObjects.Users users = holds.usersOf(volume);
     List<String> obstacles = new ArrayList<>(users.obstacles());
     if (RollbackTransitions.isInUse(volume)
         && users.pods().isEmpty()
@@ -88,67 +119,172 @@ public final class RewindService {
     }
     return new Plan(
         target,
-        users.workloads(),
+        users.pods(),
+        holds.workloadsToStop(volume),
         obstacles,
         found.closer().map(RewindPoints::advice).stream().toList());
   }
 
   private RewindPoints.Found find(VolumeRecord volume, String to) {
-    return RewindPoints.resolve(
-        histories
-            .around(volume)
-            .within(volume.spec().claim().map(ClaimState::namespace).orElse("")),
-        volume.id().value(),
-        to,
-        Instant.ofEpochMilli(cluster.platform().epochMillis()));
+    return RewindPoints.resolve(historyOf(volume), volume.id().value(), to, now());
+  }
+
+  private ClaimHistory historyOf(VolumeRecord volume) {
+    return histories
+        .around(volume)
+        .within(volume.spec().claim().map(ClaimState::namespace).orElse(""));
+  }
+
+  private Instant now() {
+    return Instant.ofEpochMilli(cluster.platform().epochMillis());
+  }
+
+  public VolumeRecord begin(String volumeId, String to, boolean safetySnapshot) {
+    return begin(List.of(volumeId), to, safetySnapshot);
   }
 
   /**
-   * Returns at once. Joins an unfinished rewind to the same snapshot, and replaces one to another
-   * that is rolling back.
+   * Returns the first volume at once. Joins an unfinished rewind of the same volumes to the same
+   * snapshot, and replaces one to another that is rolling back.
    */
-  public VolumeRecord begin(String volumeId, String to, boolean safetySnapshot) {
-    if (!cluster.volumes().allowsLevel(Rewind.LEVEL)) {
+  public VolumeRecord begin(List<String> volumeIds, String to, boolean safetySnapshot) {
+    int level = Set.copyOf(volumeIds).size() > 1 ? Rewind.Group.LEVEL : Rewind.LEVEL;
+    if (!cluster.volumes().allowsLevel(level)) {
       throw new RefusedException(
           Kind.WRONG_STATE,
           "a rewind needs feature level %d: finish the upgrade ('ashlar cluster get' shows what it"
               + " waits for), or use 'ashlar volume rollback'",
-          Rewind.LEVEL);
+          level);
     }
-    Plan plan = plan(volumeId, to);
-    if (!plan.obstacles().isEmpty()) {
-      throw new RefusedException(Kind.WRONG_STATE, "%s", String.join("; ", plan.obstacles()));
+    List<Plan> plans = plan(volumeIds, to);
+    List<String> obstacles =
+        plans.stream().flatMap(it -> it.obstacles().stream()).distinct().toList();
+    if (!obstacles.isEmpty()) {
+      throw new RefusedException(Kind.WRONG_STATE, "%s", String.join("; ", obstacles));
     }
-    return records
-        .update(volumeId, volume -> begun(volume, plan.target().snapshot(), safetySnapshot))
-        .orElseThrow(() -> VolumeRecords.notFound(volumeId))
-        .value();
+    List<TakenSnapshot> targets = plans.stream().map(Plan::target).toList();
+    List<VolumeId> ids = targets.stream().map(it -> it.volume().id()).toList();
+    for (TakenSnapshot target : targets) {
+      holds.requireNoMigration(target.volume(), Exclusion.Request.REWIND);
+      if (!joins(target.volume(), target.snapshot(), ids)) {
+        requireFree(target.volume(), target.snapshot(), ids);
+      }
+    }
+    Optional<Rewind.Group> group =
+        ids.size() == 1
+            ? Optional.empty()
+            : Optional.of(new Rewind.Group("group-" + cluster.randomId(), ids));
+    VolumeSnapshot snapshot = targets.getFirst().snapshot();
+    VolumeRecord first =
+        update(
+            ids.getFirst(),
+            it ->
+                joins(it, snapshot, ids)
+                    ? it
+                    : begun(
+                        it,
+                        snapshot,
+                        ids,
+                        Rewind.to(snapshot, safetySnapshot, group, now().toEpochMilli())));
+    targets.stream().skip(1).forEach(it -> enlist(it, first.rewind().orElseThrow(), ids));
+    return first;
   }
 
-  private VolumeRecord begun(VolumeRecord volume, VolumeSnapshot target, boolean safetySnapshot) {
-    Optional<Rewind> other = Rewind.unfinished(volume);
-    if (other
+  /** The reconciler deletes no pod until every member is recorded. */
+  private void enlist(TakenSnapshot target, Rewind first, List<VolumeId> ids) {
+    if (!first.precedesRollback()) {
+      return;
+    }
+    Rewind own =
+        Rewind.to(
+            target.snapshot(), first.unsaved().isEmpty(), first.group(), first.requestedMillis());
+    try {
+      var _ =
+          update(
+              target.volume().id(),
+              it ->
+                  it.rewind().flatMap(Rewind::group).equals(first.group())
+                      ? it
+                      : begun(it, target.snapshot(), ids, own));
+    } catch (RefusedException refused) {
+      var _ = abandon(ids.getFirst(), first, refused.getMessage());
+      throw refused;
+    }
+  }
+
+  private static List<VolumeId> volumesOf(VolumeRecord volume, Rewind rewind) {
+    return rewind.group().map(Rewind.Group::volumes).orElse(List.of(volume.id()));
+  }
+
+  private static boolean joins(VolumeRecord volume, VolumeSnapshot target, List<VolumeId> ids) {
+    return Rewind.unfinished(volume)
         .filter(
             it ->
-                it.precedesRollback()
-                    || (it.snapshot() == target.number() && it.failure().isEmpty()))
+                it.snapshot() == target.number()
+                    && it.failure().isEmpty()
+                    && volumesOf(volume, it).equals(ids))
+        .isPresent();
+  }
+
+  private static void requireFree(VolumeRecord volume, VolumeSnapshot target, List<VolumeId> ids) {
+    Exclusion.require(volume, Exclusion.Request.REWIND);
+    if (Rewind.unfinished(volume)
+        .filter(it -> !ids.containsAll(volumesOf(volume, it)))
         .isPresent()) {
-      if (other.get().snapshot() != target.number()) {
-        throw new RefusedException(
-            Kind.WRONG_STATE,
-            "a rewind to snapshot '%s' is still in progress, and ends by itself",
-            other.get().snapshotName());
-      }
-      return volume;
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "volume %s is being rewound together with others: name them all, or wait for that rewind",
+          volume.spec().name());
     }
     if (!volume.visible()
         || volume.snapshots().numbered(target.number()).filter(it -> !it.hidden()).isEmpty()) {
       throw new RefusedException(
           Kind.NOT_FOUND, "snapshot '%s' or its volume was deleted meanwhile", target.name());
     }
+  }
+
+  private static VolumeRecord begun(
+      VolumeRecord volume, VolumeSnapshot target, List<VolumeId> ids, Rewind rewind) {
+    requireFree(volume, target, ids);
     return volume.withRewind(
-        Rewind.to(target, safetySnapshot, cluster.platform().epochMillis())
-            .withWorkloads(other.map(Rewind::workloads).orElse(List.of())));
+        rewind.withWorkloads(Rewind.unfinished(volume).map(Rewind::workloads).orElse(List.of())));
+  }
+
+  /** Cancels the volume's rewind, for its whole group, unless blocks may have been rewritten. */
+  public void cancel(VolumeRecord volume) {
+    Rewind rewind = volume.rewind().orElseThrow();
+    if (abandon(volumesOf(volume, rewind).getFirst(), rewind, Rewind.CANCELLED)
+        .failure()
+        .isEmpty()) {
+      if (rewind.group().isPresent()) {
+        throw new RefusedException(
+            Kind.WRONG_STATE,
+            "the rollbacks have begun: rewind the volumes to their safety snapshot instead");
+      }
+      volumes.cancelRollback(volume.id().value(), false, OptionalLong.empty());
+    }
+  }
+
+  private Rewind abandon(VolumeId first, Rewind rewind, String reason) {
+    return update(
+            first,
+            now ->
+                now.rewind()
+                    .filter(
+                        it ->
+                            it.precedesRollback()
+                                && it.requestedMillis() == rewind.requestedMillis())
+                    .map(_ -> Rewind.abandoned(now, reason))
+                    .orElse(now))
+        .rewind()
+        .orElse(rewind);
+  }
+
+  private VolumeRecord update(VolumeId id, UnaryOperator<VolumeRecord> change) {
+    return records
+        .update(id.value(), change)
+        .orElseThrow(() -> VolumeRecords.notFound(id.value()))
+        .value();
   }
 
   /**

@@ -8,6 +8,7 @@ import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.model.MembershipRules;
@@ -21,7 +22,6 @@ final class RollbackTransitions {
    * @param tracksStart whether the feature level lets coordinators record the first write
    */
   static VolumeRecord request(VolumeRecord record, VolumeSnapshot to, boolean tracksStart) {
-    RestoreChanges.requireFinished(record);
 
     if (record.membership().rollback() == to.number() && !RecoveredRollback.isInDoubt(record)) {
       return record;
@@ -57,6 +57,20 @@ final class RollbackTransitions {
     if (isInUse(record)) {
       throw refusal(record, "it is in use. Stop its pods and wait until it is detached");
     }
+    if (!force
+        && record
+            .rewind()
+            .filter(
+                it ->
+                    it.group().isPresent()
+                        && it.failure().isEmpty()
+                        && it.snapshot() == record.membership().rollback())
+            .isPresent()) {
+      throw refusal(
+          record,
+          "other volumes are rewound with it. Rewind them all to the safety snapshot, or use"
+              + " --force to leave them at different times");
+    }
     if (!record.membership().canCancelRollback()) {
       boolean hasFileSystem = record.spec().uses().stream().anyMatch(use -> !use.block());
       if (hasFileSystem && record.format() != FormatState.FORMATTED) {
@@ -85,7 +99,7 @@ final class RollbackTransitions {
                 released.withRewind(
                     it.failed(
                             record.membership().canCancelRollback()
-                                ? "its rollback was cancelled"
+                                ? Rewind.CANCELLED
                                 : "its rollback was cancelled by force, and may have left a mix of"
                                     + " old and new blocks")
                         .in(it.phase())))

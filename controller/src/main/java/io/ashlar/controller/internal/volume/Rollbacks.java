@@ -1,5 +1,7 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.controller.internal.space.Ledger;
+import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.controller.internal.space.RollbackSpace;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.recovery.CatalogPublisher;
@@ -10,10 +12,13 @@ import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -22,6 +27,7 @@ import java.util.function.UnaryOperator;
 record Rollbacks(Cluster cluster) {
   /**
    * @param listingTime how long the blocks may be counted
+   * @param committed the rest of its group is being rolled back, so it is not refused for space
    * @param write stores the change of the record; empty after a lost race
    * @throws RefusedException EXHAUSTED if it does not fit
    */
@@ -29,6 +35,7 @@ record Rollbacks(Cluster cluster) {
       VolumeRecord volume,
       VolumeSnapshot to,
       Duration listingTime,
+      boolean committed,
       Function<UnaryOperator<VolumeRecord>, Optional<Versioned<VolumeRecord>>> write) {
     boolean tracksStart = cluster.volumes().allowsLevel(Membership.CANCEL_ROLLBACK_LEVEL);
     boolean hasJobs = cluster.volumes().allowsLevel(RollbackJob.LEVEL);
@@ -37,7 +44,7 @@ record Rollbacks(Cluster cluster) {
       var _ = write.apply(UnaryOperator.identity());
       return;
     }
-    RollbackSpace space = RollbackSpace.measure(cluster, volume, to.number(), listingTime);
+    RollbackSpace space = measure(volume, to, listingTime, committed);
     cluster
         .space()
         .exclusively(
@@ -47,7 +54,8 @@ record Rollbacks(Cluster cluster) {
               boolean started =
                   volume.membership().rollback() == to.number()
                       && !volume.membership().canCancelRollback();
-              Optional<String> shortage = space.shortage(ledger, volume).filter(_ -> !started);
+              Optional<String> shortage =
+                  space.shortage(ledger, volume).filter(_ -> !started && !committed);
               if (shortage.isPresent()) {
                 throw new RefusedException(
                     RefusedException.Kind.EXHAUSTED, "%s. %s", shortage.get(), remedy(volume, to));
@@ -68,6 +76,59 @@ record Rollbacks(Cluster cluster) {
                   });
             })
         .ifPresent(it -> CatalogPublisher.publishNow(cluster, it));
+  }
+
+  private RollbackSpace measure(
+      VolumeRecord volume, VolumeSnapshot to, Duration listingTime, boolean committed) {
+    try {
+      return RollbackSpace.measure(cluster, volume, to.number(), listingTime);
+    } catch (RefusedException unreachable) {
+      if (!committed) {
+        throw unreachable;
+      }
+      long size = volume.spec().sizeBytes();
+      return new RollbackSpace(size, size);
+    }
+  }
+
+  /** Refuses rollbacks that may each fit, but not all together. */
+  void requireSpace(Map<VolumeRecord, VolumeSnapshot> targets, Duration listingTime) {
+    Optional<String> shortage =
+        shortage(
+                targets,
+                it -> RollbackSpace.measure(cluster, it, targets.get(it).number(), Duration.ZERO))
+            .flatMap(
+                _ ->
+                    shortage(
+                        targets,
+                        it ->
+                            RollbackSpace.count(
+                                cluster,
+                                it,
+                                targets.get(it).number(),
+                                listingTime.dividedBy(targets.size()))));
+    if (shortage.isPresent()) {
+      throw new RefusedException(RefusedException.Kind.EXHAUSTED, "%s", shortage.get());
+    }
+  }
+
+  private Optional<String> shortage(
+      Map<VolumeRecord, VolumeSnapshot> targets, Function<VolumeRecord, RollbackSpace> measure) {
+    Map<PoolId, Long> growth = new HashMap<>();
+    for (VolumeRecord volume : targets.keySet()) {
+      long bytes = measure.apply(volume).growthBytes();
+      volume.membership().members().stream()
+          .filter(Member::inSync)
+          .forEach(it -> growth.merge(PoolId.of(it), bytes, Long::sum));
+    }
+    Ledger ledger = cluster.space().view().ledger();
+    return targets.keySet().stream()
+        .flatMap(
+            volume ->
+                RollbackSpace.shortage(ledger, volume, growth::get)
+                    .map(it -> it + ". " + remedy(volume, targets.get(volume)))
+                    .stream())
+        .findFirst();
   }
 
   private static String remedy(VolumeRecord volume, VolumeSnapshot to) {

@@ -11,6 +11,7 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.ClaimTemplate;
+import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.VolumeId;
@@ -84,23 +85,8 @@ public final class TrashService {
    * @return the claim
    */
   public Optional<ClaimTemplate> restore(String volumeId, Optional<String> as) {
-    VolumeRecord volume =
-        records
-            .find(volumeId)
-            .map(Versioned::value)
-            .filter(VolumeRecord::trashed)
-            .orElseThrow(() -> notFound(volumeId));
-    Optional<ClaimTemplate> claim =
-        volume
-            .trash()
-            .orElseThrow()
-            .claim()
-            .filter(_ -> claims.isPresent())
-            .map(
-                former ->
-                    as.map(it -> ClaimName.parse(it, former.namespace()))
-                        .map(it -> former.named(it.namespace(), it.name()))
-                        .orElse(former));
+    VolumeRecord volume = trashed(volumeId);
+    Optional<ClaimTemplate> claim = claimFor(volume, as);
     if (claim.isPresent()) {
       claims
           .orElseThrow()
@@ -119,11 +105,57 @@ public final class TrashService {
     return claim;
   }
 
+  /**
+   * Begins to put the volume under its claim, which exists with another volume. Returns the
+   * displaced volume.
+   */
+  public VolumeRecord replace(String volumeId, Optional<String> as) {
+    VolumeRecord volume = trashed(volumeId);
+    ClaimTemplate claim =
+        claimFor(volume, as)
+            .orElseThrow(
+                () ->
+                    Checks.invalid(
+                        "volume '%s' had no claim: restore it without replacing one",
+                        volume.spec().name()));
+    ReplaceService replacements = new ReplaceService(cluster, records, claims);
+    return replacements.begin(
+        replacements.volumeOf(new ClaimName(claim.namespace(), claim.name())), volume, claim);
+  }
+
+  private VolumeRecord trashed(String volumeId) {
+    return records
+        .find(volumeId)
+        .map(Versioned::value)
+        .filter(VolumeRecord::trashed)
+        .orElseThrow(() -> notFound(volumeId));
+  }
+
+  private Optional<ClaimTemplate> claimFor(VolumeRecord volume, Optional<String> as) {
+    return volume
+        .trash()
+        .orElseThrow()
+        .claim()
+        .filter(_ -> claims.isPresent())
+        .map(
+            former ->
+                as.map(it -> ClaimName.parse(it, former.namespace()))
+                    .map(it -> former.named(it.namespace(), it.name()))
+                    .orElse(former));
+  }
+
+  /** What excludes a deletion also keeps a volume in the trash. */
+  private static VolumeRecord unreserved(VolumeRecord volume) {
+    Exclusion.require(volume, Exclusion.Request.DELETE);
+    return volume;
+  }
+
   private void setEntry(String volumeId, Function<TrashEntry, Optional<TrashEntry>> change) {
     boolean kept =
         records
             .update(
-                volumeId, now -> now.trashed() ? now.withTrash(now.trash().flatMap(change)) : now)
+                volumeId,
+                now -> now.trashed() ? unreserved(now).withTrash(now.trash().flatMap(change)) : now)
             .filter(now -> now.value().trashed() || now.value().visible())
             .isPresent();
     if (!kept) {
@@ -142,7 +174,7 @@ public final class TrashService {
       return;
     }
     Optional<VolumeRecord> left =
-        records.update(volumeId, TrashEntry::purged).map(Versioned::value);
+        records.update(volumeId, it -> TrashEntry.purged(unreserved(it))).map(Versioned::value);
     if (left.filter(VolumeRecord::visible).isPresent()) {
       throw notFound(volumeId);
     }

@@ -13,9 +13,8 @@ import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
-import io.ashlar.controller.state.internal.Rewind;
+import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.RollbackJob;
-import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.controller.store.Records.Versioned;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -96,10 +95,7 @@ final class VolumeDeleter {
     if (record.deleted()) {
       return record;
     }
-    if (Rewind.unfinished(record).isPresent()) {
-      throw new RefusedException(
-          Kind.WRONG_STATE, "volume %s is being rewound: delete it afterwards", record.id());
-    }
+    Exclusion.require(record, Exclusion.Request.DELETE);
     if (record.share().isPresent()) {
       throw new RefusedException(
           Kind.WRONG_STATE,
@@ -114,12 +110,9 @@ final class VolumeDeleter {
           record.id(),
           HealthReport.names(record.membership().attachedNodes()));
     }
-    Optional<TrashEntry> entry = trash.entryFor(cluster, current);
-    // Pending snapshots are given up, as they are without the trash.
-    return entry.isEmpty()
-        ? SnapshotChanges.sourceDeleted(record)
-        : record
-            .withTrash(entry)
-            .withSnapshots(record.snapshots().only(it -> SnapshotChanges.isTaken(record, it)));
+    return trash
+        .entryFor(cluster, current)
+        .map(it -> it.appliedTo(record))
+        .orElseGet(() -> SnapshotChanges.sourceDeleted(record));
   }
 }

@@ -11,6 +11,7 @@ import io.ashlar.controller.keys.WrappingKeys;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.recovery.CatalogPublisher;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.model.NodeId;
 import java.time.Duration;
 import java.util.Map;
@@ -124,12 +125,22 @@ public final class VolumeService {
     if (!to.volume().id().value().equals(volumeId)) {
       throw Checks.invalid("snapshot %s belongs to volume %s", to.id(), to.volume().id());
     }
+    VolumeRecord volume = records.require(volumeId).value();
+    Exclusion.require(volume, Exclusion.Request.ROLLBACK);
     new Rollbacks(cluster)
         .request(
-            records.require(volumeId).value(),
+            volume,
             to.snapshot(),
             LISTING_TIME,
-            change -> records.update(volumeId, atRevision, change));
+            false,
+            change ->
+                records.update(
+                    volumeId,
+                    atRevision,
+                    now -> {
+                      Exclusion.require(now, Exclusion.Request.ROLLBACK);
+                      return change.apply(now);
+                    }));
   }
 
   /**

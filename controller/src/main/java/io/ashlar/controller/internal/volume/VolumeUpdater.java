@@ -9,6 +9,7 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
 import java.util.List;
@@ -39,7 +40,13 @@ final class VolumeUpdater {
     boolean upgraded = cluster.volumes().allowsLevel(VolumeSpec.SETTINGS_LEVEL);
     Versioned<VolumeRecord> changed =
         records
-            .update(volumeId, expected, record -> update.applied(record, upgraded))
+            .update(
+                volumeId,
+                expected,
+                record -> {
+                  update.size().ifPresent(_ -> Exclusion.require(record, Exclusion.Request.EXPAND));
+                  return update.applied(record, upgraded);
+                })
             .orElseThrow(() -> VolumeRecords.notFound(volumeId));
     return reconciliation
         .awaitWhile(changed.key(), "change of volume " + volumeId, deadline, this::isExpanding)

@@ -90,6 +90,14 @@ public record ClaimDocuments(ClaimTemplate template) {
     return claim;
   }
 
+  public String storageClass() {
+    return model().at("/spec/storageClassName").asText();
+  }
+
+  public boolean isRetained() {
+    return model().at("/spec/persistentVolumeReclaimPolicy").asText().equals("Retain");
+  }
+
   private ObjectNode model() {
     try {
       return JSON.readValue(template.persistentVolume(), ObjectNode.class);

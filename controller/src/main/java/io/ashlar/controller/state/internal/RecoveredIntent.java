@@ -76,7 +76,12 @@ public final class RecoveredIntent {
                     book.deletionUntold()))
             .withTrash(old.trash().filter(_ -> saved.deleted()))
             .withHistory(VolumeHistory.of(saved))
-            .withRollbackJob(saved.rollbackJob());
+            .withRollbackJob(saved.rollbackJob())
+            // A restored orchestrator may lack the PersistentVolume that a switch had deleted.
+            .withReplacement(
+                old.replacement()
+                    .filter(it -> it.phase() == Replacement.Phase.SWITCHING)
+                    .or(saved::replacement));
     next = saved.key().map(next::withKey).orElse(next);
     // The orchestrator may have been restored too, with the workloads that the old rewind had
     // stopped.

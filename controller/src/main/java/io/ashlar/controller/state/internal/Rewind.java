@@ -1,11 +1,15 @@
 package io.ashlar.controller.state.internal;
 
+import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.model.StoredAs;
+import io.ashlar.model.VolumeId;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A volume's current or last rewind, with all that another controller needs to finish it.
@@ -13,7 +17,7 @@ import java.util.Optional;
  * @param snapshot the number of the target
  * @param safetySnapshot the name of the snapshot of the replaced content; empty while there is none
  * @param generation of the attachments when the safety snapshot was requested
- * @param workloads recorded before they are scaled down
+ * @param workloads recorded before they are scaled down, which few need
  * @param failure why the volume was left unchanged, or empty
  * @param unsaved present if the user wants no safety snapshot
  */
@@ -26,8 +30,12 @@ public record Rewind(
     @StoredAs("generation") long generation,
     @StoredAs("workloads") List<ScaledWorkload> workloads,
     @StoredAs("failure") String failure,
-    @StoredAs(value = "unsaved", since = RollbackJob.LEVEL) Optional<Boolean> unsaved) {
+    @StoredAs(value = "unsaved", since = RollbackJob.LEVEL) Optional<Boolean> unsaved,
+    @StoredAs(value = "group", since = Rewind.Group.LEVEL) Optional<Group> group) {
   public static final int LEVEL = 3;
+
+  /** The failure of a rewind or a replacement that a user has cancelled. */
+  public static final String CANCELLED = "it was cancelled";
 
   /** The index term of the volumes with an unfinished rewind. */
   public static final String TERM = "rewind/";
@@ -40,12 +48,28 @@ public record Rewind(
     ENDED
   }
 
+  /**
+   * Volumes that are all rewound, or none.
+   *
+   * @param id also that of their safety snapshots' group
+   * @param volumes the record of the first decides the outcome
+   */
+  public record Group(@StoredAs("id") String id, @StoredAs("volumes") List<VolumeId> volumes) {
+    public static final int LEVEL = 4;
+
+    public Group {
+      volumes = List.copyOf(volumes);
+    }
+  }
+
   public Rewind {
     workloads = List.copyOf(workloads);
     unsaved = Objects.requireNonNullElse(unsaved, Optional.empty());
+    group = Objects.requireNonNullElse(group, Optional.empty());
   }
 
-  public static Rewind to(VolumeSnapshot target, boolean safetySnapshot, long nowMillis) {
+  public static Rewind to(
+      VolumeSnapshot target, boolean safetySnapshot, Optional<Group> group, long nowMillis) {
     return new Rewind(
         Phase.STOPPING,
         nowMillis,
@@ -55,7 +79,8 @@ public record Rewind(
         0,
         List.of(),
         "",
-        safetySnapshot ? Optional.empty() : Optional.of(true));
+        safetySnapshot ? Optional.empty() : Optional.of(true),
+        group);
   }
 
   public static Optional<Rewind> unfinished(VolumeRecord volume) {
@@ -81,6 +106,32 @@ public record Rewind(
         .orElse(volume);
   }
 
+  /** The volumes that have recorded the same rewind as this one, in the group's order. */
+  public static List<VolumeRecord> members(
+      VolumeRecord volume, Function<VolumeId, Optional<VolumeRecord>> records) {
+    Optional<Group> group = volume.rewind().flatMap(Rewind::group);
+    return group.isEmpty()
+        ? List.of(volume)
+        : group.get().volumes.stream()
+            .flatMap(id -> id.equals(volume.id()) ? Stream.of(volume) : records.apply(id).stream())
+            .filter(it -> it.rewind().flatMap(Rewind::group).equals(group))
+            .toList();
+  }
+
+  /**
+   * Gives up before the rollback. The safety snapshot would hold the space that another attempt
+   * needs.
+   */
+  public static VolumeRecord abandoned(VolumeRecord volume, String reason) {
+    Rewind rewind = volume.rewind().orElseThrow();
+    return volume
+        .snapshots()
+        .named(rewind.safetySnapshot, false)
+        .map(it -> SnapshotChanges.going(volume, it.number()))
+        .orElse(volume)
+        .withRewind(rewind.failed(reason));
+  }
+
   public boolean precedesRollback() {
     return phase == Phase.STOPPING || phase == Phase.SAVING;
   }
@@ -95,7 +146,8 @@ public record Rewind(
         generation,
         workloads,
         failure,
-        unsaved);
+        unsaved,
+        group);
   }
 
   public Rewind withWorkloads(List<ScaledWorkload> next) {
@@ -108,7 +160,8 @@ public record Rewind(
         generation,
         next,
         failure,
-        unsaved);
+        unsaved,
+        group);
   }
 
   public Rewind saving(String name, long atGeneration) {
@@ -121,7 +174,8 @@ public record Rewind(
         atGeneration,
         workloads,
         failure,
-        unsaved);
+        unsaved,
+        group);
   }
 
   public Rewind failed(String reason) {
@@ -134,6 +188,7 @@ public record Rewind(
         generation,
         workloads,
         reason,
-        unsaved);
+        unsaved,
+        group);
   }
 }

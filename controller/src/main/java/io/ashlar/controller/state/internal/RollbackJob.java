@@ -1,7 +1,6 @@
 package io.ashlar.controller.state.internal;
 
 import io.ashlar.controller.state.RecoveredRollback;
-import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.Attempt;
 import io.ashlar.model.Attachment;
@@ -60,21 +59,6 @@ public record RollbackJob(
                     Optional.of(
                         "it runs when the volume is next mounted"
                             + failure.map(it -> " (" + it + ")").orElse("")));
-  }
-
-  /** Guards publishing. */
-  public static void requireReleased(VolumeRecord volume) {
-    if (holds(volume)) {
-      throw inProgress(volume);
-    }
-  }
-
-  public static RefusedException inProgress(VolumeRecord volume) {
-    return new RefusedException(
-        RefusedException.Kind.IN_PROGRESS,
-        "the rollback of volume %s is still in progress%s. Retry.",
-        volume.spec().name(),
-        blockingReason(volume).map(it -> ": " + it).orElse(""));
   }
 
   /** Takes the volume from the job, fencing it if need be. */

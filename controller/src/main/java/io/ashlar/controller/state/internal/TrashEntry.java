@@ -56,4 +56,11 @@ public record TrashEntry(
     boolean detached = !volume.membership().inUse();
     return volume.withTrash(volume.trash().filter(_ -> detached).map(TrashEntry::withHold));
   }
+
+  /** Pending snapshots are given up, as they are without the trash. */
+  public VolumeRecord appliedTo(VolumeRecord volume) {
+    return volume
+        .withTrash(Optional.of(this))
+        .withSnapshots(volume.snapshots().only(it -> SnapshotChanges.isTaken(volume, it)));
+  }
 }

@@ -5,7 +5,11 @@ import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.binding.ApiObject;
 import io.ashlar.cli.internal.client.binding.Call;
+import io.ashlar.cli.internal.client.generated.NewReplacement;
+import io.ashlar.cli.internal.client.generated.Operation;
+import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.view.JobProgress;
+import io.ashlar.cli.internal.view.OperationView;
 import io.ashlar.cli.internal.view.ProgressLine;
 import io.ashlar.cli.internal.view.Terminal;
 import java.util.function.Function;
@@ -21,6 +25,43 @@ public abstract class JobVerb extends Verb {
       fallbackValue = "true",
       description = "Show progress until the work has ended. Default: true.")
   private boolean wait;
+
+  /**
+   * Asks, begins a replacement and follows it. False, with nothing done, if the claim has no
+   * volume.
+   */
+  protected final boolean replace(
+      Api api, String claim, String source, NewReplacement request, boolean confirmed)
+      throws Failure, InterruptedException {
+    try {
+      var _ = api.call(Operations.getVolume(claim));
+    } catch (Failure failed) {
+      if (failed.exitCode() != ExitCodes.NOT_FOUND) {
+        throw failed;
+      }
+      return false;
+    }
+    if (!confirmed) {
+      Confirmation.ask(
+          Terminal.printable(
+              "The pods of claim %s are restarted, and its volume goes to the trash. Replace it by %s?"
+                  .formatted(claim, source)),
+          "claim " + claim + " was not changed");
+    }
+    Operation operation =
+        new OperationWait(api, notes())
+            .until(api.call(Operations.replaceClaimData(request)), _ -> !wait)
+            .orElseThrow();
+    print(
+        operation,
+        wait
+            ? OperationView.outcome(
+                operation,
+                "Claim %s has the data of %s. Its former volume is in the trash."
+                    .formatted(claim, source))
+            : new OperationView().details(operation));
+    return true;
+  }
 
   /** Polls an object while it is busy, through restarts of the controller. */
   protected final <T extends ApiObject> T follow(
@@ -42,8 +83,7 @@ public abstract class JobVerb extends Verb {
     }
   }
 
-  private static <T extends ApiObject> T poll(Api api, Call<T> get)
-      throws Failure, InterruptedException {
+  static <T extends ApiObject> T poll(Api api, Call<T> get) throws Failure, InterruptedException {
     while (true) {
       try {
         return api.call(get);

@@ -14,8 +14,7 @@ import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSummary;
 import io.ashlar.controller.state.VolumeUse;
-import io.ashlar.controller.state.backup.RestoreChanges;
-import io.ashlar.controller.state.internal.RollbackJob;
+import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.model.NodeId;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
@@ -90,8 +89,7 @@ public final class AttachmentsResource implements Resource {
     Requests.requireOnly(exchange, Set.of("force", "unmounted"));
     VolumeRecord volume = unclaimed(exchange);
     NodeId node = new NodeId(exchange.pathParam("node"));
-    RestoreChanges.requireFinished(volume); // a restore job owns its attachment
-    RollbackJob.requireReleased(volume);
+    Exclusion.require(volume, Exclusion.Request.DETACH);
     boolean inUse =
         volume.shared()
             ? Share.of(volume).client(node).isPresent()

@@ -7,21 +7,27 @@ import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Requests;
 import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.api.internal.http.Resource.Route;
+import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.request.Checks;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.internal.volume.RewindService;
+import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.ScaledWorkload;
+import io.ashlar.controller.state.internal.SnapshotTerms;
+import io.ashlar.model.VolumeId;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Rewinds of a volume, in place or into a new one. rewind.yaml says what the fields mean. */
 public record RewindResource(ApiServices context) implements Resource {
@@ -31,7 +37,11 @@ public record RewindResource(ApiServices context) implements Resource {
       String created,
       List<ScaledWorkload> workloads,
       List<String> obstacles,
-      List<String> notes) {}
+      List<String> notes,
+      List<String> pods,
+      List<Operation.Subject> volumes) {}
+
+  private record NewGroupRewind(List<String> volumes, String to, Boolean safetySnapshot) {}
 
   private record RewindJson(
       String state,
@@ -54,6 +64,10 @@ public record RewindResource(ApiServices context) implements Resource {
   @Override
   public List<Route> routes() {
     return List.of(
+        new Route(HandlerType.GET, "/rewind-plan", "the volumes cannot be rewound", this::planGroup)
+            .alsoForTenants(),
+        new Route(HandlerType.POST, "/rewinds", "the volumes were not rewound", this::beginGroup)
+            .alsoForTenants(),
         new Route(
                 HandlerType.GET,
                 "/volumes/{volume}/rewind-plan",
@@ -78,23 +92,101 @@ public record RewindResource(ApiServices context) implements Resource {
 
   private void plan(Context exchange) {
     Requests.requireOnly(exchange, Set.of("to"));
-    RewindService.Plan plan =
-        context
-            .services()
-            .rewinds()
-            .plan(volume(exchange).id().value(), required("to", exchange.queryParam("to")));
-    VolumeSnapshot target = plan.target().snapshot();
+    respondWithPlan(exchange, List.of(volume(exchange).id().value()));
+  }
+
+  private void planGroup(Context exchange) {
+    Requests.requireOnly(exchange, Set.of("to", "volumes", "namespace", "selector"));
+    Optional<String> named = Requests.query(exchange, "volumes");
+    Optional<String> namespace = Requests.query(exchange, "namespace").filter(it -> !it.isBlank());
+    Optional<String> selector = Requests.query(exchange, "selector");
+    if (named.isPresent() == namespace.isPresent() || (named.isPresent() && selector.isPresent())) {
+      throw Checks.invalid("give either volumes, or a namespace with an optional selector");
+    }
+    respondWithPlan(
+        exchange,
+        named.isPresent()
+            ? ids(exchange, List.of(named.get().split(",")))
+            : selected(Scope.of(exchange), namespace.get(), selector.orElse("")));
+  }
+
+  private List<String> selected(Scope scope, String namespace, String selector) {
+    if (!namespace.matches("[a-z0-9][-a-z0-9]{0,62}")) {
+      throw Checks.invalid("'%s' is not the name of a namespace", namespace);
+    }
+    List<String> ids =
+        context.backups().filter(_ -> scope.seesNamespace(namespace)).stream()
+            .flatMap(it -> it.environment().claimedVolumes(namespace, selector).stream())
+            .map(VolumeId::value)
+            .toList();
+    if (ids.isEmpty()) {
+      throw new RefusedException(
+          RefusedException.Kind.NOT_FOUND,
+          "no claim with an Ashlar volume matches in namespace %s",
+          namespace);
+    }
+    return ids;
+  }
+
+  private static List<String> ids(Context exchange, List<String> references) {
+    return references.stream()
+        .distinct()
+        .map(it -> Scope.of(exchange).volume(required("volumes", it)).value().id().value())
+        .toList();
+  }
+
+  private void respondWithPlan(Context exchange, List<String> ids) {
+    List<RewindService.Plan> plans =
+        context.services().rewinds().plan(ids, required("to", exchange.queryParam("to")));
+    TakenSnapshot target = plans.getFirst().target();
+    String name = target.snapshot().name();
+    VolumeLookup lookup = context.lookup();
     Json.respond(
         exchange,
         200,
         Json.TYPE,
         new PlanJson(
-            plan.target().id(),
-            target.name(),
-            Instant.ofEpochMilli(target.createdMillis()).toString(),
-            plan.workloads(),
-            plan.obstacles(),
-            plan.notes()));
+            target.id(),
+            plans.size() == 1
+                ? name
+                : name.replace(SnapshotTerms.memberName("", target.volume().id()), ""),
+            Instant.ofEpochMilli(target.snapshot().createdMillis()).toString(),
+            plans.stream().flatMap(it -> it.workloads().stream()).distinct().toList(),
+            union(plans, RewindService.Plan::obstacles),
+            union(plans, RewindService.Plan::notes),
+            union(plans, RewindService.Plan::pods),
+            ids.stream()
+                .distinct()
+                .map(
+                    it ->
+                        new Operation.Subject(
+                            it,
+                            context.cluster().cachedVolume(it).map(lookup::displayName).orElse(it)))
+                .toList()));
+  }
+
+  private static List<String> union(
+      List<RewindService.Plan> plans, Function<RewindService.Plan, List<String>> part) {
+    return plans.stream().flatMap(it -> part.apply(it).stream()).distinct().sorted().toList();
+  }
+
+  private void beginGroup(Context exchange) {
+    NewGroupRewind wanted = Json.read(exchange, NewGroupRewind.class);
+    VolumeRecord first =
+        context
+            .services()
+            .rewinds()
+            .begin(
+                ids(exchange, Objects.requireNonNullElse(wanted.volumes(), List.of())),
+                required("to", wanted.to()),
+                !Boolean.FALSE.equals(wanted.safetySnapshot()));
+    AuditLog.noteVolume(exchange, first.id().value());
+    AuditLog.noteName(exchange, "to", first.rewind().orElseThrow().snapshotName());
+    Json.respond(
+        exchange,
+        200,
+        Json.TYPE,
+        OperationJson.of(context.operations().begun(first, Operation.Kind.REWIND)));
   }
 
   private void get(Context exchange) {

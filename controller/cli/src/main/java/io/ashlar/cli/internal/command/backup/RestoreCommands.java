@@ -6,6 +6,7 @@ import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.generated.Demotion;
+import io.ashlar.cli.internal.client.generated.NewReplacement;
 import io.ashlar.cli.internal.client.generated.NewRestore;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Restore;
@@ -131,6 +132,16 @@ final class RestoreCommands {
                 + " file.")
     private String keySecret;
 
+    @Option(
+        names = "--replace",
+        description =
+            "If the claim exists, put the data under it. Its pods are restarted, and its volume"
+                + " goes to the trash.")
+    private boolean replace;
+
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    private boolean yes;
+
     @Mixin private RepeatGuard repeat;
 
     @Override
@@ -139,6 +150,26 @@ final class RestoreCommands {
         String[] parameter = name.split("=", 2);
         parameters.putIfAbsent(parameter[0], parameter[1]);
         name = null;
+      }
+      if (replace) {
+        require(claim != null, "--replace needs --claim NAMESPACE/NAME");
+        require(
+            name == null
+                && !standby
+                && size == null
+                && shared == null
+                && storageClass == null
+                && parameters.isEmpty(),
+            "--replace takes the size, class and parameters from the claim: leave them out, and the"
+                + " volume's name and --standby");
+        if (replace(
+            api,
+            claim,
+            "backup " + backup,
+            NewReplacement.builder().backup(backup).claim(claim).keySecret(keySecret).build(),
+            yes)) {
+          return;
+        }
       }
       require(name != null || claim != null, "name the new volume, or give --claim NAMESPACE/NAME");
       String destination = name == null ? claim : name;

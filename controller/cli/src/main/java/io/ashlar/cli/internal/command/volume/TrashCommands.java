@@ -5,10 +5,12 @@ import static io.ashlar.model.Invariants.require;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.generated.BoundVolume;
+import io.ashlar.cli.internal.client.generated.NewReplacement;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.TrashRestore;
 import io.ashlar.cli.internal.client.generated.TrashedVolume;
 import io.ashlar.cli.internal.command.Confirmation;
+import io.ashlar.cli.internal.command.JobVerb;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.Terminal;
 import io.ashlar.cli.internal.view.TrashView;
@@ -57,7 +59,7 @@ public final class TrashCommands {
         "The namespace must exist.",
         "Example: ashlar trash restore shop/data"
       })
-  static final class Restore extends Verb {
+  static final class Restore extends JobVerb {
     @Parameters(paramLabel = "VOLUME", description = VOLUME)
     private String volume;
 
@@ -67,9 +69,34 @@ public final class TrashCommands {
         description = "Create this claim instead of the former one.")
     private String claim;
 
+    @Option(
+        names = "--replace",
+        description =
+            "If the claim exists, put the data under it. Its pods are restarted, and its volume"
+                + " goes to the trash.")
+    private boolean replace;
+
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    private boolean yes;
+
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
-      String id = api.call(Operations.getTrashed(volume)).id();
+      TrashedVolume found = api.call(Operations.getTrashed(volume));
+      String id = found.id();
+      if (replace && found.claim().isPresent()) {
+        String name =
+            claim == null
+                ? TrashView.displayName(found)
+                : claim.matches(".*[/:].*") ? claim : found.claim().get().namespace() + "/" + claim;
+        if (replace(
+            api,
+            name,
+            "the volume deleted at " + found.deleted(),
+            NewReplacement.builder().trashed(id).claim(name).build(),
+            yes)) {
+          return;
+        }
+      }
       TrashRestore request =
           claim == null
               ? TrashRestore.builder().build()

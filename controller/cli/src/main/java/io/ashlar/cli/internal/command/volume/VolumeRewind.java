@@ -1,25 +1,32 @@
 package io.ashlar.cli.internal.command.volume;
 
+import static io.ashlar.model.Invariants.require;
+
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.Program;
 import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.generated.BoundVolume;
+import io.ashlar.cli.internal.client.generated.NewGroupRewind;
 import io.ashlar.cli.internal.client.generated.NewRewind;
 import io.ashlar.cli.internal.client.generated.NewRewindCopy;
+import io.ashlar.cli.internal.client.generated.Operation;
+import io.ashlar.cli.internal.client.generated.OperationVolume;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Rewind;
 import io.ashlar.cli.internal.client.generated.RewindPlan;
 import io.ashlar.cli.internal.client.generated.RewindState;
-import io.ashlar.cli.internal.client.generated.ScaledWorkload;
 import io.ashlar.cli.internal.client.generated.Volume;
 import io.ashlar.cli.internal.command.Confirmation;
+import io.ashlar.cli.internal.command.OperationWait;
 import io.ashlar.cli.internal.command.Verb;
+import io.ashlar.cli.internal.view.OperationView;
 import io.ashlar.cli.internal.view.Terminal;
 import io.ashlar.cli.internal.view.TrashView;
 import io.ashlar.cli.internal.view.VolumeView;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -31,16 +38,33 @@ import picocli.CommandLine.Parameters;
     name = "rewind",
     mixinStandardHelpOptions = true,
     description = {
-      "Returns a volume to an earlier time, and restarts its workload.",
-      "Scales the workload down, takes a safety snapshot, rolls back, and scales it up. The rewind"
-          + " continues if the command is interrupted.",
-      "Example: ashlar volume rewind shop/data --to '10m ago'"
+      "Returns volumes to an earlier time, and restarts their pods.",
+      "Deletes the pods, takes a safety snapshot and rolls back. New pods wait until then. Several"
+          + " volumes return to one group snapshot. The rewind continues if the command is"
+          + " interrupted.",
+      "Example: ashlar volume rewind shop/data --to '10m ago'",
+      "Example: ashlar volume rewind -n shop --selector app=db --to '10m ago'"
     })
 public final class VolumeRewind extends Verb {
   private static final String NEW_NAME = "--new-name";
 
-  @Parameters(paramLabel = "VOLUME", description = "Its NAMESPACE/CLAIM, name or id.")
-  private String volume;
+  @Parameters(
+      paramLabel = "VOLUME",
+      arity = "0..*",
+      description = "Its NAMESPACE/CLAIM, name or id.")
+  private List<String> volumes = new ArrayList<>();
+
+  @Option(
+      names = {"-n", "--namespace"},
+      paramLabel = "NAME",
+      description = "The claims in this namespace, instead of named volumes.")
+  private String namespace = "";
+
+  @Option(
+      names = {"-l", "--selector"},
+      paramLabel = "LABELS",
+      description = "Of those, the claims with these labels.")
+  private String selector = "";
 
   @Option(
       names = "--to",
@@ -83,13 +107,56 @@ public final class VolumeRewind extends Verb {
 
   @Override
   protected void run(Api api) throws Failure, InterruptedException {
+    require(
+        volumes.isEmpty() != namespace.isEmpty() && (selector.isEmpty() || volumes.isEmpty()),
+        "either name the volumes, or give --namespace with an optional --selector");
+    if (volumes.size() == 1) {
+      rewindOne(api, volumes.getFirst());
+    } else {
+      require(copy == null, "--as copies one volume: name it");
+      rewindGroup(api);
+    }
+  }
+
+  private void rewindGroup(Api api) throws Failure, InterruptedException {
+    RewindPlan plan =
+        api.call(
+            Operations.planGroupRewind()
+                .to(to)
+                .volumes(String.join(",", volumes))
+                .namespace(namespace)
+                .selector(selector));
+    List<OperationVolume> members = plan.volumes().orElseThrow();
+    String names = OperationView.names(members);
+    printNotes(plan);
+    confirm(plan, names);
+    Operation begun =
+        api.call(
+            Operations.rewindGroup(
+                NewGroupRewind.builder()
+                    .volumes(members.stream().map(OperationVolume::id).toList())
+                    .to(plan.snapshot())
+                    .safetySnapshot(!unsaved)
+                    .build()));
+    Operation ended =
+        new OperationWait(api, notes())
+            .until(begun, it -> it.phase().equals(Optional.of("pending")))
+            .orElseThrow();
+    print(
+        ended,
+        OperationView.outcome(
+            ended,
+            ended.phase().isPresent()
+                ? "The rewind of %s to %s is pending: %s."
+                    .formatted(names, point(plan), ended.waitingFor().orElse("it has not ended"))
+                : "Rewound %s to %s.".formatted(names, point(plan))));
+  }
+
+  private void rewindOne(Api api, String volume) throws Failure, InterruptedException {
     Volume found = api.call(Operations.getVolume(volume));
     RewindPlan plan = api.call(Operations.planRewind(found.id()).to(to));
-    String point = "snapshot %s of %s".formatted(plan.snapshotName(), plan.created());
-    plan.notes().stream()
-        .flatMap(List::stream)
-        .forEach(it -> notes().println(Terminal.printable("Note: " + it + ".")));
-    notes().flush();
+    String point = point(plan);
+    printNotes(plan);
     if (copy != null) {
       BoundVolume made =
           api.call(
@@ -100,23 +167,7 @@ public final class VolumeRewind extends Verb {
     }
     String name = VolumeView.displayName(found);
 
-    if (!plan.obstacles().isEmpty()) {
-      throw new Failure(
-          ExitCodes.FAILED,
-          "volume %s was not rewound: %s".formatted(name, String.join("; ", plan.obstacles())),
-          "Resolve this and repeat the command, or make a copy with --as NEW.");
-    }
-    if (!yes) {
-      Confirmation.ask(
-          Terminal.printable(
-              scaling(plan)
-                  + "Rewind "
-                  + name
-                  + " to "
-                  + point
-                  + (unsaved ? ", and discard its present content for good?" : "?")),
-          "volume " + name + " was not changed");
-    }
+    confirm(plan, name);
     Rewind ended =
         follow(
             api,
@@ -132,7 +183,7 @@ public final class VolumeRewind extends Verb {
       throw new Failure(
           ExitCodes.FAILED,
           "volume %s was not rewound: %s".formatted(name, ended.failure().get()),
-          "Its workloads are scaled up again. Resolve this, then try again.");
+          "Its pods can start again. Resolve this, then try again.");
     }
     print(
         ended,
@@ -151,13 +202,38 @@ public final class VolumeRewind extends Verb {
                 .orElse(""));
   }
 
-  private static String scaling(RewindPlan plan) {
-    return plan.workloads().stream()
-        .map(
-            it ->
-                "%s is scaled from %d to %d meanwhile. "
-                    .formatted(it.reference(), it.replicas(), it.stoppedReplicas()))
-        .collect(Collectors.joining());
+  private static String point(RewindPlan plan) {
+    return "snapshot %s of %s".formatted(plan.snapshotName(), plan.created());
+  }
+
+  private void printNotes(RewindPlan plan) {
+    plan.notes().stream()
+        .flatMap(List::stream)
+        .forEach(it -> notes().println(Terminal.printable("Note: " + it + ".")));
+    notes().flush();
+  }
+
+  private void confirm(RewindPlan plan, String name) throws Failure {
+    if (!plan.obstacles().isEmpty()) {
+      throw new Failure(
+          ExitCodes.FAILED,
+          "volume %s was not rewound: %s".formatted(name, String.join("; ", plan.obstacles())),
+          "Resolve this and repeat the command, or make a copy with --as NEW.");
+    }
+    if (!yes) {
+      Confirmation.ask(
+          Terminal.printable(
+              "%sRewind %s to %s%s?"
+                  .formatted(
+                      plan.pods()
+                          .filter(it -> !it.isEmpty())
+                          .map(it -> "These pods are restarted: " + String.join(", ", it) + ". ")
+                          .orElse(""),
+                      name,
+                      point(plan),
+                      unsaved ? ", and discard the present content for good" : "")),
+          "volume " + name + " was not changed");
+    }
   }
 
   private Rewind follow(Api api, String volumeId, Rewind begun)
@@ -187,12 +263,6 @@ public final class VolumeRewind extends Verb {
       return Terminal.printable(
           "Rolling back" + rewind.waitingFor().map(it -> ": " + it).orElse(""));
     }
-    String workloads =
-        rewind.workloads().stream()
-            .map(ScaledWorkload::reference)
-            .collect(Collectors.joining(", "));
-    return workloads.isEmpty()
-        ? ""
-        : (rewind.state().is(RewindState.STOPPING) ? "Stopping " : "Starting ") + workloads;
+    return rewind.state().is(RewindState.STOPPING) ? "Stopping the volume's users" : "";
   }
 }

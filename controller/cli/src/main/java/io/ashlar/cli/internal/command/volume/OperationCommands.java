@@ -1,0 +1,98 @@
+package io.ashlar.cli.internal.command.volume;
+
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.generated.Operation;
+import io.ashlar.cli.internal.client.generated.OperationList;
+import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.command.OperationWait;
+import io.ashlar.cli.internal.command.Verb;
+import io.ashlar.cli.internal.view.OperationView;
+import io.ashlar.cli.internal.view.View;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar operation}. */
+@Command(
+    name = "operation",
+    mixinStandardHelpOptions = true,
+    description =
+        "Shows, follows and cancels rewinds, backups, restores and other long-running work.",
+    subcommands = {
+      OperationCommands.Listing.class,
+      OperationCommands.Get.class,
+      OperationCommands.Wait.class,
+      OperationCommands.Cancel.class
+    })
+public final class OperationCommands {
+  private static final View<Operation> VIEW = new OperationView();
+
+  private OperationCommands() {}
+
+  @Command(
+      name = "list",
+      mixinStandardHelpOptions = true,
+      description = "Lists the unfinished operations, the newest first.")
+  static final class Listing extends Verb {
+    @Option(names = "--all", description = "Also those that have ended.")
+    private boolean all;
+
+    @Option(
+        names = "--volume",
+        paramLabel = "VOLUME",
+        description = "Only those on this NAMESPACE/CLAIM, name or id.")
+    private String volume = "";
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      OperationList list = api.call(Operations.listOperations().all(all).volume(volume));
+      print(list, VIEW.table(list.items()));
+      if (list.total() > list.items().size()) {
+        notes()
+            .println(
+                "%d more are not shown; narrow the list with --volume."
+                    .formatted(list.total() - list.items().size()));
+      }
+    }
+  }
+
+  abstract static class OperationVerb extends Verb {
+    @Parameters(paramLabel = "ID", description = "As 'operation list' shows it.")
+    String id;
+  }
+
+  @Command(name = "get", mixinStandardHelpOptions = true, description = "Shows an operation.")
+  static final class Get extends OperationVerb {
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      print(api.call(Operations.getOperation(id)), VIEW);
+    }
+  }
+
+  @Command(
+      name = "wait",
+      mixinStandardHelpOptions = true,
+      description = "Shows an operation's progress until it ends, and fails if it does.")
+  static final class Wait extends OperationVerb {
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      new OperationWait(api, notes())
+          .until(api.call(Operations.getOperation(id)), _ -> false)
+          .ifPresentOrElse(
+              it -> print(it, VIEW), () -> notes().println("Operation " + id + " has ended."));
+    }
+  }
+
+  @Command(
+      name = "cancel",
+      mixinStandardHelpOptions = true,
+      description = "Cancels an operation. An unfinished backup, restore or import is deleted.")
+  static final class Cancel extends OperationVerb {
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      api.send(Operations.cancelOperation(id));
+      out().println("Operation " + id + " is cancelled.");
+    }
+  }
+}

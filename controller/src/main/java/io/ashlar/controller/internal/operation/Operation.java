@@ -1,0 +1,106 @@
+package io.ashlar.controller.internal.operation;
+
+import com.google.common.hash.Hashing;
+import io.ashlar.controller.state.internal.Rewind;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Long-running work on volumes. It is derived from their records, and not stored.
+ *
+ * @param key identifies it within its kind; for a backup or a verification, the backup's id
+ * @param detail what it works from or towards, or empty
+ * @param undo the arguments of the command that reverses it, once it has changed something
+ */
+public record Operation(
+    Kind kind,
+    String key,
+    List<Subject> volumes,
+    String detail,
+    Optional<Long> startedMillis,
+    Status status,
+    Optional<String> undo) {
+  /** What it does. */
+  public enum Kind {
+    REWIND,
+    ROLLBACK,
+    REPLACE,
+    MIGRATE,
+    BACKUP,
+    VERIFY,
+    RESTORE,
+    IMPORT,
+    DRILL,
+    DEMOTE,
+    SNAPSHOT,
+    CLONE,
+    RESIZE,
+    MOVE;
+
+    public String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** Whether it has ended, and how. */
+  public enum State {
+    RUNNING,
+    DONE,
+    FAILED,
+    CANCELLED
+  }
+
+  /**
+   * @param id empty for the volume of another driver
+   * @param name NAMESPACE/CLAIM, if it has a claim
+   */
+  public record Subject(String id, String name) {}
+
+  /**
+   * @param phase empty once it has ended
+   * @param message what it waits for, or why it failed; may be empty
+   * @param totalBytes 0 if the progress is unknown
+   */
+  public record Status(
+      State state,
+      String phase,
+      String message,
+      boolean cancellable,
+      long doneBytes,
+      long totalBytes) {
+    static Status running(String phase, String waitingFor, boolean cancellable) {
+      return new Status(State.RUNNING, phase, waitingFor, cancellable, 0, 0);
+    }
+
+    static Status ended(String failure) {
+      return new Status(
+          failure.isEmpty()
+              ? State.DONE
+              : failure.equals(Rewind.CANCELLED) ? State.CANCELLED : State.FAILED,
+          "",
+          failure,
+          false,
+          0,
+          0);
+    }
+
+    Status at(long done, long total) {
+      return new Status(state, phase, message, cancellable, Math.min(done, total), total);
+    }
+  }
+
+  public String id() {
+    return kind.text()
+        + "-"
+        + Hashing.farmHashFingerprint64().hashUnencodedChars(key).toString().substring(0, 12);
+  }
+
+  public boolean isRunning() {
+    return status.state == State.RUNNING;
+  }
+
+  Operation with(Status next) {
+    return new Operation(kind, key, volumes, detail, startedMillis, next, undo);
+  }
+}

@@ -1,0 +1,347 @@
+package io.ashlar.controller.internal.operation;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.controller.internal.history.Histories;
+import io.ashlar.controller.internal.operation.Operation.Kind;
+import io.ashlar.controller.internal.operation.Operation.Status;
+import io.ashlar.controller.internal.operation.Operation.Subject;
+import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.state.ContentSource;
+import io.ashlar.controller.state.HealthReport;
+import io.ashlar.controller.state.Operations;
+import io.ashlar.controller.state.SnapshotChanges;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.Replacement;
+import io.ashlar.controller.state.internal.Rewind;
+import io.ashlar.controller.state.internal.RollbackJob;
+import io.ashlar.controller.state.internal.SnapshotTerms;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Reads operations off the records that drive them. Pure.
+ *
+ * @param records finds the other volumes of an operation
+ */
+record RecordedOperations(
+    Function<VolumeId, Optional<VolumeRecord>> records, Function<VolumeRecord, String> names) {
+  /** An operation on several volumes comes from one of them. */
+  Stream<Operation> of(VolumeRecord volume) {
+    Stream<Operation> replacement =
+        volume
+            .replacement()
+            .filter(it -> it.displaces(volume))
+            .map(it -> replacement(volume, it))
+            .stream();
+    if (!volume.visible()) {
+      return replacement;
+    }
+    return Stream.concat(
+        replacement,
+        Stream.of(
+                volume.rewind().flatMap(it -> rewind(volume, it)),
+                rollback(volume),
+                volume
+                    .spec()
+                    .restore()
+                    .filter(_ -> Replacement.unfinished(volume).isEmpty())
+                    .map(it -> restore(volume, it)),
+                SnapshotChanges.next(volume)
+                    .filter(it -> !it.hidden())
+                    .map(
+                        it ->
+                            on(
+                                volume,
+                                Kind.SNAPSHOT,
+                                it.name(),
+                                it.name(),
+                                Status.running("taking", "", false))),
+                volume
+                    .source()
+                    .filter(ContentSource::needed)
+                    .map(
+                        _ ->
+                            on(
+                                volume,
+                                Kind.CLONE,
+                                "",
+                                "",
+                                Status.running("reading-source", "", false))),
+                volume.operations().expanding().map(it -> resize(volume, it)),
+                volume
+                    .operations()
+                    .moving()
+                    .map(
+                        it ->
+                            on(
+                                volume,
+                                Kind.MOVE,
+                                Long.toString(it.to()),
+                                volume
+                                    .membership()
+                                    .member(it.to())
+                                    .map(to -> "to node " + to.node())
+                                    .orElse(""),
+                                Status.running("copying", "", false))))
+            .flatMap(Optional::stream));
+  }
+
+  private Operation on(VolumeRecord volume, Kind kind, String key, String detail, Status status) {
+    return new Operation(
+        kind,
+        volume.id() + "/" + key,
+        List.of(subject(volume)),
+        detail,
+        Optional.empty(),
+        status,
+        Optional.empty());
+  }
+
+  private Subject subject(VolumeRecord volume) {
+    return new Subject(volume.id().value(), names.apply(volume));
+  }
+
+  private Operation resize(VolumeRecord volume, Operations.Expanding expanding) {
+    List<NodeId> nodes =
+        volume.replicas().stream()
+            .filter(it -> expanding.replicas().contains(it.replica()))
+            .map(Member::node)
+            .toList();
+    return on(
+        volume,
+        Kind.RESIZE,
+        "",
+        "",
+        Status.running(
+            "applying",
+            nodes.isEmpty() ? "" : "the replicas on " + HealthReport.names(nodes),
+            false));
+  }
+
+  private Optional<Operation> rewind(VolumeRecord volume, Rewind rewind) {
+    List<VolumeRecord> members = Rewind.members(volume, records);
+    if (!members.getFirst().id().equals(volume.id())) {
+      return Optional.empty();
+    }
+    String suffix = SnapshotTerms.memberName("", volume.id());
+    boolean undoable =
+        members.stream()
+            .map(it -> it.rewind().orElseThrow())
+            .allMatch(it -> !it.precedesRollback() && !it.safetySnapshot().isEmpty());
+    return Optional.of(
+        new Operation(
+            Kind.REWIND,
+            volume.id() + "/" + rewind.requestedMillis(),
+            members.stream().map(this::subject).toList(),
+            "to snapshot " + rewind.snapshotName().replace(suffix, ""),
+            Optional.of(rewind.requestedMillis()),
+            rewindStatus(members),
+            Optional.of(
+                    "volume rewind %s --to %s"
+                        .formatted(
+                            members.stream().map(names).sorted().collect(Collectors.joining(" ")),
+                            rewind.safetySnapshot().replace(suffix, "")))
+                .filter(_ -> undoable)));
+  }
+
+  private static Status rewindStatus(List<VolumeRecord> members) {
+    List<Rewind> all = members.stream().map(it -> it.rewind().orElseThrow()).toList();
+    Rewind.Phase phase =
+        all.stream().map(Rewind::phase).min(Comparator.naturalOrder()).orElseThrow();
+    if (all.stream().anyMatch(Rewind::precedesRollback)) {
+      return Status.running(
+          phase == Rewind.Phase.STOPPING ? "stopping" : "saving",
+          "",
+          all.getFirst().precedesRollback());
+    }
+    List<VolumeRecord> rolling =
+        members.stream().filter(RecordedOperations::rollsBackForRewind).toList();
+    if (!rolling.isEmpty()) {
+      return rollbackStatus(rolling, members.size() == 1);
+    }
+    return phase == Rewind.Phase.STARTING
+        ? Status.running("releasing", "", false)
+        : Status.ended(
+            all.stream().map(Rewind::failure).filter(it -> !it.isEmpty()).findFirst().orElse(""));
+  }
+
+  private static boolean rollsBackForRewind(VolumeRecord volume) {
+    return volume
+        .rewind()
+        .filter(it -> it.failure().isEmpty() && it.snapshot() == volume.membership().rollback())
+        .isPresent();
+  }
+
+  private static Status rollbackStatus(List<VolumeRecord> volumes, boolean alone) {
+    return Status.running(
+        volumes.stream().anyMatch(RollbackJob::isRunning) ? "rolling-back" : "pending",
+        volumes.stream()
+            .flatMap(it -> RollbackJob.blockingReason(it).stream())
+            .findFirst()
+            .orElse(""),
+        alone && volumes.getFirst().membership().canCancelRollback());
+  }
+
+  private Optional<Operation> rollback(VolumeRecord volume) {
+    return volume
+        .snapshots()
+        .numbered(volume.membership().rollback())
+        .filter(_ -> !rollsBackForRewind(volume) && RestoreChanges.unfinished(volume).isEmpty())
+        .map(
+            it ->
+                on(
+                    volume,
+                    Kind.ROLLBACK,
+                    Integer.toString(it.number()),
+                    "to snapshot " + it.name(),
+                    rollbackStatus(List.of(volume), true)));
+  }
+
+  private Operation replacement(VolumeRecord displaced, Replacement state) {
+    Status status =
+        switch (state.phase()) {
+          case WAITING ->
+              Status.running(
+                  "restoring",
+                  records
+                      .apply(state.incoming())
+                      .flatMap(RestoreChanges::unfinished)
+                      .map(it -> it.attempt().message())
+                      .orElse(""),
+                  true);
+          case STOPPING, SWITCHING, RELEASING ->
+              Status.running(text(state.phase()), "", state.precedesSwitch());
+          case ENDED -> Status.ended(state.failure());
+        };
+    return new Operation(
+        Kind.REPLACE,
+        displaced.id() + "/" + state.requestedMillis(),
+        List.of(new Subject(displaced.id().value(), state.before().claim().qualifiedName())),
+        "by volume " + state.incoming(),
+        Optional.of(state.requestedMillis()),
+        status,
+        Optional.of("trash restore %s --replace".formatted(displaced.id()))
+            .filter(_ -> displaced.trashed() && state.failure().isEmpty()));
+  }
+
+  /** The kind follows from the source, so that the id lasts through the phases. */
+  private Operation restore(VolumeRecord volume, Restore restore) {
+    Restore.Phase phase = restore.phase();
+    boolean fromBackup = Manifest.isId(restore.source().id());
+    Kind kind =
+        phase == Restore.Phase.DRILL
+            ? Kind.DRILL
+            : fromBackup ? Kind.RESTORE : restore.wasPrimary() ? Kind.DEMOTE : Kind.IMPORT;
+    String problem = RestoreChanges.problem(volume);
+    boolean cancellable =
+        !RestoreChanges.isStale(volume)
+            && Set.of(
+                    Restore.Phase.RESTORING,
+                    Restore.Phase.IMPORTING,
+                    Restore.Phase.DEMOTING,
+                    Restore.Phase.DEMOTED)
+                .contains(phase);
+    Status status =
+        RestoreChanges.hasFailed(volume)
+            ? new Status(Operation.State.FAILED, "", problem, cancellable, 0, 0)
+            : switch (phase) {
+              case DONE -> Status.ended("");
+              case STANDBY, DEMOTED ->
+                  Status.running(
+                      text(phase), problem.isEmpty() ? "a promotion" : problem, cancellable);
+              case DRILL ->
+                  Status.running(restore.checking() ? "checking" : "restoring", problem, false);
+              default -> Status.running(text(phase), problem, cancellable);
+            };
+    return on(
+        volume,
+        kind,
+        restore.source().id(),
+        fromBackup ? "from backup " + restore.source().id() : "",
+        status);
+  }
+
+  static Stream<Operation> ofBackup(BackupRecord backup) {
+    String problem = backup.attempt().message();
+    Status made =
+        switch (backup.phase()) {
+          case PENDING -> Status.running("snapshotting", problem, !backup.isFinal());
+          case RUNNING ->
+              Status.running("uploading", problem, !backup.isFinal())
+                  .at(backup.doneBytes(), backup.totalBytes());
+          case READY -> Status.ended("");
+          case FAILED -> Status.ended(problem.isEmpty() ? "the backup failed" : problem);
+          case DELETING -> Status.running("deleting", problem, false);
+        };
+    Optional<Status> verified =
+        switch (backup.verification()) {
+          case NONE -> Optional.empty();
+          case RUNNING ->
+              Optional.of(
+                  Status.running("reading", problem, false)
+                      .at(backup.doneBytes(), backup.totalBytes()));
+          case PASSED -> Optional.of(Status.ended(""));
+          case DAMAGED, FAILED ->
+              Optional.of(Status.ended("the backup did not pass: " + backup.problem()));
+        };
+    String claim = Histories.claimOf(backup);
+    List<Subject> volume =
+        List.of(
+            new Subject(
+                backup.volumeId(), claim.isEmpty() ? backup.manifest().volume().name() : claim));
+    String name = backup.manifest().name();
+    return Stream.concat(
+        Stream.of(
+            new Operation(
+                Kind.BACKUP,
+                backup.id(),
+                volume,
+                name,
+                Optional.of(backup.createdMillis()),
+                made,
+                Optional.empty())),
+        verified
+            .map(
+                it ->
+                    new Operation(
+                        Kind.VERIFY,
+                        backup.id(),
+                        volume,
+                        name,
+                        Optional.empty(),
+                        it,
+                        Optional.empty()))
+            .stream());
+  }
+
+  static Operation ofMigration(ClaimObjects.Migration migration) {
+    String command = "migrate " + migration.claim();
+    return new Operation(
+        Kind.MIGRATE,
+        migration.claim(),
+        List.of(new Subject("", migration.claim())),
+        "",
+        Optional.of(migration.startedMillis()),
+        migration.isDone()
+            ? Status.ended("")
+            : Status.running(
+                migration.phase(), "the command 'kubectl ashlar %s'".formatted(command), false),
+        Optional.of(command + " --rollback"));
+  }
+
+  private static String text(Enum<?> phase) {
+    return phase.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,105 @@
+package io.ashlar.controller.kubernetes;
+
+import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.state.RefusedException;
+import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** The pods of a claim that have not ended. */
+record ClaimPods(String claim, List<Pod> all) {
+  ClaimPods {
+    all =
+        all.stream()
+            .filter(
+                it ->
+                    (it.getStatus() == null || !Pods.hasTerminated(it))
+                        && volume(it, claim).isPresent())
+            .toList();
+  }
+
+  static ClaimPods read(KubernetesClient client, String namespace, String claim) {
+    return new ClaimPods(claim, client.pods().inNamespace(namespace).list().getItems());
+  }
+
+  private static Optional<Volume> volume(Pod pod, String claim) {
+    return pod.getSpec().getVolumes().stream()
+        .filter(it -> Pods.claimName(pod, it).equals(Optional.of(claim)))
+        .findFirst();
+  }
+
+  ClaimPods where(Predicate<Pod> wanted) {
+    return new ClaimPods(claim, all.stream().filter(wanted).toList());
+  }
+
+  List<String> names() {
+    return all.stream().map(it -> it.getMetadata().getName()).toList();
+  }
+
+  Set<String> nodes() {
+    return all.stream()
+        .map(it -> it.getSpec().getNodeName())
+        .filter(Objects::nonNull)
+        .collect(Collectors.toSet());
+  }
+
+  /** The kubelet creates a pod's sandbox only after it has mounted the volumes. */
+  static boolean hasStarted(Pod pod) {
+    return pod.getStatus() != null
+        && (!"Pending".equals(pod.getStatus().getPhase())
+            || pod.getStatus().getConditions().stream()
+                .anyMatch(
+                    it ->
+                        it.getType().equals("PodReadyToStartContainers")
+                            && it.getStatus().equals("True"))
+            || pod.getStatus().getInitContainerStatuses().stream()
+                .anyMatch(it -> it.getContainerID() != null));
+  }
+
+  ClaimObjects.Users users() {
+    return new ClaimObjects.Users(
+        names(),
+        where(ClaimPods::hasStarted).names(),
+        all.stream().flatMap(it -> obstacle(it).stream()).toList());
+  }
+
+  private Optional<String> obstacle(Pod pod) {
+    String name = pod.getMetadata().getName();
+    if (volume(pod, claim).orElseThrow().getEphemeral() != null) {
+      return Optional.of("the claim is ephemeral, and would be deleted with pod " + name);
+    }
+    return pod.isMarkedForDeletion()
+            || pod.getMetadata().getOwnerReferences().stream()
+                .anyMatch(it -> Boolean.TRUE.equals(it.getController()))
+        ? Optional.empty()
+        : Optional.of(
+            "pod %s has no controller that would create it again: delete it first".formatted(name));
+  }
+
+  /** Gracefully, and by uid, since a StatefulSet reuses the name. */
+  void delete(KubernetesClient client) {
+    List<String> obstacles = users().obstacles();
+    if (!obstacles.isEmpty()) {
+      throw new RefusedException(
+          RefusedException.Kind.WRONG_STATE, "%s", String.join("; ", obstacles));
+    }
+    all.stream()
+        .filter(it -> !it.isMarkedForDeletion())
+        .map(Pod::getMetadata)
+        .forEach(
+            it ->
+                KubernetesWorkloads.delete(
+                    client,
+                    it.getNamespace(),
+                    it.getName(),
+                    it.getUid(),
+                    new DeleteOptionsBuilder()));
+  }
+}

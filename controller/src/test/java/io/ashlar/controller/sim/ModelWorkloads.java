@@ -1,0 +1,269 @@
+package io.ashlar.controller.sim;
+
+import io.ashlar.controller.backup.BackupEnvironment;
+import io.ashlar.controller.backup.internal.ClaimClass;
+import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.ClaimTemplate;
+import io.ashlar.controller.state.internal.Replacement;
+import io.ashlar.controller.state.internal.Rewind;
+import io.ashlar.controller.state.internal.RollbackJob;
+import io.ashlar.controller.state.internal.ScaledWorkload;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Pods whose owner replaces them at once, often on the same node, with the kubelet and the
+ * attacher.
+ */
+class ModelWorkloads implements ClaimObjects, BackupEnvironment {
+  final List<Pod> pods = new ArrayList<>();
+  final List<Migration> migrations = new ArrayList<>();
+
+  /** By claim. Other volumes have no PersistentVolume. */
+  final Map<String, VolumeId> bound = new TreeMap<>();
+
+  private final World world;
+  private final Map<VolumeId, ModelNode> attachments = new TreeMap<>();
+
+  /** The attachments whose status is not attached. */
+  private final Set<VolumeId> held = new HashSet<>();
+
+  final class Pod {
+    final List<String> claims;
+    boolean running;
+    private ModelNode node;
+
+    /** Resolved when it is scheduled. */
+    private List<VolumeId> volumes = List.of();
+
+    /** Rounds until it has shut down; 0 unless it is deleted. */
+    private int grace;
+
+    Pod(String... claims) {
+      this.claims = List.of(claims);
+    }
+
+    private void delete() {
+      grace = grace > 0 ? grace : world.random.nextInt(1, 5);
+    }
+
+    private void step() {
+      if (running) {
+        volumes.forEach(
+            it ->
+                Violation.require(
+                    record(it).usedBy(node.id) && record(it).membership().rollback() == 0,
+                    "volume %s is taken from a pod that runs",
+                    it));
+      }
+      if (grace > 0 && --grace == 0) {
+        running = false;
+        volumes = List.of();
+      }
+      if (volumes.isEmpty() && bound.keySet().containsAll(claims)) {
+        volumes = claims.stream().map(bound::get).toList();
+        node = world.pick(world.nodes.values());
+      }
+      if (!running && grace == 0 && !volumes.isEmpty()) {
+        running = volumes.stream().filter(this::mount).count() == volumes.size();
+      }
+      world.activity += running && grace == 0 ? 0 : 1;
+    }
+
+    private boolean mount(VolumeId volume) {
+      SimClient client = world.controllers.any().client();
+      try {
+        ModelNode former = attachments.get(volume);
+        if (former != null && former != node) {
+          detach(volume);
+        }
+        ModelCoordinator staged = node.coordinators.get(volume);
+        if (attachments.put(volume, node) == null
+            || held.contains(volume)
+            || staged == null
+            || staged.generation.isEmpty()) {
+          held.add(volume);
+          OptionalLong generation = OptionalLong.of(client.publish(volume, node.id));
+          held.remove(volume);
+          requireWholeGroup(record(volume));
+          if (staged == null || !staged.generation.equals(generation)) {
+            node.coordinators.put(
+                volume, new ModelCoordinator(world, node, world.truth(volume), generation));
+          }
+          return false;
+        }
+        return staged.isServing();
+      } catch (RefusedException later) {
+        return false;
+      }
+    }
+  }
+
+  ModelWorkloads(World world) {
+    this.world = world;
+  }
+
+  void step() {
+    pods.forEach(Pod::step);
+  }
+
+  void detach(VolumeId volume) {
+    ModelNode node = attachments.get(volume);
+    if (node != null) {
+      Optional.ofNullable(node.coordinators.get(volume))
+          .filter(it -> it.generation.isPresent() && !RollbackJob.holds(record(volume)))
+          .ifPresent(it -> world.exclusively(it::close));
+      world.controllers.any().client().unpublish(volume, node.id);
+      attachments.remove(volume);
+    }
+  }
+
+  private void requireWholeGroup(VolumeRecord volume) {
+    for (VolumeRecord member : Rewind.members(volume, id -> Optional.of(record(id)))) {
+      Violation.require(
+          member.rewind().filter(Rewind::precedesRollback).isEmpty()
+              && !RollbackJob.isRunning(member),
+          "volume %s is attached before its group is rewound",
+          volume.id());
+    }
+  }
+
+  private VolumeRecord record(VolumeId volume) {
+    return world.records().stream().filter(it -> it.id().equals(volume)).findFirst().orElseThrow();
+  }
+
+  private Optional<String> claimOf(VolumeRecord volume) {
+    return bound.keySet().stream().filter(it -> bound.get(it).equals(volume.id())).findFirst();
+  }
+
+  private List<Pod> podsOf(VolumeId volume) {
+    return pods.stream().filter(it -> it.volumes.contains(volume)).toList();
+  }
+
+  private static List<String> names(List<Pod> pods) {
+    return pods.stream().map(it -> it.claims.getFirst()).toList();
+  }
+
+  static ClaimTemplate template(String claim) {
+    return new ClaimTemplate(ModelSite.NAMESPACE, claim, "{}", Map.of(), Map.of(), "");
+  }
+
+  void bind(String claim, VolumeId volume) {
+    bound.put(claim, volume);
+    world.kubernetes.bindings.put(volume, world.kubernetes.stateOf(ModelSite.NAMESPACE, claim));
+  }
+
+  @Override
+  public void bind(ClaimTemplate claim, VolumeRecord volume) {
+    bind(claim.name(), volume.id());
+  }
+
+  @Override
+  public Optional<ClaimTemplate> templateOf(VolumeRecord volume) {
+    return claimOf(volume).map(ModelWorkloads::template);
+  }
+
+  @Override
+  public void requireBindable(ClaimTemplate claim, String volumeName, long sizeBytes) {
+    if (bound.containsKey(claim.name())) {
+      throw new RefusedException(RefusedException.Kind.WRONG_STATE, "the claim exists");
+    }
+  }
+
+  @Override
+  public ClaimObjects.Users usersOf(VolumeRecord volume) {
+    List<Pod> users = podsOf(volume.id());
+    return new ClaimObjects.Users(
+        names(users), names(users.stream().filter(it -> it.running).toList()), List.of());
+  }
+
+  @Override
+  public ClaimObjects.Held hold(VolumeRecord volume) {
+    List<NodeId> nodes =
+        Stream.ofNullable(attachments.get(volume.id()))
+            .map(it -> it.id)
+            .filter(it -> volume.usedBy(it) && !RollbackJob.holds(volume))
+            .toList();
+    boolean justHeld = !nodes.isEmpty() && held.add(volume.id());
+    List<Pod> users =
+        podsOf(volume.id()).stream().filter(it -> justHeld || it.running || it.grace > 0).toList();
+    users.forEach(Pod::delete);
+    return new ClaimObjects.Held(names(users), nodes);
+  }
+
+  /** The model's attacher repeats its request in every round. */
+  @Override
+  public Optional<String> release(VolumeRecord volume) {
+    return Optional.empty();
+  }
+
+  @Override
+  public List<ScaledWorkload> workloadsToStop(VolumeRecord volume) {
+    return List.of();
+  }
+
+  @Override
+  public void stop(ScaledWorkload workload) {
+    world.count("workloads_scaled_down");
+  }
+
+  @Override
+  public void start(ScaledWorkload workload) {
+    world.count("workloads_scaled_up");
+  }
+
+  @Override
+  public Optional<VolumeId> volumeOf(String namespace, String claim) {
+    return Optional.ofNullable(bound.get(claim));
+  }
+
+  @Override
+  public Optional<Replacement.Binding> bindingOf(VolumeRecord volume) {
+    return claimOf(volume).map(it -> new Replacement.Binding(template(it), it, it));
+  }
+
+  @Override
+  public Optional<String> rebind(Replacement replacement, long sizeBytes) {
+    String claim = replacement.before().claim().name();
+    bound.remove(claim, replacement.displaced());
+    world.kubernetes.bindings.remove(replacement.displaced());
+    List<Pod> scheduled = podsOf(replacement.displaced());
+    scheduled.forEach(Pod::delete);
+    if (scheduled.isEmpty()) {
+      attachments.remove(replacement.displaced());
+      bind(claim, replacement.incoming());
+    }
+    return names(scheduled).stream().findFirst();
+  }
+
+  @Override
+  public List<Migration> migrations() {
+    return migrations;
+  }
+
+  @Override
+  public Map<String, String> secret(String name) {
+    return Map.of();
+  }
+
+  @Override
+  public List<VolumeId> claimedVolumes(String namespace, String selector) {
+    return List.copyOf(bound.values());
+  }
+
+  @Override
+  public ClaimClass claimClass(ClaimClass.Request request) {
+    return new ClaimClass(template(request.name()), Map.of());
+  }
+}
