@@ -45,7 +45,8 @@ final class ComputeOnlyNodes {
         /* growFiles= */ false,
         /* adoptNewDevices= */ false,
         configured.balanceRate(),
-        configured.classRules());
+        configured.classRules(),
+        configured.access());
   }
 
   private static boolean hasDisks(NodeId node, DiskSettings settings) {

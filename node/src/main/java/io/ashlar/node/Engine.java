@@ -95,19 +95,22 @@ final class Engine implements AutoCloseable {
       long cluster, String bootId, EngineEvents events, NodeResources.Store store) {
     DataLoop loop = store.home().loop();
     return new NodePorts(
-        cluster,
-        node.config.node(),
-        bootId + store.memory().map(kept -> "-%016x".formatted(kept.id())).orElse(""),
-        node.stateDir.id(),
-        node.clock,
-        loop,
-        loop,
-        node.rng,
-        transport.on(loop, store.home().pool()),
-        new ControllerRecords(controller, transport, loop),
-        store.home().pool(),
-        node.config.timing(),
-        events);
+            cluster,
+            node.config.node(),
+            bootId + store.memory().map(kept -> "-%016x".formatted(kept.id())).orElse(""),
+            node.stateDir.id(),
+            node.clock,
+            loop,
+            loop,
+            node.rng,
+            transport.on(loop, store.home().pool()),
+            new ControllerRecords(controller, transport, loop),
+            store.home().pool(),
+            node.config.timing(),
+            events)
+        .connectingOn(
+            node.loops.volumes().map(PooledLoop::loop).all(),
+            node.loops.volumes().map(it -> transport.on(it.loop(), it.pool())).all());
   }
 
   private VolumeLoop volumeLoop(PooledLoop home, NodePorts storePorts) {

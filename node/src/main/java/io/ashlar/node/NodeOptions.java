@@ -4,6 +4,8 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.control.HostPort;
 import io.ashlar.csi.server.CsiEndpoint;
+import io.ashlar.disk.internal.DiscardMode;
+import io.ashlar.disk.internal.DiskAccess;
 import io.ashlar.internal.network.NetworkSelector;
 import io.ashlar.model.Blocks;
 import io.ashlar.model.ByteSizes;
@@ -109,6 +111,15 @@ final class NodeOptions {
           "Bytes per second at which shards move to emptier disks, unless a disk is about to fill;"
               + " 0 turns balancing off. Default: ASHLAR_BALANCE_RATE, or 64M.")
   private String balanceRate;
+
+  @Option(
+      names = "--discard",
+      paramLabel = "devices|all|none",
+      defaultValue = "${env:ASHLAR_DISCARD:-devices}",
+      description =
+          "Which disks get discards for freed space. all also punches holes in disk files, which"
+              + " fail if their file system then fills up. Default: ASHLAR_DISCARD, or devices.")
+  private String discard;
 
   @Option(
       names = "--controller",
@@ -290,7 +301,7 @@ final class NodeOptions {
       paramLabel = "COUNT",
       defaultValue = "${env:ASHLAR_DATA_LOOPS:-auto}",
       description =
-          "Threads of the data path: 1 to 16, or auto for half of the CPUs, at most 4. Default:"
+          "Threads of the data path: 1 to 16, or auto for half of the CPUs. Default:"
               + " ASHLAR_DATA_LOOPS, or auto.")
   private String dataLoops;
 
@@ -378,7 +389,8 @@ final class NodeOptions {
         diskSize != null,
         adoptNewDevices,
         ByteSizes.parse(balanceRate),
-        diskClasses.stream().map(DiskClassRule::parse).toList());
+        diskClasses.stream().map(DiskClassRule::parse).toList(),
+        new DiskAccess(DiscardMode.parse(discard), Optional::empty));
   }
 
   private StoreOptions store() {

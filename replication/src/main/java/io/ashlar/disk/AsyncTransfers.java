@@ -128,7 +128,7 @@ final class AsyncTransfers {
     if (nanos > SLOW_SUBMIT_NANOS) {
       RARE.warn(
           "slow",
-          "event=disk_submit_slow path={} millis={}: all disks of this pool waited",
+          "event=disk_submit_slow path={} millis={}: all disks of its loop waited",
           path,
           TimeUnit.NANOSECONDS.toMillis(nanos));
     }

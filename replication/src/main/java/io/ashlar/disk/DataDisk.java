@@ -3,6 +3,7 @@ package io.ashlar.disk;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.ashlar.block.PayloadPool;
+import io.ashlar.disk.internal.DiskAccess;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Readiness;
 import io.ashlar.env.Timers;
@@ -58,6 +59,11 @@ public final class DataDisk implements AutoCloseable {
       throws IOException {
     FileDisk disk = FileDisk.open(path, FileDisk.THREADS_DEFAULT, loop, readiness);
     return new DataDisk(path, disk, segmentBytes, pool);
+  }
+
+  /** Call at most once, before {@link #open}. */
+  public void configure(DiskAccess access) {
+    disk.configure(access);
   }
 
   public long sizeBytes() {

@@ -8,7 +8,10 @@ import static io.ashlar.sys.FileDescriptorIo.O_EXCL;
 import static io.ashlar.sys.FileDescriptorIo.O_RDONLY;
 import static io.ashlar.sys.FileDescriptorIo.O_RDWR;
 
+import io.ashlar.disk.internal.DiscardMode;
+import io.ashlar.disk.internal.DiskAccess;
 import io.ashlar.env.Disk;
+import io.ashlar.env.Offload;
 import io.ashlar.env.Readiness;
 import io.ashlar.store.ReplicaStore.Callback;
 import io.ashlar.sys.AsyncIo.Operation;
@@ -27,6 +30,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,7 +84,10 @@ public final class FileDisk implements Disk {
   private final AsyncTransfers.Fallback waiting = new Waiting();
   private Optional<AsyncTransfers> transfers = Optional.empty();
   private boolean transfersTried;
-  private long threadTransfers;
+  private final AtomicLong threadTransfers = new AtomicLong();
+  private Optional<OffloadedTransfers> offloaded = Optional.empty();
+  private Optional<Offload> offload = Optional.empty();
+  private DiscardMode discardMode = DiscardMode.DEVICES;
   private volatile boolean closed;
 
   private FileDisk(
@@ -260,6 +267,29 @@ public final class FileDisk implements Disk {
     return sizeBytes;
   }
 
+  /** Call at most once, before the first asynchronous transfer. */
+  void configure(DiskAccess access) {
+    discardMode = access.discard();
+    Optional<DiskAccess.Loop> diskLoop = access.loops().get().filter(_ -> direct);
+    offloaded =
+        diskLoop.map(it -> new OffloadedTransfers(path, fd, loop, it, this::transferHere, waiting));
+    offload = diskLoop.map(it -> offloadTo(it.executor()));
+  }
+
+  private Offload offloadTo(Executor diskLoop) {
+    return (work, done) ->
+        diskLoop.execute(
+            () -> {
+              work.run();
+              complete(0, _ -> done.run());
+            });
+  }
+
+  @Override
+  public Optional<Offload> offload() {
+    return offload;
+  }
+
   boolean isBlockDevice() {
     return device;
   }
@@ -313,6 +343,14 @@ public final class FileDisk implements Disk {
 
   private void transfer(Operation operation, long offset, ByteBuffer buffer, Callback done) {
     check(!closed, "%s is closed", path);
+    if (offloaded.isPresent()) {
+      offloaded.get().transfer(operation, offset, buffer, done);
+    } else {
+      transferHere(operation, offset, buffer, done);
+    }
+  }
+
+  private void transferHere(Operation operation, long offset, ByteBuffer buffer, Callback done) {
     if (transfers().isPresent()) {
       transfers().get().transfer(operation, offset, buffer, done);
     } else {
@@ -334,15 +372,15 @@ public final class FileDisk implements Disk {
 
   @Override
   public long threadTransfers() {
-    return threadTransfers;
+    return threadTransfers.get();
   }
 
   /** On one of our own threads. */
   private final class Waiting implements AsyncTransfers.Fallback {
     @Override
     public void transfer(Operation operation, long offset, ByteBuffer buffer, Callback done) {
-      threadTransfers++;
-      submit(() -> complete(now(operation, offset, buffer), done));
+      threadTransfers.incrementAndGet();
+      calls.add(() -> complete(now(operation, offset, buffer), done));
     }
 
     private int now(Operation operation, long offset, ByteBuffer buffer) {
@@ -407,6 +445,35 @@ public final class FileDisk implements Disk {
     }
   }
 
+  @Override
+  public void discard(long offsetBytes, long lengthBytes, Callback done) {
+    submit(
+        () -> {
+          int errno = discardNow(offsetBytes, lengthBytes);
+          if (errno != 0) {
+            LOG.info("event=disk_discard_refused path={} errno={}", path, errno);
+          }
+          complete(errno, done);
+        });
+  }
+
+  @Override
+  public boolean canDiscard() {
+    return discardMode.covers(device);
+  }
+
+  private int discardNow(long offsetBytes, long lengthBytes) {
+    if (device) {
+      return FileDescriptorIo.discardDevice(fd, offsetBytes, lengthBytes);
+    }
+    try {
+      FileDescriptorIo.punchHole(fd, offsetBytes, lengthBytes, path.toString());
+      return 0;
+    } catch (SyscallException failed) {
+      return failed.errno();
+    }
+  }
+
   /** Waits for the calls that were made; their completions are not run any more. */
   @Override
   public void close() {
@@ -415,6 +482,7 @@ public final class FileDisk implements Disk {
     }
     closed = true;
     replayThreads.close();
+    offloaded.ifPresent(OffloadedTransfers::close);
     transfers.ifPresent(AsyncTransfers::close);
     threads.forEach(ignored -> calls.add(END));
     boolean interrupted = false;

@@ -2,6 +2,7 @@ package io.ashlar.env;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * A data disk: a raw device, or a preallocated file opened with O_DIRECT.
@@ -86,9 +87,27 @@ public interface Disk extends AutoCloseable {
 
   /**
    * Tells the device that a range is not needed any more; best effort (fallocate punch hole,
-   * BLKDISCARD).
+   * BLKDISCARD). It has no completion, so the range is never safe to write again.
    */
   void discard(long offsetBytes, long lengthBytes);
+
+  /**
+   * Discards a range, if {@link #canDiscard}. Its content is then undefined, also after an error. A
+   * write to it before the completion may be lost.
+   */
+  default void discard(long offsetBytes, long lengthBytes, Callback done) {
+    throw new UnsupportedOperationException("This disk takes no discards");
+  }
+
+  /** Whether discards are enabled. The device may still refuse them. */
+  default boolean canDiscard() {
+    return false;
+  }
+
+  /** A thread for this disk's bulk copies and checksums, if the node has one to spare. */
+  default Optional<Offload> offload() {
+    return Optional.empty();
+  }
 
   @Override
   void close();

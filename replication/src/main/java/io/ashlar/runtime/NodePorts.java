@@ -11,6 +11,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.protocol.Timing;
 import io.ashlar.wire.Message;
+import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
@@ -59,5 +60,21 @@ public record NodePorts(
         itsPool,
         timing,
         log);
+  }
+
+  /**
+   * The same ports, whose connections take turns on other loops. Those do their TLS and framing.
+   */
+  public NodePorts connectingOn(
+      List<? extends Timers> loops, List<? extends Connector<Message>> connectors) {
+    int[] turn = {0};
+    Connector<Message> elsewhere =
+        (to, handler) -> {
+          int index = Math.floorMod(turn[0]++, loops.size());
+          Timers loop = loops.get(index);
+          loop.after(
+              0, () -> connectors.get(index).connect(to, new CrossLoopLink(loop, timers, handler)));
+        };
+    return loops.contains(timers) ? this : on(timers, offload, elsewhere, records, pool);
   }
 }

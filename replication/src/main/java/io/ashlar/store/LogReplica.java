@@ -53,6 +53,8 @@ public final class LogReplica implements ReplicaStore {
   private final ReplicaContent content;
   private final OpenReplica state;
   private int reservedBlocks;
+  private long syncedChanges;
+  private long witnessedChanges;
 
   LogReplica(LogStore owner, LogIo io, ReplicaContent content, ReplicaMeta meta) {
     this.owner = owner;
@@ -259,14 +261,47 @@ public final class LogReplica implements ReplicaStore {
     content.expireTombstones(upToVersion);
   }
 
+  /** Leaves the disk alone if a completed sync covers all changes of this replica (I33). */
   @Override
   public void sync(Callback done) {
-    io.sync(done);
+    long changes = state.changes();
+    if (changes == syncedChanges) {
+      io.completeLater(done);
+      return;
+    }
+    io.sync(
+        result -> {
+          if (result == Result.OK) {
+            syncedChanges = changes;
+          }
+          done.done(result);
+        });
   }
 
   @Override
   public void vouch(Callback done) {
-    io.appendWitness(state, done);
+    long changes = state.changes();
+    io.appendWitness(
+        state,
+        result -> {
+          if (result == Result.OK) {
+            witnessedChanges = changes;
+          }
+          done.done(result);
+        });
+  }
+
+  /**
+   * Like {@link #vouch}, but without changes since the last witness it only records progress,
+   * later.
+   */
+  public void vouchIfChanged(Callback done) {
+    if (state.changes() == witnessedChanges) {
+      io.saveProgressSoon(state);
+      io.completeLater(done);
+    } else {
+      vouch(done);
+    }
   }
 
   @Override

@@ -128,7 +128,8 @@ public final class LogStore implements StoreEngine {
         cache.misses(),
         cache.usedBytes(),
         cache.limitBytes(),
-        disk.threadTransfers());
+        disk.threadTransfers(),
+        engine.scheduler.device().syncs());
   }
 
   public DiskScheduler scheduler() {

@@ -1,5 +1,9 @@
 package io.ashlar.store;
 
+import io.ashlar.store.internal.WriteCause;
+import java.util.EnumMap;
+import java.util.Map;
+
 /** Counts a disk's background work and corruption since it was opened. Loop thread only. */
 public final class StoreCounters {
   private long corruptBlocks;
@@ -11,6 +15,8 @@ public final class StoreCounters {
   private long collectedBlocks;
   private long defragmentedBlocks;
   private long balancedBytes;
+  private long discardedBytes;
+  private final Map<WriteCause, long[]> writtenBytes = new EnumMap<>(WriteCause.class);
   private String lastLoss = "";
 
   /** Block reads that failed their checksum. */
@@ -98,5 +104,25 @@ public final class StoreCounters {
 
   public void summaryCorrupt() {
     damagedSummaries++;
+  }
+
+  public long writtenBytes(WriteCause cause) {
+    return counter(cause)[0];
+  }
+
+  public void written(WriteCause cause, long bytes) {
+    counter(cause)[0] += bytes;
+  }
+
+  private long[] counter(WriteCause cause) {
+    return writtenBytes.computeIfAbsent(cause, _ -> new long[1]);
+  }
+
+  public long discardedBytes() {
+    return discardedBytes;
+  }
+
+  public void discarded(long bytes) {
+    discardedBytes += bytes;
   }
 }

@@ -4,6 +4,7 @@ import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
+import io.ashlar.env.Offload;
 import io.ashlar.env.Roster;
 import io.ashlar.env.Timers;
 import io.ashlar.store.ReplicaStore.Callback;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
@@ -37,7 +39,7 @@ public final class WriteBackDisk implements Disk {
   /** Buffered bytes that trigger a flush. */
   private static final int DUE_BYTES = 128 << 10;
 
-  /** The longest delay before a flush. */
+  /** The delay before a flush, unless one is running. */
   private static final long DUE_NANOS = 2_000_000;
 
   /** If the last sync followed at most this many writes, the next one is issued speculatively. */
@@ -56,6 +58,9 @@ public final class WriteBackDisk implements Disk {
 
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
   private int unsubmittedBytes;
+
+  /** Runs in flight. */
+  private int flushing;
 
   /** Completed disk writes. Starts at 1, because earlier processes' writes may be unsynced. */
   private long completed = 1;
@@ -204,7 +209,7 @@ public final class WriteBackDisk implements Disk {
     }
   }
 
-  private boolean overlaps(long offsetBytes, int lengthBytes) {
+  private boolean overlaps(long offsetBytes, long lengthBytes) {
     if (buffered.isEmpty()) {
       return false;
     }
@@ -294,13 +299,22 @@ public final class WriteBackDisk implements Disk {
     } else if (sinceSync == beforeSync && sinceSync <= WRITES_PER_SYNC_MAX) {
       syncExpected = true;
       timers.after(0, this::flush);
-    } else if (!timed) {
+    } else {
+      flushSoon();
+    }
+  }
+
+  /** Behind a running flush the writes keep coalescing, which saves a slow disk requests. */
+  private void flushSoon() {
+    if (!timed) {
       timed = true;
       timers.after(
           DUE_NANOS,
           () -> {
             timed = false;
-            flush();
+            if (flushing == 0) {
+              flush();
+            }
           });
     }
   }
@@ -312,6 +326,7 @@ public final class WriteBackDisk implements Disk {
         run.add(unsubmitted.poll());
       }
       long offsetBytes = run.getFirst().offsetBytes;
+      flushing++;
       if (syncExpected && unsubmitted.isEmpty() && synced == completed) {
         disk.writeSynced(offsetBytes, buffer.bytes(run), errno -> writtenSynced(run, errno));
       } else {
@@ -330,6 +345,9 @@ public final class WriteBackDisk implements Disk {
   }
 
   private void written(List<Entry> run, int errno) {
+    if (--flushing == 0 && !unsubmitted.isEmpty()) {
+      flushSoon();
+    }
     if (errno != 0) {
       failure = errno;
     } else {
@@ -409,6 +427,29 @@ public final class WriteBackDisk implements Disk {
   @Override
   public void discard(long offsetBytes, long lengthBytes) {
     disk.discard(offsetBytes, lengthBytes);
+  }
+
+  /** Counts as a write, so that no later write to the range is taken as durable before it is. */
+  @Override
+  public void discard(long offsetBytes, long lengthBytes, Callback done) {
+    check(!overlaps(offsetBytes, lengthBytes), "Discard of a buffered write at %s", offsetBytes);
+    disk.discard(
+        offsetBytes,
+        lengthBytes,
+        errno -> {
+          completed++;
+          done.done(errno);
+        });
+  }
+
+  @Override
+  public boolean canDiscard() {
+    return disk.canDiscard();
+  }
+
+  @Override
+  public Optional<Offload> offload() {
+    return disk.offload();
   }
 
   /** Unflushed writes stay in the buffer for the next open. */

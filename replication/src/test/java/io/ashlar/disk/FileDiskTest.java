@@ -3,6 +3,8 @@ package io.ashlar.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.disk.internal.DiscardMode;
+import io.ashlar.disk.internal.DiskAccess;
 import io.ashlar.env.Disk;
 import io.ashlar.env.Readiness;
 import io.ashlar.net.DataLoop;
@@ -19,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The contract of {@link Disk} on a real file, with the kernel's queue and with threads alone. More
@@ -32,9 +34,11 @@ final class FileDiskTest {
 
   @TempDir Path folder;
   private final DataLoop loop = new DataLoop("test");
+  private final DataLoop diskLoop = new DataLoop("io");
 
   @AfterEach
   void close() {
+    diskLoop.close();
     loop.close();
   }
 
@@ -78,8 +82,8 @@ final class FileDiskTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void whatWasWrittenIsRead(boolean watches) throws Exception {
+  @CsvSource({"true,false", "false,false", "true,true", "false,true"})
+  void whatWasWrittenIsRead(boolean watches, boolean offloaded) throws Exception {
     List<ByteBuffer> written = new ArrayList<>();
     List<ByteBuffer> read = new ArrayList<>();
     for (int i = 0; i < PAGES; i++) {
@@ -87,6 +91,10 @@ final class FileDiskTest {
       read.add(page(-1));
     }
     try (FileDisk disk = open(watches)) {
+      DiskAccess.Loop other =
+          new DiskAccess.Loop(diskLoop, watches ? diskLoop : (_, _) -> Optional.empty());
+      disk.configure(
+          new DiskAccess(DiscardMode.NONE, () -> Optional.of(other).filter(_ -> offloaded)));
       forAllPages(written, (i, from, done) -> disk.write((long) i * PAGE_BYTES, from, done));
       forAllPages(read, (i, into, done) -> disk.read((long) i * PAGE_BYTES, into, done));
       forAllPages(written, (i, ignored, done) -> disk.sync(done));
@@ -122,6 +130,25 @@ final class FileDiskTest {
       assertThatThrownBy(() -> FileDisk.open(other, 1, loop, loop))
           .isInstanceOf(DiskRefusedException.class)
           .hasMessageContaining("neither a file nor a block device");
+    }
+  }
+
+  @Test
+  void aFileTakesDiscardsOnlyIfAsked() throws Exception {
+    try (FileDisk disk = open(true)) {
+      assertThat(disk.canDiscard()).isFalse();
+      disk.configure(new DiskAccess(DiscardMode.ALL, Optional::empty));
+      assertThat(disk.canDiscard()).isTrue();
+      disk.writeNow(0, page(0));
+      disk.writeNow(PAGE_BYTES, page(1));
+      CompletableFuture<Integer> errno = new CompletableFuture<>();
+      loop.execute(() -> disk.discard(PAGE_BYTES, PAGE_BYTES, errno::complete));
+      assertThat(errno.get()).isZero();
+      ByteBuffer found = page(-1);
+      disk.readNow(0, found.duplicate());
+      assertThat(found).isEqualTo(page(0));
+      disk.readNow(PAGE_BYTES, found.duplicate());
+      assertThat(found).isEqualTo(ByteBuffer.allocate(PAGE_BYTES));
     }
   }
 }

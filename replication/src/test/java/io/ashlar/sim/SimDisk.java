@@ -1,10 +1,13 @@
 package io.ashlar.sim;
 
 import io.ashlar.env.Disk;
+import io.ashlar.env.Offload;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One process's handle on a {@link SimMedium}. Operations take a random time and complete in any
@@ -51,6 +54,10 @@ public final class SimDisk implements Disk {
   private int readsNow;
   private long nextReadDelayNanos;
   private long syncDelayNanos;
+  private long discardNanosMax;
+  private long syncs;
+  private long writtenBytes;
+  private boolean offloads;
   private boolean syncsFail;
   private boolean broken;
   private boolean dead;
@@ -94,6 +101,28 @@ public final class SimDisk implements Disk {
     queue.serve(events.now(), nanos);
   }
 
+  /** Enables discards, which take up to this long and leave zeros or garbage. */
+  public SimDisk discarding(long nanosMax) {
+    discardNanosMax = nanosMax;
+    return this;
+  }
+
+  /** Half of such handles take discards, quick or slow ones, and half have a disk loop. */
+  public SimDisk varied() {
+    SimRng traits = rng.fork("traits");
+    offloads = traits.oneIn(2);
+    return discarding(traits.oneIn(2) ? 0 : traits.oneIn(2) ? 1_000_000 : 200_000_000);
+  }
+
+  public long syncs() {
+    return syncs;
+  }
+
+  /** By asynchronous writes so far. */
+  public long writtenBytes() {
+    return writtenBytes;
+  }
+
   /** Asynchronous reads so far. */
   public long reads() {
     return reads;
@@ -108,6 +137,7 @@ public final class SimDisk implements Disk {
   }
 
   private long syncNanos() {
+    syncs++;
     return syncDelayNanos + (profile == null ? 0 : queued(profile.syncNanos()));
   }
 
@@ -246,6 +276,7 @@ public final class SimDisk implements Disk {
     checkAligned(offsetBytes, from.remaining());
     byte[] bytes = new byte[from.remaining()];
     from.duplicate().get(bytes);
+    writtenBytes += bytes.length;
     Running write = new Running(offsetBytes, bytes, journalWrite(offsetBytes, bytes));
     running.add(write);
     later(
@@ -349,6 +380,45 @@ public final class SimDisk implements Disk {
   @Override
   public void discard(long offsetBytes, long lengthBytes) {
     checkAligned(offsetBytes, lengthBytes);
+  }
+
+  /** Like a write, it takes effect when it completes, and a crash or power loss can tear it. */
+  @Override
+  public void discard(long offsetBytes, long lengthBytes, Callback done) {
+    checkAligned(offsetBytes, lengthBytes);
+    byte[] bytes = new byte[Math.toIntExact(lengthBytes)];
+    if (rng.oneIn(4)) {
+      Arrays.fill(bytes, (byte) 0xd1);
+    }
+    Running discard = new Running(offsetBytes, bytes, journalWrite(offsetBytes, bytes));
+    running.add(discard);
+    later(
+        rng.between(0, discardNanosMax),
+        () -> {
+          running.remove(discard);
+          medium.write(offsetBytes, bytes);
+          journalWriteDone(discard.journalNumber);
+          done.done(errno(offsetBytes, lengthBytes, true));
+        });
+  }
+
+  @Override
+  public boolean canDiscard() {
+    return discardNanosMax > 0;
+  }
+
+  @Override
+  public Optional<Offload> offload() {
+    return offloads
+        ? Optional.of(
+            (work, done) ->
+                later(
+                    0,
+                    () -> {
+                      work.run();
+                      later(0, done);
+                    }))
+        : Optional.empty();
   }
 
   /** Or its process, or power, is gone. */

@@ -42,7 +42,8 @@ final class SimDisks {
       if (!broken.contains(medium)) {
         all.add(
             new SimDisk(medium, cluster.events(), handles.fork("disk" + all.size()))
-                .profile(cluster.hardware().disk()));
+                .profile(cluster.hardware().disk())
+                .varied());
       }
     }
     open = all;

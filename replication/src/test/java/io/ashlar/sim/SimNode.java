@@ -1,6 +1,7 @@
 package io.ashlar.sim;
 
 import io.ashlar.env.Disk;
+import io.ashlar.env.Offload;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.protocol.CompetingResync;
@@ -176,7 +177,11 @@ public final class SimNode {
     storeLoop = newLoop("store");
     volumeLoops =
         cluster.severalLoops() ? List.of(newLoop("first"), newLoop("second")) : List.of(storeLoop);
-    NodePorts ports = ports(thisLife, storeLoop);
+    NodePorts ports =
+        ports(thisLife, storeLoop)
+            .connectingOn(
+                volumeLoops,
+                volumeLoops.stream().map(it -> ports(thisLife, it).connector()).toList());
     engine =
         cluster.openEngine(
             handles.stream().map(disk -> new ProcessDisk(disk, storeLoop)).toList(),
@@ -186,12 +191,22 @@ public final class SimNode {
     cluster.balance().processStarted(this, engine);
     replicas = new ReplicaHost(ports, engine, () -> cluster.hardware().featureLevel(id));
     replicas.start();
+    tickStores();
     if (cluster.contended()) {
       new CompetingResync(
               replicas.resyncBudget(), ports.timers(), rng.fork("competitor" + thisLife))
           .request();
     }
     cluster.nodeStarted(this);
+  }
+
+  private void tickStores() {
+    storeLoop.after(
+        SimCluster.SECOND,
+        () -> {
+          stores().forEach(LogStore::tick);
+          tickStores();
+        });
   }
 
   private NodePorts ports(long thisLife, SimLoop loop) {
@@ -499,6 +514,21 @@ public final class SimNode {
     @Override
     public void discard(long offsetBytes, long lengthBytes) {
       disk.discard(offsetBytes, lengthBytes);
+    }
+
+    @Override
+    public void discard(long offsetBytes, long lengthBytes, Callback done) {
+      disk.discard(offsetBytes, lengthBytes, guarded(done));
+    }
+
+    @Override
+    public boolean canDiscard() {
+      return disk.canDiscard();
+    }
+
+    @Override
+    public Optional<Offload> offload() {
+      return disk.offload().map(it -> (work, done) -> it.beside(work, () -> loop.run(done)));
     }
 
     @Override

@@ -74,7 +74,7 @@ final class CrashWorkload {
    */
   CrashWorkload(long seed, int addedSegments) {
     kind = Kind.values()[(int) (seed % Kind.values().length)];
-    fixture = new StoreFixture(seed, kind.segments).format();
+    fixture = new StoreFixture(seed, kind.segments).varied().format();
     if (addedSegments > 0) {
       fixture.medium =
           fixture.medium.enlarged(
@@ -246,7 +246,7 @@ final class CrashWorkload {
   private void checkAfterKill(int point, SimRng rng, long seed) {
     SimMedium killed = journal.killAt(point, rng);
     SimJournal opening = killed.record();
-    StoreFixture next = new StoreFixture(seed, killed).open();
+    StoreFixture next = new StoreFixture(seed, killed).varied().open();
     for (int steps = rng.nextInt(20); steps > 0; steps--) {
       next.step();
     }

@@ -249,7 +249,12 @@ final class PoolFixture {
   /** Has the pool write on every disk, so that it knows those that have broken down. */
   void noteBroken() {
     StoreFixture.Waiter waiter = on.new Waiter();
-    pool.replicas().iterator().next().vouch(waiter);
+    ReplicaStore any = pool.replicas().iterator().next();
+    // A witness goes only to disks with changes.
+    for (LogStore store : pool.stores()) {
+      store.replica(any.meta().volume()).ifPresent(part -> part.state().changed());
+    }
+    any.vouch(waiter);
     waiter.await();
   }
 

@@ -3,9 +3,11 @@ package io.ashlar.store;
 import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.env.Disk;
+import io.ashlar.env.Offload;
 import io.ashlar.store.format.Format;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /** Lays the first bytes of each region of 16 TiB side by side on a small disk. */
 record RegionDisk(Disk disk, long regionBytes) implements Disk {
@@ -59,6 +61,21 @@ record RegionDisk(Disk disk, long regionBytes) implements Disk {
   @Override
   public void discard(long offset, long length) {
     disk.discard(below(offset), length);
+  }
+
+  @Override
+  public void discard(long offset, long length, Callback done) {
+    disk.discard(below(offset), length, done);
+  }
+
+  @Override
+  public boolean canDiscard() {
+    return disk.canDiscard();
+  }
+
+  @Override
+  public Optional<Offload> offload() {
+    return disk.offload();
   }
 
   @Override

@@ -31,7 +31,7 @@ final class ShadowRun {
 
   ShadowRun(long seed) {
     rng = new SimRng(seed).fork("workload");
-    fixture = new StoreFixture(seed, SEGMENTS).sometimesInRegions(seed).format().open();
+    fixture = new StoreFixture(seed, SEGMENTS).sometimesInRegions(seed).varied().format().open();
     fixture.sealing = seed % 4 != 0;
     create();
     create();

@@ -54,7 +54,7 @@ final class SnapshotRun {
 
   SnapshotRun(long seed) {
     rng = new SimRng(seed).fork("snapshots");
-    fixture = new StoreFixture(seed, SEGMENTS).sometimesInRegions(seed).format().open();
+    fixture = new StoreFixture(seed, SEGMENTS).sometimesInRegions(seed).varied().format().open();
     fixture.sealing = seed % 3 == 0;
     replica = fixture.create("v");
   }

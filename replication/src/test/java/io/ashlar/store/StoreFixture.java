@@ -59,6 +59,9 @@ final class StoreFixture {
   /** May stand between the engine and its disk. */
   UnaryOperator<Disk> between = mine -> mine;
 
+  /** Sets up the disk of each process. */
+  UnaryOperator<SimDisk> hardware = mine -> mine;
+
   final SimRng rng;
   final SimEvents events = new SimEvents();
   SimPool pool = new SimPool();
@@ -102,6 +105,12 @@ final class StoreFixture {
     return this;
   }
 
+  /** See {@link SimDisk#varied}. */
+  StoreFixture varied() {
+    hardware = SimDisk::varied;
+    return this;
+  }
+
   StoreFixture format() {
     return format(SEGMENT_BYTES);
   }
@@ -127,7 +136,7 @@ final class StoreFixture {
 
   StoreFixture tryOpen() throws IOException {
     SimDisk mine = new SimDisk(medium, events, new SimRng(rng.nextLong()));
-    disk = mine;
+    disk = hardware.apply(mine);
     pool = new SimPool();
     Disk seen = between.apply(mine);
     store = LogStore.open(seen, pool, (delay, task) -> timer(mine, delay, task), options);

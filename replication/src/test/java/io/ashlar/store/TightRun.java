@@ -83,7 +83,7 @@ final class TightRun {
     fixture = new StoreFixture(seed, 14 + rng.nextInt(20)).format();
     fixture.sealing = rng.oneIn(2);
     ScrubPlan scrub = rng.oneIn(3) ? ScrubPlan.NEVER : new ScrubPlan(SECOND * 2, 1L << 30);
-    fixture.options = new StoreOptions(1, scrub, StoreFixture.largeEntries(seed));
+    fixture.varied().options = new StoreOptions(1, scrub, StoreFixture.largeEntries(seed));
     open();
     capacity = (int) (fixture.store.space().totalBytes() >> 12);
     emptyFree = fixture.store.space().freeBytes();

@@ -15,6 +15,7 @@ import io.ashlar.store.ReplicaStore;
 import io.ashlar.store.StoreCounters;
 import io.ashlar.store.StoreEngine.Space;
 import io.ashlar.store.internal.DiskActivity;
+import io.ashlar.store.internal.WriteCause;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -269,6 +270,8 @@ public final class NodeMetrics {
     disk.collectedBlocks.set(counters.collectedBlocks());
     disk.defragmentedBlocks.set(counters.defragmentedBlocks());
     disk.balancedBytes.set(counters.balancedBytes());
+    disk.discardedBytes.set(counters.discardedBytes());
+    disk.writtenBytes.forEach((cause, bytes) -> bytes.set(counters.writtenBytes(cause)));
   }
 
   /** Called on the loop. */
@@ -278,6 +281,7 @@ public final class NodeMetrics {
     disk.mapMisses.set(activity.mapMisses());
     disk.mapBytes.set(activity.mapBytes());
     disk.mapLimitBytes.set(activity.mapLimitBytes());
+    disk.syncs.set(activity.syncs());
     disk.threadTransfers.set(activity.threadTransfers());
   }
 
@@ -363,6 +367,9 @@ public final class NodeMetrics {
     private final AtomicLong collectedBlocks;
     private final AtomicLong defragmentedBlocks;
     private final AtomicLong balancedBytes;
+    private final AtomicLong discardedBytes;
+    private final AtomicLong syncs;
+    private final Map<WriteCause, AtomicLong> writtenBytes = new EnumMap<>(WriteCause.class);
     private final AtomicLong threadTransfers;
     private final AtomicLong mapLookups;
     private final AtomicLong mapMisses;
@@ -388,6 +395,16 @@ public final class NodeMetrics {
       defragmentedBlocks =
           counted("defragmented_blocks", "Scanned blocks rewritten in address order.");
       balancedBytes = counted("balanced_bytes", "Bytes copied to other disks for balance.");
+      discardedBytes = counted("discarded_bytes", "Bytes of free space discarded.");
+      syncs = counted("syncs", "Syncs and synchronous writes of the device.");
+      for (WriteCause cause : WriteCause.values()) {
+        writtenBytes.put(
+            cause,
+            counted(
+                "written_bytes",
+                "Bytes written, by cause: client, copy, gc, defragmentation, index or log.",
+                tags.and("cause", cause.name().toLowerCase(Locale.ROOT))));
+      }
       threadTransfers = counted("thread_transfers", "Disk operations that needed a thread.");
       mapLookups = counted("map_lookups", "Blocks looked up in the block maps.");
       mapMisses = counted("map_misses", "Index pages read from the disk.");
@@ -400,9 +417,13 @@ public final class NodeMetrics {
     }
 
     private AtomicLong counted(String name, String help) {
+      return counted(name, help, tags);
+    }
+
+    private AtomicLong counted(String name, String help, Tags labels) {
       AtomicLong value = new AtomicLong();
       FunctionCounter.builder("ashlar_disk_" + name, value, AtomicLong::doubleValue)
-          .tags(tags)
+          .tags(labels)
           .description(help)
           .register(registry);
       return value;

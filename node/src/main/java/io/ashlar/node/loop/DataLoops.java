@@ -1,15 +1,20 @@
 package io.ashlar.node.loop;
 
 import io.ashlar.block.AlignedPool;
+import io.ashlar.disk.internal.DiskAccess;
 import io.ashlar.net.DataLoop;
 import io.ashlar.sys.HugePages;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * The threads of a node's data path. Each pool and its replicas run on a store loop; the volume
  * loops run front-ends, coordinators and connections. A single loop is both, for the default pool.
+ * A large node also has disk loops, for submission, copies and checksums.
  */
 public final class DataLoops implements AutoCloseable {
   /**
@@ -24,11 +29,15 @@ public final class DataLoops implements AutoCloseable {
   private final List<PooledLoop> all = new ArrayList<>();
   private final PerLoop<PooledLoop> volumes;
   private final List<PooledLoop> otherStores = new CopyOnWriteArrayList<>();
+  private final Map<String, DataLoop> diskLoops = new ConcurrentHashMap<>();
+  private final Map<String, Integer> disksByClass = new ConcurrentHashMap<>();
+  private final int diskLoopsPerPool;
   private final boolean polling;
   private final long keptBytes;
 
   public DataLoops(Scheduling scheduling) {
-    int count = scheduling.loops();
+    diskLoopsPerPool = scheduling.diskLoops();
+    int count = scheduling.loops() - diskLoopsPerPool;
     polling = scheduling.busyPolling();
     keptBytes = Math.min(POOL_BYTES_PER_CLASS, 2 * POOL_BYTES_PER_CLASS / count);
     AlignedPool storePool = new AlignedPool(keptBytes, HugePages.map(HUGE_PAGES));
@@ -53,6 +62,19 @@ public final class DataLoops implements AutoCloseable {
     return store;
   }
 
+  /**
+   * Assigns a disk its loop, round-robin. Classes share none, so a slow one delays no other. Any
+   * thread.
+   */
+  public Optional<DiskAccess.Loop> nextDiskLoop(String diskClass) {
+    if (diskLoopsPerPool == 0) {
+      return Optional.empty();
+    }
+    int index = (disksByClass.merge(diskClass, 1, Integer::sum) - 1) % diskLoopsPerPool;
+    DataLoop loop = diskLoops.computeIfAbsent("io" + index + "-" + diskClass, DataLoop::new);
+    return Optional.of(new DiskAccess.Loop(loop, loop));
+  }
+
   public PerLoop<PooledLoop> volumes() {
     return volumes;
   }
@@ -64,6 +86,7 @@ public final class DataLoops implements AutoCloseable {
 
   @Override
   public void close() {
+    diskLoops.values().forEach(DataLoop::close);
     all.reversed().forEach(it -> it.loop().close());
     otherStores.forEach(it -> it.loop().close());
   }

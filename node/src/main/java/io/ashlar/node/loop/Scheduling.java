@@ -14,8 +14,13 @@ public record Scheduling(int loops, boolean fair, boolean busyPolling) {
 
   private static final int LOOPS_MAX = 16;
 
-  /** With more, the store loop is the bottleneck for most workloads. */
-  private static final int AUTO_LOOPS_MAX = 4;
+  /** Up to this many, the volume loops saturate before the store loop does. */
+  private static final int LOOPS_WITHOUT_DISK_LOOPS = 4;
+
+  /** How many of the loops submit a pool's disk I/O, if it has as many disks. */
+  int diskLoops() {
+    return loops <= LOOPS_WITHOUT_DISK_LOOPS ? 0 : loops / 2 - 1;
+  }
 
   /**
    * With a volume loop of its own, so that the default pool cannot delay another pool's volumes.
@@ -29,7 +34,7 @@ public record Scheduling(int loops, boolean fair, boolean busyPolling) {
    */
   public static int parseLoops(String text, int cpus) {
     if (text.equals("auto")) {
-      return Math.clamp(cpus / 2, 1, AUTO_LOOPS_MAX);
+      return Math.clamp(cpus / 2, 1, LOOPS_MAX);
     }
     require(
         text.matches("[1-9][0-9]?") && Integer.parseInt(text) <= LOOPS_MAX,

@@ -94,6 +94,7 @@ final class DiskOpener {
       if (!check.at(disk, ours)) {
         return Optional.empty();
       }
+      disk.configure(settings.access());
       LogStore store = disk.open(ours, settings.optionsPerDisk(disks), memory, timers);
       disk.growOnline(store, settings.fileBytesMin(path), timers);
       return Optional.of(new Ready(new NodeDisk(path, store), timers));

@@ -2,6 +2,7 @@ package io.ashlar.node.pool;
 
 import static io.ashlar.model.Invariants.require;
 
+import io.ashlar.disk.internal.DiskAccess;
 import io.ashlar.model.internal.DiskClass;
 import io.ashlar.node.disk.DeviceSelection;
 import io.ashlar.node.disk.internal.DiskClassRule;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -34,7 +36,8 @@ public record DiskSettings(
     boolean growFiles,
     boolean adoptNewDevices,
     long balanceRate,
-    List<DiskClassRule> classRules) {
+    List<DiskClassRule> classRules,
+    DiskAccess access) {
   /** Twelve segments and the superblock area. */
   static final long FILE_BYTES_MIN = StoreFormat.diskBytesMin(StoreFormat.SEGMENT_BYTES_DEFAULT);
 
@@ -49,6 +52,28 @@ public record DiskSettings(
         balanceRate == 0 || balanceRate >= 1 << 20,
         "--balance-rate %s: want 1M or more, or 0 for no balancing",
         balanceRate);
+  }
+
+  /** Settings that discard on devices, and use no disk loops. */
+  public DiskSettings(
+      List<Path> paths,
+      Optional<Pattern> filter,
+      long fileBytes,
+      StoreOptions store,
+      boolean growFiles,
+      boolean adoptNewDevices,
+      long balanceRate,
+      List<DiskClassRule> classRules) {
+    this(
+        paths,
+        filter,
+        fileBytes,
+        store,
+        growFiles,
+        adoptNewDevices,
+        balanceRate,
+        classRules,
+        DiskAccess.DEFAULT);
   }
 
   /** Settings without disk classes, which leave shards where they were placed. */
@@ -83,7 +108,22 @@ public record DiskSettings(
         growFiles,
         adoptNewDevices,
         balanceRate,
-        classRules);
+        classRules,
+        access);
+  }
+
+  /** The same settings, for disks that use these disk loops. */
+  public DiskSettings on(Supplier<Optional<DiskAccess.Loop>> loops) {
+    return new DiskSettings(
+        paths,
+        filter,
+        fileBytes,
+        store,
+        growFiles,
+        adoptNewDevices,
+        balanceRate,
+        classRules,
+        new DiskAccess(access.discard(), loops));
   }
 
   /** The settings of one of this many pools, with its share of the index page cache. */
@@ -96,7 +136,8 @@ public record DiskSettings(
         growFiles,
         adoptNewDevices,
         balanceRate,
-        classRules);
+        classRules,
+        access);
   }
 
   /** Settings that leave blank devices alone after the first start with the filter. */

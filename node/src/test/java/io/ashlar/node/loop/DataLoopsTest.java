@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class DataLoopsTest {
   @ParameterizedTest
-  @CsvSource({"auto,1,1", "auto,2,1", "auto,4,2", "auto,64,4", "16,2,16"})
+  @CsvSource({"auto,1,1", "auto,2,1", "auto,4,2", "auto,16,8", "auto,64,16", "16,2,16"})
   void theCountFollowsTheCpusUnlessItIsSet(String flag, int cpus, int loops) {
     assertThat(Scheduling.parseLoops(flag, cpus)).isEqualTo(loops);
   }

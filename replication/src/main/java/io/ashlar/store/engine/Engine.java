@@ -13,6 +13,7 @@ import io.ashlar.store.checkpoint.CheckpointRecord.SegmentTable;
 import io.ashlar.store.checkpoint.Checkpointer;
 import io.ashlar.store.checkpoint.DiskGrowth;
 import io.ashlar.store.format.EntryKind;
+import io.ashlar.store.format.Format;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.format.Superblock;
 import io.ashlar.store.gc.GcScheduler;
@@ -22,6 +23,7 @@ import io.ashlar.store.gc.internal.Defragmenter;
 import io.ashlar.store.internal.DiskScheduler;
 import io.ashlar.store.internal.IoClass;
 import io.ashlar.store.internal.NodeBudget;
+import io.ashlar.store.internal.WriteCause;
 import io.ashlar.store.log.Append;
 import io.ashlar.store.log.GroupCommit;
 import io.ashlar.store.log.IndexLog;
@@ -53,6 +55,8 @@ import java.util.function.Consumer;
  * call back through narrow host interfaces, which keeps their packages acyclic. Loop thread only.
  */
 public final class Engine {
+  /** Client writes in a second, below which the disk counts as quiet. */
+  private static final long QUIET_BYTES = 1 << 20;
 
   public final Segments segments;
   public final MapCache cache;
@@ -72,6 +76,7 @@ public final class Engine {
   private final SegmentCleaner cleaner;
   private final GcScheduler gc;
   private final Scrubber scrubber;
+  private final Discarder discarder;
   private final OptionalCheckpoints optional;
   private final IndexPageIo nodeIo;
   private final NodeBudget node;
@@ -82,6 +87,7 @@ public final class Engine {
   private long mapBytes;
 
   private long measuredLsn = -1;
+  private long clientBytesAtTick;
 
   public Engine(
       Disk disk,
@@ -192,6 +198,7 @@ public final class Engine {
             options.scrub(),
             new ScrubHost());
     this.optional = new OptionalCheckpoints(checkpointer, segments, found.stats().entries());
+    this.discarder = new Discarder(scheduler, timers, segments, counters, this::wakeWriters);
     this.node = options.node();
     this.nodeIo = found.nodeIo();
     nodeIo.setHost(new NodeHost());
@@ -207,6 +214,7 @@ public final class Engine {
     replicas.all().forEach(merger::enqueueDeleted);
     indexLog.pump(); // replay may have exceeded the cache budget
     gc.schedule();
+    discarder.pump();
   }
 
   /** Call every second. */
@@ -217,6 +225,17 @@ public final class Engine {
     }
     cache.shrink();
     optional.tick();
+    long clientBytes = counters.writtenBytes(WriteCause.CLIENT);
+    if (discarder.isEnabled() && counters.discardedBytes() > 0) {
+      gc.freeEarly(clientBytes - clientBytesAtTick < QUIET_BYTES);
+    }
+    clientBytesAtTick = clientBytes;
+  }
+
+  private void wakeWriters() {
+    foreground.pump();
+    gcStream.pump();
+    indexLog.pump();
   }
 
   /** The heap that this disk needs, without its cached index pages. */
@@ -242,6 +261,7 @@ public final class Engine {
   /** Ends the background work that writes, and takes a last checkpoint. */
   public void park(Runnable done) {
     gc.stop();
+    discarder.stop();
     cleaner.stop();
     defragmenter.stop();
     merger.stop();
@@ -251,6 +271,7 @@ public final class Engine {
   public void stop() {
     nodeIo.stop();
     gc.stop();
+    discarder.stop();
     growth.stop();
     cleaner.stop();
     defragmenter.stop();
@@ -309,6 +330,11 @@ public final class Engine {
     public void summaryWritten() {
       foreground.pump();
     }
+
+    @Override
+    public void written(WriteCause cause, long bytes) {
+      counters.written(cause, bytes);
+    }
   }
 
   private final class StreamHost extends IoHost implements LogStream.Host {
@@ -334,6 +360,7 @@ public final class Engine {
       // Losing only a witness batch is harmless, and must not cost the disk.
       if (isForeground && append.entries[index].kind() != EntryKind.PROGRESS) {
         tailMarks.advance(foreground.writer().mark());
+        append.replica.changed();
       }
       optional.entryApplied();
       replicas.applied(append, index, place);
@@ -531,9 +558,9 @@ public final class Engine {
     @Override
     public void segmentsFreed() {
       counters.checkpointed();
-      foreground.pump();
-      gcStream.pump();
-      indexLog.pump();
+      counters.written(WriteCause.INDEX, 2L * Format.PAGE_BYTES); // the superblocks
+      wakeWriters();
+      discarder.pump();
       gc.checkpointDone();
       defragmenter.pump();
       optional.ended();

@@ -10,6 +10,7 @@ import io.ashlar.store.ReplicaStore.Result;
 import io.ashlar.store.StoreCounters;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.internal.IoOwner;
+import io.ashlar.store.internal.WriteCause;
 import io.ashlar.store.log.Append;
 import io.ashlar.store.map.Hold;
 import io.ashlar.store.map.MapCache;
@@ -20,7 +21,9 @@ import io.ashlar.store.replica.ReplicaContent;
 import io.ashlar.store.replica.ReplicaIo;
 import io.ashlar.store.replica.RunEntries;
 import io.ashlar.store.segment.SpaceBudget;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The foreground I/O path of a disk: admits writes against the space budget, submits them to the
@@ -29,6 +32,8 @@ import java.util.List;
  */
 public final class LogIo implements ReplicaIo {
 
+  private static final long PROGRESS_DELAY_NANOS = 5_000_000_000L;
+
   private final PayloadPool pool;
   private final Timers timers;
   private final Engine engine;
@@ -36,6 +41,7 @@ public final class LogIo implements ReplicaIo {
   private final ReplicaTable replicas;
   private final EngineStatus status;
 
+  private final Set<OpenReplica> unsavedProgress = new LinkedHashSet<>();
   private long nextTicket = 1;
 
   /**
@@ -119,6 +125,26 @@ public final class LogIo implements ReplicaIo {
         });
   }
 
+  /**
+   * Records the progress of a replica that writes to other disks, since its resync starts from the
+   * lowest of any disk. All such replicas share one sync and one batch.
+   */
+  public void saveProgressSoon(OpenReplica replica) {
+    if (unsavedProgress.isEmpty()) {
+      timers.after(PROGRESS_DELAY_NANOS, () -> syncUnless(false, this::saveProgress));
+    }
+    unsavedProgress.add(replica);
+  }
+
+  private void saveProgress(boolean failed) {
+    for (OpenReplica replica : unsavedProgress) {
+      if (!failed && !replica.isDeleted()) {
+        submit(witness(replica, _ -> {}));
+      }
+    }
+    unsavedProgress.clear();
+  }
+
   private void syncUnless(boolean failure, Append.Done done) {
     if (failure || !status.isRunning()) {
       done.done(true);
@@ -175,6 +201,7 @@ public final class LogIo implements ReplicaIo {
                 entries.run().payload(),
                 ticket,
                 status.completion(done))
+            .causedBy(reserved ? WriteCause.CLIENT : WriteCause.COPY)
             .withHold(hold));
   }
 

@@ -37,6 +37,9 @@ public final class GcScheduler {
   /** A large disk frees this many segments with one checkpoint, unless space is short. */
   private static final int FREED_AT_ONCE = 32;
 
+  /** Empty segments wait this long for a checkpoint that is due anyway. */
+  private static final int FREE_EARLY_TICKS = 10;
+
   private final Timers timers;
   private final Segments segments;
   private final LogSequence sequence;
@@ -46,6 +49,8 @@ public final class GcScheduler {
 
   private long segmentAtCheckpoint;
   private long entriesAtCheckpoint;
+  private int ticksSinceCheckpoint;
+  private long liveAtSearch = -1;
   private boolean longReplay;
   private boolean needed;
   private int checkpointAttempts = CHECKPOINT_ATTEMPTS;
@@ -101,8 +106,30 @@ public final class GcScheduler {
 
   /** A checkpoint is durable. */
   public void checkpointDone() {
+    ticksSinceCheckpoint = 0;
     needed = false;
     schedule();
+  }
+
+  /**
+   * Frees dead space before it is needed, so that it can be discarded. Call every second.
+   *
+   * @param quiet whether clients write little. Otherwise sparse segments may yet die by themselves
+   */
+  public void freeEarly(boolean quiet) {
+    if (stopped || segments.freeCount() < wantedSegments()) {
+      return;
+    }
+    if (quiet && !cleaner.busy() && liveAtSearch != segments.liveTotal()) {
+      cleaner.startNearlyDead();
+      liveAtSearch = cleaner.busy() ? -1 : segments.liveTotal();
+    }
+    if (++ticksSinceCheckpoint % FREE_EARLY_TICKS == 0) {
+      long gain = (long) segments.empty().size() * segments.segmentPages() * Format.PAGE_BYTES;
+      if (gain > AMORTIZATION * (segments.checkpointBytes() + cache.unsavedBytes())) {
+        checkpoint();
+      }
+    }
   }
 
   /** Dead data was released. */

@@ -9,6 +9,7 @@ import io.ashlar.model.Blocks;
 import io.ashlar.store.ReadAgain;
 import io.ashlar.store.format.EntryKind;
 import io.ashlar.store.format.LogEntry;
+import io.ashlar.store.internal.WriteCause;
 import io.ashlar.store.log.Append;
 import io.ashlar.store.log.LogSequence;
 import io.ashlar.store.log.LogStream;
@@ -122,7 +123,18 @@ public final class SegmentCleaner {
     if (stopped || victim >= 0) {
       return true;
     }
-    victim = segments.selectVictim(sequence.lsn(), urgent);
+    return clean(segments.selectVictim(sequence.lsn(), urgent));
+  }
+
+  /** Starts on a nearly dead segment, if there is one and no victim is in progress. */
+  void startNearlyDead() {
+    if (!stopped && victim < 0) {
+      clean(segments.selectNearlyDead());
+    }
+  }
+
+  private boolean clean(int segment) {
+    victim = segment;
     if (victim < 0) {
       return false;
     }
@@ -357,7 +369,7 @@ public final class SegmentCleaner {
         places[i] = place(blocks.get(i).placed);
         storedBytes[i] = blocks.get(i).entry().storedBytes();
       }
-      reads = new BlockReader(disk, pool, segments, places, storedBytes, this::readDone);
+      reads = BlockReader.acrossGaps(disk, pool, segments, places, storedBytes, this::readDone);
       reads.start();
     }
 
@@ -407,7 +419,8 @@ public final class SegmentCleaner {
       }
       outstanding++;
       stream.submit(
-          new Append(replica, moved, sources, places, reads.bytes().retain(), 0, this::moved));
+          new Append(replica, moved, sources, places, reads.bytes().retain(), 0, this::moved)
+              .causedBy(WriteCause.GC));
     }
 
     /** A corrupt block moves as BAD, which keeps its version for read repair. */

@@ -8,4 +8,9 @@ package io.ashlar.store.internal;
  * @param threadTransfers see {@link io.ashlar.env.Disk#threadTransfers}
  */
 public record DiskActivity(
-    long mapLookups, long mapMisses, long mapBytes, long mapLimitBytes, long threadTransfers) {}
+    long mapLookups,
+    long mapMisses,
+    long mapBytes,
+    long mapLimitBytes,
+    long threadTransfers,
+    long syncs) {}

@@ -1,8 +1,10 @@
 package io.ashlar.store.internal;
 
 import io.ashlar.env.Disk;
+import io.ashlar.env.Offload;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /** The base of disk decorators. */
 abstract class ForwardingDisk implements Disk {
@@ -70,6 +72,21 @@ abstract class ForwardingDisk implements Disk {
   @Override
   public void discard(long offsetBytes, long lengthBytes) {
     disk.discard(offsetBytes, lengthBytes);
+  }
+
+  @Override
+  public void discard(long offsetBytes, long lengthBytes, Disk.Callback done) {
+    disk.discard(offsetBytes, lengthBytes, done);
+  }
+
+  @Override
+  public boolean canDiscard() {
+    return disk.canDiscard();
+  }
+
+  @Override
+  public Optional<Offload> offload() {
+    return disk.offload();
   }
 
   @Override

@@ -38,6 +38,7 @@ public final class MonitoredDisk extends ForwardingDisk {
   private final ArrayDeque<Cohort> cohorts = new ArrayDeque<>();
   private long now;
   private long completedAt;
+  private long syncs;
   private boolean ticking;
   private boolean closed;
   private Clock clock = () -> 0;
@@ -69,7 +70,7 @@ public final class MonitoredDisk extends ForwardingDisk {
   }
 
   /** A coarse clock that stops while the device is idle. */
-  long busyNanos() {
+  public long busyNanos() {
     return now;
   }
 
@@ -77,7 +78,16 @@ public final class MonitoredDisk extends ForwardingDisk {
     return closed;
   }
 
+  /** Syncs and synchronous writes that reached the device. */
+  public long syncs() {
+    return syncs;
+  }
+
   private Disk.Callback observed(Disk.Callback done) {
+    return observed(done, latencies);
+  }
+
+  private Disk.Callback observed(Disk.Callback done, LongConsumer listener) {
     if (cohorts.isEmpty() || cohorts.getLast().startedAt != now) {
       cohorts.add(new Cohort(now));
     }
@@ -85,7 +95,6 @@ public final class MonitoredDisk extends ForwardingDisk {
     cohort.unfinished++;
     keepTicking();
     long startedAt = clock.nanos();
-    LongConsumer listener = latencies;
     return errno -> {
       listener.accept(clock.nanos() - startedAt);
       completedAt = now;
@@ -122,12 +131,20 @@ public final class MonitoredDisk extends ForwardingDisk {
 
   @Override
   public void writeSynced(long offsetBytes, ByteBuffer from, Disk.Callback done) {
+    syncs++;
     super.writeSynced(offsetBytes, from, observed(done));
   }
 
   @Override
   public void sync(Disk.Callback done) {
+    syncs++;
     super.sync(observed(done));
+  }
+
+  /** Not timed: a healthy device may take far longer for it than for a transfer. */
+  @Override
+  public void discard(long offsetBytes, long lengthBytes, Disk.Callback done) {
+    super.discard(offsetBytes, lengthBytes, observed(done, _ -> {}));
   }
 
   @Override

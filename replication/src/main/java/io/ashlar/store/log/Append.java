@@ -7,6 +7,7 @@ import io.ashlar.store.format.EntryKind;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.format.MetaCodec;
+import io.ashlar.store.internal.WriteCause;
 import io.ashlar.store.map.Hold;
 import io.ashlar.store.replica.OpenReplica;
 import java.nio.ByteBuffer;
@@ -40,6 +41,7 @@ public final class Append {
   private final Payload payload;
   private final Done done;
   private Hold hold;
+  private WriteCause cause = WriteCause.LOG;
   private int next;
 
   public Append(
@@ -99,6 +101,21 @@ public final class Append {
   public Append withHold(Hold kept) {
     hold = kept;
     return this;
+  }
+
+  /** Sets what its payload counts as. */
+  public Append causedBy(WriteCause next) {
+    cause = next;
+    return this;
+  }
+
+  WriteCause cause() {
+    return cause;
+  }
+
+  /** Keeps the payload valid until the result is run, even if the append fails meanwhile. */
+  Runnable retainPayload() {
+    return payload == null ? () -> {} : payload.retain()::release;
   }
 
   /** Whether this is a witness entry, which attests that the log before it was complete. */

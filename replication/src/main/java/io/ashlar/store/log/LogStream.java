@@ -3,10 +3,13 @@ package io.ashlar.store.log;
 import static io.ashlar.store.format.Format.PAGE_BYTES;
 
 import io.ashlar.block.Payload;
+import io.ashlar.env.Disk;
+import io.ashlar.env.Offload;
 import io.ashlar.env.Timers;
 import io.ashlar.store.format.BatchLayout;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.LogEntry;
+import io.ashlar.store.internal.WriteCause;
 import io.ashlar.store.map.Place;
 import io.ashlar.store.segment.SegmentReserve;
 import java.nio.ByteBuffer;
@@ -23,6 +26,9 @@ public final class LogStream {
   private static final int BATCH_PAYLOAD_PAGES_MAX = 256;
   private static final int BATCH_ENTRIES_MAX = 1024;
   private static final int PROGRESS_ENTRIES_MAX = 16;
+
+  /** A smaller batch is copied faster than it is handed to another thread. */
+  private static final int OFFLOADED_BYTES_MIN = 64 << 10;
 
   /**
    * Measured with writes of 1 MiB to three copies on one disk: 3, 4, 8 and 16 are the same, with 1
@@ -226,18 +232,50 @@ public final class LogStream {
     long lsn = sequence.nextLsn();
     batch.layout = BatchLayout.of(batch.entries);
     Payload buffer = writer.header(batch.entries, batch.packedBytes, batch.payloadPages, lsn);
-    copyPayloads(batch, buffer.view());
-    batch.firstPage =
-        writer.write(
-            buffer,
-            batch.entries,
-            batch.layout.headerPages(),
-            lsn,
-            errno -> {
-              buffer.release();
-              written(batch, errno);
-            });
+    batch.firstPage = writer.allocate(buffer, batch.entries, batch.layout.headerPages(), lsn);
+    count(batch, buffer.lengthBytes());
+    if (buffer.lengthBytes() > OFFLOADED_BYTES_MIN && writer.offload().isPresent()) {
+      copyAndWrite(writer.offload().get(), batch, buffer);
+    } else {
+      copyPayloads(batch, buffer.view());
+      write(batch, buffer);
+    }
     return true;
+  }
+
+  private void copyAndWrite(Offload offload, Batch batch, Payload buffer) {
+    ByteBuffer into = buffer.view();
+    // Only the last append can still be queued, where stop() would release it.
+    Runnable release = batch.appends.getLast().retainPayload();
+    offload.beside(
+        () -> copyPayloads(batch, into),
+        () -> {
+          release.run();
+          write(batch, buffer);
+        });
+  }
+
+  private void write(Batch batch, Payload buffer) {
+    Disk.Callback done =
+        errno -> {
+          buffer.release();
+          written(batch, errno);
+        };
+    if (stopped) {
+      done.done(Disk.EIO);
+    } else {
+      writer.writeAt(batch.firstPage, buffer, done);
+    }
+  }
+
+  private void count(Batch batch, int batchBytes) {
+    int overhead = batchBytes;
+    for (int i = 0; i < batch.appends.size(); i++) {
+      int bytes = batch.entries.get(i).storedBytes();
+      writer.count(batch.appends.get(i).cause(), bytes);
+      overhead -= bytes;
+    }
+    writer.count(WriteCause.LOG, overhead);
   }
 
   /** Defers progress while the writes it covers could still be taken for torn. */

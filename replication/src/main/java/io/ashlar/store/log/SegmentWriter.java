@@ -5,16 +5,19 @@ import static io.ashlar.store.format.Format.PAGE_BYTES;
 import io.ashlar.block.Payload;
 import io.ashlar.block.PayloadPool;
 import io.ashlar.env.Disk;
+import io.ashlar.env.Offload;
 import io.ashlar.store.format.BatchHeader;
 import io.ashlar.store.format.BatchLayout;
 import io.ashlar.store.format.Format;
 import io.ashlar.store.format.LogEntry;
 import io.ashlar.store.format.SegmentSummary;
 import io.ashlar.store.internal.PackedList;
+import io.ashlar.store.internal.WriteCause;
 import io.ashlar.store.segment.SegmentReserve;
 import io.ashlar.store.segment.Segments;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /**
@@ -46,6 +49,8 @@ public final class SegmentWriter {
 
     /** {@link #isSummarized} may be true again. */
     void summaryWritten();
+
+    default void written(WriteCause cause, long bytes) {}
   }
 
   private final Shared shared;
@@ -108,14 +113,16 @@ public final class SegmentWriter {
    * Ensures that the open segment fits a batch of this size.
    *
    * @param reserve the free segments to leave to other writers
-   * @return false if a new segment is needed and only the reserve is left
+   * @return false if a new segment is needed and only the reserve is left, or the next one is being
+   *     discarded
    */
   boolean ensureSpace(int entryCount, int payloadPages, SegmentReserve reserve) {
     if (segment >= 0 && !fits(entryCount, payloadPages)) {
       close();
     }
     if (segment < 0) {
-      if (shared.segments.freeCount() <= reserve.segments(shared.segments)) {
+      if (shared.segments.freeCount() <= reserve.segments(shared.segments)
+          || shared.segments.isNextDiscarding()) {
         return false;
       }
       segment = shared.segments.open(shared.sequence.nextSegment());
@@ -169,11 +176,19 @@ public final class SegmentWriter {
   }
 
   /**
-   * Appends a batch.
+   * Appends a batch of the index log.
    *
    * @return its first page on the disk
    */
   long write(Payload buffer, List<LogEntry> batch, int headerPages, long lsn, Disk.Callback done) {
+    long first = allocate(buffer, batch, headerPages, lsn);
+    count(WriteCause.INDEX, buffer.lengthBytes());
+    writeAt(first, buffer, done);
+    return first;
+  }
+
+  /** Gives a batch its place in the log, and returns its first page for {@link #writeAt}. */
+  long allocate(Payload buffer, List<LogEntry> batch, int headerPages, long lsn) {
     int first = page;
     entries.add(LogEntry.batch(first, headerPages, lsn));
     entries.addAll(batch);
@@ -183,8 +198,19 @@ public final class SegmentWriter {
       host.spaceChanged();
     }
     page += buffer.view().remaining() / PAGE_BYTES;
-    shared.disk.write(shared.segments.offsetBytes(segment, first), buffer.view(), done);
     return shared.segments.pageNumber(segment, first);
+  }
+
+  void writeAt(long firstPage, Payload buffer, Disk.Callback done) {
+    shared.disk.write(firstPage << Format.PAGE_SHIFT, buffer.view(), done);
+  }
+
+  void count(WriteCause cause, long bytes) {
+    host.written(cause, bytes);
+  }
+
+  Optional<Offload> offload() {
+    return shared.disk.offload();
   }
 
   /** Advances the applied position past the oldest in-flight batch. */
@@ -220,6 +246,7 @@ public final class SegmentWriter {
     SegmentSummary.Use filling =
         new SegmentSummary.Use(shared.segments.sequence(full), shared.generation);
     SegmentSummary.encode(into, shared.diskId, filling, endPage, listed);
+    count(WriteCause.LOG, buffer.lengthBytes());
     long offset = shared.segments.offsetBytes(full, shared.segments.segmentPages() - pages);
     shared.disk.write(
         offset,

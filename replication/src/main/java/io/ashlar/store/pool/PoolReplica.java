@@ -542,7 +542,7 @@ public final class PoolReplica implements ReplicaStore {
 
   @Override
   public void vouch(Callback done) {
-    parts.onAll(LogReplica::vouch, done);
+    parts.onAll(LogReplica::vouchIfChanged, done);
   }
 
   // ---- snapshots

@@ -42,7 +42,7 @@ final class ShardPlacement {
 
   /**
    * @param candidates the disks that may receive a shard
-   * @param vouch appends a witness batch on each disk
+   * @param vouch appends a witness batch on each disk that was written
    */
   ShardPlacement(
       DiskPool pool,

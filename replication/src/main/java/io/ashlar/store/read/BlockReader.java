@@ -23,6 +23,15 @@ public final class BlockReader {
    */
   private static final int SHORT_RUN_BLOCKS = 4;
 
+  /** Reading this many dead pages costs a hard disk or a cloud disk less than another request. */
+  private static final int GAP_PAGES_MAX = 16;
+
+  /** Bounds the buffer that such gaps take. */
+  private static final int ALL_GAP_PAGES_MAX = 256;
+
+  /** Fewer blocks are verified faster than they are handed to another thread. */
+  private static final int OFFLOADED_BLOCKS_MIN = 16;
+
   private final Disk disk;
   private final Segments segments;
 
@@ -41,6 +50,10 @@ public final class BlockReader {
   private final boolean[] unreadable;
   private final Payload bytes;
   private final Runnable done;
+
+  /** In disk order; null unless another thread has computed them. */
+  private int[] checksums;
+
   private boolean gaps;
   private int outstanding;
 
@@ -54,6 +67,28 @@ public final class BlockReader {
       Segments segments,
       long[] places,
       int[] storedBytes,
+      Runnable done) {
+    this(disk, pool, segments, places, storedBytes, 0, done);
+  }
+
+  /** A reader for blocks that lie among dead ones, which trades bytes for requests. */
+  public static BlockReader acrossGaps(
+      Disk disk,
+      PayloadPool pool,
+      Segments segments,
+      long[] places,
+      int[] storedBytes,
+      Runnable done) {
+    return new BlockReader(disk, pool, segments, places, storedBytes, ALL_GAP_PAGES_MAX, done);
+  }
+
+  private BlockReader(
+      Disk disk,
+      PayloadPool pool,
+      Segments segments,
+      long[] places,
+      int[] storedBytes,
+      int gapPages,
       Runnable done) {
     this.disk = disk;
     this.segments = segments;
@@ -69,13 +104,15 @@ public final class BlockReader {
     this.bufferPages = new int[places.length];
     this.joined = new boolean[places.length];
     int run = 1;
+    long gapPagesLeft = gapPages;
     for (int i = 1; i < places.length; i++) {
       long gap = page(i) - page(i - 1) - pages(i - 1); // -1 if packed blocks share a page
       joined[i] =
           gap >= -1
-              && gap <= (run <= SHORT_RUN_BLOCKS ? 1 : 0)
+              && gap <= Math.clamp(gapPagesLeft, run <= SHORT_RUN_BLOCKS ? 1 : 0, GAP_PAGES_MAX)
               && segments.segmentOf(page(i)) == segments.segmentOf(page(i - 1));
       gaps |= joined[i] && gap > 0;
+      gapPagesLeft -= joined[i] && gap > 0 ? gap : 0;
       run = joined[i] && gap <= 0 ? run + 1 : 1;
       bufferPages[i] =
           joined[i]
@@ -170,9 +207,26 @@ public final class BlockReader {
   }
 
   private void completed() {
-    if (--outstanding == 0) {
+    if (--outstanding > 0) {
+      return;
+    }
+    if (places.length >= OFFLOADED_BLOCKS_MIN && disk.offload().isPresent()) {
+      ByteBuffer view = bytes.view();
+      checksums = new int[places.length];
+      disk.offload()
+          .get()
+          .beside(() -> Arrays.setAll(checksums, rank -> checksum(view, rank)), done);
+    } else {
       done.run();
     }
+  }
+
+  private int checksum(ByteBuffer view, int rank) {
+    return Format.crc(view, bufferOffset(rank), storedBytes[rank]);
+  }
+
+  private int bufferOffset(int rank) {
+    return bufferPages[rank] * PAGE_BYTES + Place.offsetBytes(places[rank]);
   }
 
   public Payload bytes() {
@@ -181,7 +235,7 @@ public final class BlockReader {
 
   /** Where in {@link #bytes} the block's bytes begin. */
   public int at(int index) {
-    return bufferPages[rank(index)] * PAGE_BYTES + Place.offsetBytes(places[rank(index)]);
+    return bufferOffset(rank(index));
   }
 
   /** Whether every read completed without an I/O error. */
@@ -196,7 +250,8 @@ public final class BlockReader {
 
   /** Whether the block was read and matches its checksum. */
   public boolean intact(int index, int crc) {
-    return !unreadable[rank(index)]
-        && Format.crc(bytes.view(), at(index), storedBytes[rank(index)]) == crc;
+    int rank = rank(index);
+    return !unreadable[rank]
+        && (checksums == null ? checksum(bytes.view(), rank) : checksums[rank]) == crc;
   }
 }

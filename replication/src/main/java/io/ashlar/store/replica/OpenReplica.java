@@ -45,6 +45,9 @@ public final class OpenReplica {
   private boolean deleted;
   private boolean dropped;
 
+  /** Starts at 1, because the previous process may have left its last batch without a witness. */
+  private long changes = 1;
+
   public OpenReplica(ReplicaIo io, ReplicaContent content, ReplicaMeta meta) {
     this.io = io;
     this.content = content;
@@ -95,6 +98,19 @@ public final class OpenReplica {
 
   public boolean isDropped() {
     return dropped;
+  }
+
+  /**
+   * An entry was applied that a sync must cover. Moves need none: their source stays until a
+   * checkpoint.
+   */
+  public void changed() {
+    changes++;
+  }
+
+  /** The number of such entries. */
+  public long changes() {
+    return changes;
   }
 
   /** Records the versions of queued entries. */

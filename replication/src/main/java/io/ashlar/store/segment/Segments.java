@@ -41,6 +41,7 @@ public final class Segments {
   private static final double USED_MAX = 0.85;
 
   private static final double USED_MAX_GREEDY = 0.95;
+  private static final double USED_MAX_NEARLY_DEAD = 0.1;
 
   /** From this count on, the segments that capacity excludes can hold a larger reserve. */
   private static final int LARGE_COUNT = 1024;
@@ -62,6 +63,13 @@ public final class Segments {
   /** Includes every closed segment without live data, so that finding them needs no scan. */
   private final BitSet maybeEmpty = new BitSet();
 
+  /** Free segments that this process has freed and not discarded. */
+  private final BitSet freed = new BitSet();
+
+  /** Segments that were free at the start. Whether they were discarded is not stored. */
+  private final BitSet inherited = new BitSet();
+
+  private int discarding = -1;
   private int indexSegments;
   private long liveTotal;
   private long checkpointUnits;
@@ -229,12 +237,15 @@ public final class Segments {
           segment,
           states[segment]);
       free.add(segment);
+      inherited.set(segment);
     }
   }
 
   public int open(long sequence) {
     check(!free.isEmpty(), "No free segment: the reserve is exhausted");
     int segment = free.poll();
+    freed.clear(segment);
+    inherited.clear(segment);
     states[segment] = State.OPEN;
     sequences[segment] = sequence;
     excluded[segment] = false;
@@ -296,7 +307,34 @@ public final class Segments {
       transition(segment, State.CLOSED, State.FREE);
       sequences[segment] = 0;
       free.add(segment);
+      freed.set(segment);
     }
+  }
+
+  /** Whether a segment that this process has freed awaits its discard. */
+  public boolean hasFreedToDiscard() {
+    return !freed.isEmpty();
+  }
+
+  /**
+   * Selects a free segment, which must not be opened until {@link #endDiscard}; -1 if none is left.
+   */
+  public int beginDiscard() {
+    BitSet from = freed.isEmpty() ? inherited : freed;
+    discarding = from.length() - 1;
+    if (discarding >= 0) {
+      from.clear(discarding);
+    }
+    return discarding;
+  }
+
+  public void endDiscard() {
+    discarding = -1;
+  }
+
+  /** Writers must then wait (I32). They cannot skip it, because recovery follows the free list. */
+  public boolean isNextDiscarding() {
+    return !free.isEmpty() && free.peek() == discarding;
   }
 
   /** Closed segments without live data or readers. */
@@ -385,9 +423,17 @@ public final class Segments {
    * @return -1 if no segment is worth cleaning
    */
   public int selectVictim(long lsn, boolean greedy) {
+    return selectVictim(lsn, greedy, greedy ? USED_MAX_GREEDY : USED_MAX);
+  }
+
+  /** The emptiest segment that costs almost nothing to clean, or -1. */
+  public int selectNearlyDead() {
+    return selectVictim(0, true, USED_MAX_NEARLY_DEAD);
+  }
+
+  private int selectVictim(long lsn, boolean greedy, double usedMax) {
     int best = -1;
     double bestScore = 0;
-    double usedMax = greedy ? USED_MAX_GREEDY : USED_MAX;
     for (int i = 0; i < states.length; i++) {
       boolean candidate = states[i] == State.CLOSED && !excluded[i] && liveUnits[i] > 0;
       double used = (double) liveUnits[i] / payloadUnits();

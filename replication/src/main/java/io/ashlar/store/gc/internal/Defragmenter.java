@@ -10,6 +10,7 @@ import io.ashlar.env.Timers;
 import io.ashlar.model.Address;
 import io.ashlar.model.Blocks;
 import io.ashlar.store.format.LogEntry;
+import io.ashlar.store.internal.WriteCause;
 import io.ashlar.store.log.Append;
 import io.ashlar.store.log.LogStream;
 import io.ashlar.store.map.Hold;
@@ -219,7 +220,8 @@ public final class Defragmenter {
       }
       wear.charge(moved.length);
       stream.submit(
-          new Append(replica, moved, sources, located.places(), reads.bytes(), 0, this::moved));
+          new Append(replica, moved, sources, located.places(), reads.bytes(), 0, this::moved)
+              .causedBy(WriteCause.DEFRAGMENTATION));
     }
 
     private void moved(boolean failed) {
