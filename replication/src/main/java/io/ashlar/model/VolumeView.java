@@ -1,5 +1,6 @@
 package io.ashlar.model;
 
+import io.ashlar.model.internal.ReadRouting;
 /**
  * What a coordinator sees of a volume's record.
  *
@@ -14,7 +15,12 @@ public record VolumeView(
     FailureMode failureMode,
     Compression compression,
     Membership membership,
-    IoLimits limits) {
+    IoLimits limits, ReadRouting reads) {
+
+/** With all reads on the nearest replica. */
+public VolumeView(VolumeId volume, long revision, long sizeBytes, int replicas, FailureMode failureMode, Compression compression, Membership membership, IoLimits limits) {
+this(volume, revision, sizeBytes, replicas, failureMode, compression, membership, limits, ReadRouting.UNKNOWN); }
+
 
   /** Without I/O limits. */
   public VolumeView(
@@ -33,4 +39,6 @@ public record VolumeView(
   public int copiesToWrite() {
     return failureMode.copiesToWrite(replicas);
   }
+
+public VolumeView withReads(ReadRouting next) { return new VolumeView(volume, revision, sizeBytes, replicas, failureMode, compression, membership, limits, next); }
 }

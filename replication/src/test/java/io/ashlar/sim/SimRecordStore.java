@@ -1,5 +1,8 @@
 package io.ashlar.sim;
 
+import io.ashlar.model.Member;
+import java.util.stream.Collectors;
+import io.ashlar.model.internal.ReadRouting;
 import io.ashlar.env.RecordStore;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Membership;
@@ -59,7 +62,7 @@ public final class SimRecordStore {
     this.changed = changed;
     this.events = events;
     this.rng = rng;
-    this.view = first;
+    this.view = first.withReads(drawRouting(rng.fork("reads"), first));
   }
 
   VolumeView view() {
@@ -146,7 +149,7 @@ public final class SimRecordStore {
         view.replicas(),
         view.failureMode(),
         view.compression(),
-        next);
+        next).withReads(view.reads());
   }
 
   private void set(Membership next) {
@@ -279,4 +282,10 @@ public final class SimRecordStore {
       return true;
     }
   }
+
+/** A read policy, and one or two zones. */
+private static ReadRouting drawRouting(SimRng rng, VolumeView view) {
+int zones = 1 + rng.nextInt(2);
+ReadRouting.Policy[] policies = ReadRouting.Policy.values();
+return new ReadRouting(policies[rng.nextInt(policies.length)], view.membership().members().stream().collect(Collectors.toMap(Member::node, _ -> rng.oneIn(zones) ? "" : "other"))); }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.model.internal.VolumeNodes;
+import io.ashlar.model.internal.ReadRouting;
 import com.google.protobuf.ByteString;
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.control.v1.CompareAndSetReply;
@@ -344,9 +346,13 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
   }
 
   private VolumeView view(Versioned<VolumeRecord> volume) {
-    return ControlMapping.volume(
-        new Versioned<>(volume.key(), volume.value(), revision(volume)), this::replicationAddress);
-  }
+    VolumeView view = ControlMapping.volume(new Versioned<>(volume.key(), volume.value(), revision(volume)), this::replicationAddress);
+return volumes.allowsLevel(ReadRouting.LEVEL) ? withReadRouting(view, volume.value()) : view; }
+
+private VolumeView withReadRouting(VolumeView view, VolumeRecord volume) {
+VolumeView.Builder routed = view.toBuilder().setReadPolicy(volume.spec().readPolicy());
+for (NodeId node : VolumeNodes.of(volume.membership())) { nodes.find(node).flatMap(it -> it.label(ReadRouting.ZONE_LABEL)).ifPresent(zone -> routed.putZones(node.value(), zone)); }
+return routed.build(); }
 
   private String replicationAddress(NodeId node) {
     return nodes.find(node).map(status -> status.record().replicationAddress()).orElse("");

@@ -1,5 +1,9 @@
 package io.ashlar.node.agent;
 
+import java.util.stream.Collectors;
+import io.ashlar.model.NodeId;
+import java.util.Map;
+import io.ashlar.model.internal.ReadRouting;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.control.MembershipMapping;
@@ -24,7 +28,7 @@ final class ControlMapping {
         failureMode(message.getFailureMode()),
         compression(message.getCompression()),
         MembershipMapping.membership(message.getMembership()),
-        new IoLimits(message.getIoLimitsMap()));
+        new IoLimits(message.getIoLimitsMap()), new ReadRouting(ReadRouting.Policy.of(message.getReadPolicy()), message.getZonesMap().entrySet().stream().collect(Collectors.toMap(it -> new NodeId(it.getKey()), Map.Entry::getValue))));
   }
 
   private static FailureMode failureMode(String text) {

@@ -21,7 +21,7 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Lease-based reads with read repair. A read goes to one in-sync replica, preferably the local one.
+ * Lease-based reads with read repair. A read goes to one in-sync replica, which {@link ReadBalancer} chooses.
  * It completes only while all leases are valid (I7) and returns only acknowledged writes (I8). A
  * corrupt block is read from another replica and repaired with that replica's stored bytes. Loop
  * thread only.
@@ -81,7 +81,7 @@ public final class ReadPath {
   private final CoordinatorContext context;
   private final VolumeCodec codec;
   private final IoFailureLog failures;
-  private final WritePipeline writes;
+  private final WritePipeline writes; private final ReadBalancer balancer;
 
   /** Reads that wait for a usable member. */
   private final List<Task> waiting = new ArrayList<>();
@@ -101,7 +101,7 @@ public final class ReadPath {
     this.context = context;
     this.codec = codec;
     this.failures = failures;
-    this.writes = writes;
+    this.writes = writes; this.balancer = new ReadBalancer(context);
   }
 
   /** Reads that found a write in flight on their block. */
@@ -121,7 +121,7 @@ public final class ReadPath {
   /** Retries bypass the window, since they replace a read that has left it. */
   private void admitThrottled() {
     while (!throttled.isEmpty()) {
-      MemberLink member = choose(context.sets().readableMask());
+      MemberLink member = balancer.choose(context.sets().readableMask(), throttled.peek().firstBlock);
       if (!failed && (member == null || !member.acceptsReads())) {
         return;
       }
@@ -150,7 +150,7 @@ public final class ReadPath {
       return;
     }
     long readable = context.sets().readableMask();
-    MemberLink member = choose(readable & ~task.corruptMask);
+    MemberLink member = balancer.choose(readable & ~task.corruptMask, task.firstBlock);
     if (member != null) {
       send(task, member);
     } else if (readable != 0 && (readable & ~task.corruptMask) == 0 && allTried(task)) {
@@ -258,18 +258,9 @@ public final class ReadPath {
     return (context.sets().requiredMask() & ~task.corruptMask) == 0;
   }
 
-  private MemberLink choose(long mask) {
-    MemberLink best = null;
-    for (MemberLink member : context.members().all()) {
-      if ((mask & member.bit()) != 0
-          && (best == null || member.slot() == context.members().localSlot())) {
-        best = member;
-      }
-    }
-    return best;
-  }
+  
 
-  private void send(Task task, MemberLink member) {
+  private void send(Task task, MemberLink member) { balancer.sent(member, task.firstBlock, task.count);
     member.send(
         new Read(context.members().nextRequest(), context.epoch(), task.firstBlock, task.count),
         new ResponseHandler() {

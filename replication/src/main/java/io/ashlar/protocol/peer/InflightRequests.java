@@ -1,5 +1,6 @@
 package io.ashlar.protocol.peer;
 
+import io.ashlar.protocol.internal.ReadLoad;
 import io.ashlar.store.internal.AdaptiveWindow;
 import io.ashlar.wire.Message;
 import java.util.ArrayList;
@@ -23,14 +24,15 @@ final class InflightRequests {
       boolean timed,
       ResponseHandler handler,
       AdaptiveWindow window,
-      int blocks,
-      boolean io) {}
+      int blocks, boolean io, int readDepth) {}
 
   /** In blocks: at least one part of a request. */
   final AdaptiveWindow reads = new AdaptiveWindow(TARGET_NANOS, 128, 256, 16_384);
 
   final AdaptiveWindow writes = new AdaptiveWindow(TARGET_NANOS, 128, 1_024, 16_384);
-  private final Map<Long, Entry> byId = new LinkedHashMap<>();
+  final ReadLoad readLoad = new ReadLoad();
+
+private final Map<Long, Entry> byId = new LinkedHashMap<>();
 
   /** When the request that was then the oldest got its response. */
   private long advancedAt = Long.MIN_VALUE;
@@ -43,10 +45,10 @@ final class InflightRequests {
   void add(Message request, boolean timed, ResponseHandler handler, long now) {
     Entry entry =
         switch (request) {
-          case Message.Read read -> new Entry(now, timed, handler, reads, read.count(), true);
+          case Message.Read read -> new Entry(now, timed, handler, reads, read.count(), true, readLoad.started());
           case Message.Write write ->
-              new Entry(now, timed, handler, writes, write.run().count(), true);
-          default -> new Entry(now, timed, handler, null, 0, request instanceof Message.Sync);
+              new Entry(now, timed, handler, writes, write.run().count(), true, 0);
+          default -> new Entry(now, timed, handler, null, 0, request instanceof Message.Sync, 0);
         };
     byId.put(request.request(), entry);
     if (entry.window != null) {
@@ -68,7 +70,7 @@ final class InflightRequests {
     if (entry.window != null) {
       entry.window.completed(entry.blocks, now - entry.sentAt);
     }
-    if (entry.io) {
+    if (entry.readDepth > 0) { readLoad.completed(entry.readDepth, now - entry.sentAt, now); } if (entry.io) {
       ioResponses++;
       ioNanos += now - entry.sentAt;
     }
@@ -81,7 +83,7 @@ final class InflightRequests {
 
   void failAll() {
     List<Entry> failed = new ArrayList<>(byId.values());
-    byId.clear();
+    byId.clear(); readLoad.disconnected();
     failed.stream()
         .filter(entry -> entry.window != null)
         .forEach(entry -> entry.window.abandoned(entry.blocks));

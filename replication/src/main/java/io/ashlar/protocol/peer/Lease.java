@@ -59,7 +59,7 @@ public final class Lease {
   }
 
   /** The shorter of the last two, which discounts a pause of either process. */
-  long roundTripNanos() {
+  public long roundTripNanos() {
     return Math.min(roundTrip, previousRoundTrip);
   }
 

@@ -1,5 +1,6 @@
 package io.ashlar.protocol.peer;
 
+import io.ashlar.protocol.internal.ReadLoad;
 import io.ashlar.env.Link;
 import io.ashlar.model.Member;
 import io.ashlar.protocol.Timing;
@@ -190,7 +191,9 @@ public final class MemberLink {
     return inflight.reads.isOpen();
   }
 
-  /** Whether the link's write window has space. */
+  public ReadLoad readLoad() { return inflight.readLoad; }
+
+/** Whether the link's write window has space. */
   public boolean acceptsWrites() {
     return inflight.writes.isOpen();
   }

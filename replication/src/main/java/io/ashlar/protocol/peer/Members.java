@@ -1,5 +1,6 @@
 package io.ashlar.protocol.peer;
 
+import io.ashlar.model.NodeId;
 import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.env.Link;
@@ -119,7 +120,10 @@ public final class Members {
     return slot;
   }
 
-  /** Whether every node understands the messages of this feature level. */
+  /** The coordinator's node. */
+public NodeId localNode() { return self.node(); }
+
+/** Whether every node understands the messages of this feature level. */
   public boolean allSupport(int featureLevel) {
     return effects.featureLevel() >= featureLevel;
   }
@@ -143,7 +147,9 @@ public final class Members {
         if (left && known.isWelcomed() && !known.health().complete()) {
           // Requests for its missing shard never get a response, so reconnect.
           disconnect(known, now);
-        }
+        } else if (left && !known.readLoad().isIdle()) {
+// Its disk may hang. This moves the reads to another replica.
+disconnect(known, now); }
       }
     }
     long freed = 0;

@@ -1,5 +1,7 @@
 package io.ashlar.protocol.replica;
 
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import io.ashlar.wire.Message.Source;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,11 +20,14 @@ final class SourceLinks {
   /** How long a request waits for a source to become reachable. */
   private static final long WAIT_NANOS_MAX = 10_000_000_000L;
 
-  private record Waiter(Set<Long> excluded, long since, Consumer<Optional<SourceLink>> then) {}
+  /** How long the sources in this zone get to connect, before others are used. */
+private static final long NEAR_WAIT_NANOS = 2_000_000_000L;
+
+private record Waiter(Set<Long> excluded, long since, Consumer<Optional<SourceLink>> then) {}
 
   private final SweepContext context;
   private final Map<Source, SourceLink> links = new LinkedHashMap<>();
-  private final List<Waiter> waiting = new ArrayList<>();
+  private final List<Waiter> waiting = new ArrayList<>(); private Set<Long> near = Set.of(); private long nearSince;
 
   SourceLinks(SweepContext context) {
     this.context = context;
@@ -37,7 +42,14 @@ final class SourceLinks {
     sources.forEach(source -> links.computeIfAbsent(source, this::connect));
   }
 
-  private SourceLink connect(Source source) {
+  /** Other sources then serve only what those in the mask cannot. */
+void prefer(List<Source> sources, long nearMask) {
+Set<Long> next = IntStream.range(0, sources.size()).filter(i -> (nearMask & 1L << i) != 0).mapToObj(i -> sources.get(i).replica()).collect(Collectors.toSet());
+if (!next.equals(near)) { near = next; nearSince = context.clock().nanos(); } }
+
+private boolean isNear(SourceLink link) { return near.contains(link.replica()); }
+
+private SourceLink connect(Source source) {
     SourceLink link = new SourceLink(context, source, this::retryWaiting);
     context.effects().connect(source, link);
     return link;
@@ -53,8 +65,10 @@ final class SourceLinks {
   private void serve(Waiter waiter) {
     List<SourceLink> allowed =
         links.values().stream().filter(link -> !waiter.excluded.contains(link.replica())).toList();
-    Optional<SourceLink> best =
-        allowed.stream().filter(SourceLink::isOpen).min(Comparator.comparingInt(SourceLink::load));
+    boolean connecting = context.clock().nanos() - nearSince < NEAR_WAIT_NANOS;
+boolean onlyNear = allowed.stream().anyMatch(link -> isNear(link) && (connecting || link.isOpen()));
+Optional<SourceLink> best =
+        allowed.stream().filter(SourceLink::isOpen).filter(link -> !onlyNear || isNear(link)).min(Comparator.comparingInt(SourceLink::load));
     if (best.isPresent()
         || allowed.isEmpty()
         || context.clock().nanos() - waiter.since >= WAIT_NANOS_MAX) {

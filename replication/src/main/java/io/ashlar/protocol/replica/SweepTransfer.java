@@ -82,7 +82,10 @@ final class SweepTransfer {
     pump();
   }
 
-  void revoke() {
+  /** {@link SourceLinks#prefer}. */
+void prefer(List<Message.Source> inSync, long nearMask) { sources.prefer(inSync, nearMask); }
+
+void revoke() {
     grantedBlocks = 0;
   }
 

@@ -38,6 +38,7 @@ public sealed interface Sweep extends Message {
    *
    * @param extents the size of the part, in units of 256 KiB
    * @param confirmed progress that the target may store
+   * @param nearMask by position, the sources in the target's zone
    */
   record Advance(
       long request,
@@ -46,7 +47,7 @@ public sealed interface Sweep extends Message {
       long liveFrom,
       int extents,
       ResyncMarks.Mark confirmed,
-      List<Message.Source> sources)
+      List<Message.Source> sources, long nearMask)
       implements Request {}
 
   /**
