@@ -47,11 +47,11 @@ final class OffloadedTransfers {
     this.diskLoop.execute(() -> remote.open(path, fd, diskLoop.readiness()));
   }
 
-  void transfer(Operation operation, long offset, ByteBuffer buffer, Disk.Callback done) {
+  void transfer(Operation operation, long offset, ByteBuffer buffer, Runnable inspection, Disk.Callback done) {
     if (pending.isEmpty()) {
       loop.execute(this::flush);
     }
-    pending.add(new Transfer(operation, offset, buffer, done));
+    pending.add(new Transfer(operation, offset, buffer, inspection, done));
   }
 
   private void flush() {
@@ -84,21 +84,21 @@ final class OffloadedTransfers {
   private final class Transfer implements Disk.Callback {
     private final Operation operation;
     private final long offset;
-    private final ByteBuffer buffer;
+    private final ByteBuffer buffer; private final Runnable inspection;
     private final Disk.Callback caller;
     private int errno;
 
-    Transfer(Operation operation, long offset, ByteBuffer buffer, Disk.Callback caller) {
+    Transfer(Operation operation, long offset, ByteBuffer buffer, Runnable inspection, Disk.Callback caller) {
       this.operation = operation;
       this.offset = offset;
-      this.buffer = buffer;
+      this.buffer = buffer; this.inspection = inspection;
       this.caller = caller;
     }
 
     /** On the disk loop. */
     @Override
     public void done(int result) {
-      errno = result;
+      errno = result; if (errno == 0) { inspection.run(); }
       remote.completed(this);
     }
 

@@ -30,6 +30,13 @@ public interface Disk extends AutoCloseable {
 
   void read(long offsetBytes, ByteBuffer into, Callback done);
 
+/**
+ * A read whose data a disk loop may inspect on its way.
+ *
+ * @param inspection may or may not run: on another thread, after a successful read and before {@code done}
+ */
+default void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) { read(offsetBytes, into, done); }
+
   void write(long offsetBytes, ByteBuffer from, Callback done);
 
   /**
@@ -104,7 +111,7 @@ public interface Disk extends AutoCloseable {
     return false;
   }
 
-  /** A thread for this disk's bulk copies and checksums, if the node has one to spare. */
+  /** A thread for this disk's bulk copies, if the node has one to spare. */
   default Optional<Offload> offload() {
     return Optional.empty();
   }

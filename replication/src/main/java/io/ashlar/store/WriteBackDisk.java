@@ -209,7 +209,9 @@ public final class WriteBackDisk implements Disk {
     }
   }
 
-  private boolean overlaps(long offsetBytes, long lengthBytes) {
+  @Override public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) { if (overlaps(offsetBytes, into.remaining())) { read(offsetBytes, into, done); } else { disk.read(offsetBytes, into, inspection, done); } }
+
+private boolean overlaps(long offsetBytes, long lengthBytes) {
     if (buffered.isEmpty()) {
       return false;
     }

@@ -76,13 +76,13 @@ public final class DiskScheduler {
     Lane lane = lanes.get(owner.ioClass());
     return new ForwardingDisk(disk) {
       @Override
-      public void read(long offsetBytes, ByteBuffer into, Disk.Callback done) {
+      public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Disk.Callback done) {
         lane.submit(
             new Job(
                 owner,
                 offsetBytes,
                 into.remaining(),
-                end -> disk.read(offsetBytes, into, end),
+                end -> disk.read(offsetBytes, into, inspection, end),
                 done));
       }
     };

@@ -25,9 +25,10 @@ abstract class ForwardingDisk implements Disk {
   }
 
   @Override
-  public void read(long offsetBytes, ByteBuffer into, Disk.Callback done) {
-    disk.read(offsetBytes, into, done);
-  }
+  public final void read(long offsetBytes, ByteBuffer into, Disk.Callback done) {
+    read(offsetBytes, into, () -> {}, done); }
+
+@Override public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Disk.Callback done) { disk.read(offsetBytes, into, inspection, done); }
 
   @Override
   public void write(long offsetBytes, ByteBuffer from, Disk.Callback done) {

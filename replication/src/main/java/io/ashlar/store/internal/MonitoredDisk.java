@@ -120,8 +120,8 @@ public final class MonitoredDisk extends ForwardingDisk {
   }
 
   @Override
-  public void read(long offsetBytes, ByteBuffer into, Disk.Callback done) {
-    super.read(offsetBytes, into, observed(done));
+  public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Disk.Callback done) {
+    super.read(offsetBytes, into, inspection, observed(done));
   }
 
   @Override

@@ -29,8 +29,7 @@ public final class BlockReader {
   /** Bounds the buffer that such gaps take. */
   private static final int ALL_GAP_PAGES_MAX = 256;
 
-  /** Fewer blocks are verified faster than they are handed to another thread. */
-  private static final int OFFLOADED_BLOCKS_MIN = 16;
+  private static final long NO_CHECKSUM = Long.MAX_VALUE;
 
   private final Disk disk;
   private final Segments segments;
@@ -51,8 +50,8 @@ public final class BlockReader {
   private final Payload bytes;
   private final Runnable done;
 
-  /** In disk order; null unless another thread has computed them. */
-  private int[] checksums;
+  /** In disk order, as far as a disk loop has computed them. */
+private final long[] checksums;
 
   private boolean gaps;
   private int outstanding;
@@ -99,7 +98,7 @@ public final class BlockReader {
       this.places[ranks[i]] = places[i];
       this.storedBytes[ranks[i]] = storedBytes[i];
     }
-    this.done = done;
+    this.done = done; this.checksums = new long[places.length]; Arrays.fill(checksums, NO_CHECKSUM);
     this.unreadable = new boolean[places.length];
     this.bufferPages = new int[places.length];
     this.joined = new boolean[places.length];
@@ -169,15 +168,14 @@ public final class BlockReader {
     int from = 0;
     for (int i = 1; i <= places.length; i++) {
       if (i == places.length || !joined[i]) {
-        read(from, i);
-        from = i;
+        read(from, i, checksumming(from, i)); from = i;
       }
     }
     completed();
   }
 
   /** Reads a run of blocks that are adjacent on disk. */
-  private void read(int from, int end) {
+  private void read(int from, int end, Runnable inspection) {
     outstanding++;
     long page = page(from);
     int count = bufferPages[end - 1] + pages(end - 1) - bufferPages[from];
@@ -185,7 +183,7 @@ public final class BlockReader {
     segments.pin(page);
     disk.read(
         page << Format.PAGE_SHIFT,
-        into,
+        into, inspection,
         errno -> {
           segments.unpin(page);
           if (errno != 0) {
@@ -202,24 +200,16 @@ public final class BlockReader {
       return;
     }
     for (int i = from; i < end; i++) {
-      read(i, i + 1);
+      // Checksums wait for all retries, since packed blocks share pages of the buffer.
+read(i, i + 1, () -> {});
     }
   }
 
   private void completed() {
-    if (--outstanding > 0) {
-      return;
-    }
-    if (places.length >= OFFLOADED_BLOCKS_MIN && disk.offload().isPresent()) {
-      ByteBuffer view = bytes.view();
-      checksums = new int[places.length];
-      disk.offload()
-          .get()
-          .beside(() -> Arrays.setAll(checksums, rank -> checksum(view, rank)), done);
-    } else {
-      done.run();
-    }
-  }
+    if (--outstanding == 0) { done.run(); } }
+
+private Runnable checksumming(int from, int end) { ByteBuffer view = bytes.view();
+return () -> { for (int rank = from; rank < end; rank++) { checksums[rank] = checksum(view, rank); } }; }
 
   private int checksum(ByteBuffer view, int rank) {
     return Format.crc(view, bufferOffset(rank), storedBytes[rank]);
@@ -252,6 +242,6 @@ public final class BlockReader {
   public boolean intact(int index, int crc) {
     int rank = rank(index);
     return !unreadable[rank]
-        && (checksums == null ? checksum(bytes.view(), rank) : checksums[rank]) == crc;
+        && (checksums[rank] == NO_CHECKSUM ? checksum(bytes.view(), rank) : checksums[rank]) == crc;
   }
 }
