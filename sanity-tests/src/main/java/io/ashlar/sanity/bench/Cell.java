@@ -21,7 +21,16 @@ enum Cell {
   WIDE_READ("4 KiB random read, QD32, beyond the map cache", "IOPS"),
   WIDE_WRITE("4 KiB random write, QD32, beyond the map cache", "IOPS"),
   AGED_SCAN("1 MiB read, QD4, of randomly written data", "MiB/s"),
-  REBUILD("Building a replica", "MiB/s");
+  REBUILD("Building a replica", "MiB/s"),
+  FULL_WRITE("4 KiB random write, QD32, pool 80% full", "IOPS"),
+  POOL_READ("Busiest pool thread, per 4 KiB read", "µs"),
+  POOL_WRITE("Busiest pool thread, per 4 KiB write", "µs"),
+  WRITE_CPU("All daemons, per 4 KiB write at QD32", "µs"),
+  COMMIT_SYNCS("Disks synced by a commit, of eight", "disks"),
+  COMMIT_BYTES("Disk writes of a 4 KiB commit", "times"),
+  COMMIT_BYTES_LZ4("Disk writes of a 4 KiB commit with LZ4", "times"),
+  ZONE_READS("Reads that cross zones", "%"),
+  DISCARD("Discarded after deleting 1 GiB", "%");
 
   final String title;
   private final String unit;
@@ -38,9 +47,13 @@ enum Cell {
   /** Cells that need a second volume use two replicas only. fio's NBD engine has no O_DSYNC. */
   boolean appliesTo(Subject subject) {
     return switch (this) {
-      case NEIGHBOUR, APPEND, READ_BESIDE_SYNC, PGBENCH_1, PGBENCH_8 ->
+      case NEIGHBOUR, APPEND, READ_BESIDE_SYNC, PGBENCH_1, FULL_WRITE, PGBENCH_8 ->
           subject == Subject.RAW || subject.replicas == 2;
-      case WIDE_READ, WIDE_WRITE -> subject.isVolume() && subject.replicas == 1;
+      case COMMIT_SYNCS -> subject == Subject.ASHLAR_1; // 0.3.0 does not count syncs
+      case WRITE_CPU -> subject.isVolume();
+      case ZONE_READS -> subject.isVolume() && subject.replicas == 3;
+      case WIDE_READ, WIDE_WRITE, POOL_READ, POOL_WRITE, COMMIT_BYTES, COMMIT_BYTES_LZ4, DISCARD ->
+          subject.isVolume() && subject.replicas == 1;
       case AGED_SCAN, REBUILD -> subject.replicas == 1;
       case SYNC_32, DSYNC_1 -> subject != Subject.QEMU;
       default -> true;
@@ -50,6 +63,16 @@ enum Cell {
   /** Whether it runs on the cluster of {@link LargeTrials}. */
   boolean isLarge() {
     return this == WIDE_READ || this == WIDE_WRITE || this == AGED_SCAN || this == REBUILD;
+  }
+
+  /** Whether its figure is a cost or a count, and no speed. */
+  boolean isCost() {
+    return compareTo(POOL_READ) >= 0;
+  }
+
+  /** Whether the JIT compiler has no part in its figure. */
+  boolean isCount() {
+    return compareTo(COMMIT_SYNCS) >= 0;
   }
 
   /** Whether one client commits, and waits for each commit. */

@@ -49,6 +49,25 @@ final class LargeTrials {
     return seconds -> Bench.measure(workload, wide.get(), bytes, seconds, List.of());
   }
 
+  /** On two nodes of its own, whose logs have wrapped so that garbage collection runs. */
+  Trial nearlyFull() throws IOException, InterruptedException {
+    long diskBytes = (1L << 30) + 8 * testbed.sizeBytes();
+    DevCluster cluster = testbed.ownCluster(subject, "full", 2, diskBytes);
+    long bytes =
+        (long) (0.8 * cluster.diskMetric(Testbed.CLIENT, "ashlar_disk_bytes").orElseThrow())
+            >> 20
+            << 20;
+    Target full =
+        Testbed.device(
+            cluster, Testbed.volume(cluster, "full", bytes, 2, CsiVolume.BLOCK), Testbed.CLIENT);
+    onePass(full, bytes, "--rw=write", "--bs=1m", "--iodepth=4");
+    while (cluster.diskMetric(Testbed.CLIENT, "ashlar_disk_collected_blocks_total").orElseThrow()
+        == 0) {
+      var _ = Bench.measure(Workload.RANDOM_WRITE_32, full, bytes, SAMPLING_SECONDS, List.of());
+    }
+    return seconds -> Bench.measure(Workload.RANDOM_WRITE_32, full, bytes, seconds, List.of());
+  }
+
   /** After a first scan, and the idle time that defragmentation takes. */
   Trial agedScan() throws IOException, InterruptedException {
     long bytes = testbed.sizeBytes();
@@ -72,7 +91,8 @@ final class LargeTrials {
     long bytes = REBUILD_FACTOR * testbed.sizeBytes();
     if (!subject.isVolume()) {
       onePass(target("source", bytes), bytes, "--rw=write", "--bs=1m", "--iodepth=4");
-      return _ -> copy(testbed.file("source"), bytes);
+      List<String> prefix = testbed.rawDisk("source-copy", bytes).prefix();
+      return _ -> copy(prefix, testbed.file("source"), bytes);
     }
     cluster().addNode((1L << 30) + bytes + bytes / 2);
     CsiVolume volume = Testbed.volume(cluster(), "source", bytes, 1, CsiVolume.BLOCK);
@@ -80,11 +100,13 @@ final class LargeTrials {
     return _ -> addAndRemoveReplica(volume);
   }
 
-  private static Sample copy(Path source, long bytes) throws IOException, InterruptedException {
+  private static Sample copy(List<String> prefix, Path source, long bytes)
+      throws IOException, InterruptedException {
     Bench.settle();
     long begun = System.nanoTime();
     String flags = "bs=1M iflag=direct oflag=direct conv=notrunc,fsync";
-    List<String> command = new ArrayList<>(List.of("dd", "if=" + source, "of=" + source + "-copy"));
+    List<String> command = new ArrayList<>(prefix);
+    command.addAll(List.of("dd", "if=" + source, "of=" + source + "-copy"));
     command.addAll(List.of(flags.split(" ")));
     var _ = Commands.run(Testbed.SETUP_SECONDS, command);
     return speed((double) bytes, (System.nanoTime() - begun) / 1e9);
@@ -110,7 +132,7 @@ final class LargeTrials {
   }
 
   private static Sample speed(double bytes, double seconds) {
-    return new Sample(bytes / (1 << 20) / seconds, Double.NaN, Double.NaN, Double.NaN, Double.NaN);
+    return Sample.only(bytes / (1 << 20) / seconds);
   }
 
   private DevCluster cluster() throws IOException, InterruptedException {
@@ -120,15 +142,11 @@ final class LargeTrials {
   private Target target(String name, long bytes) throws IOException, InterruptedException {
     return subject.isVolume()
         ? device(Testbed.volume(cluster(), name, bytes, 1, CsiVolume.BLOCK))
-        : Target.file(name, testbed.file(name).toString());
+        : testbed.rawDisk(name, bytes);
   }
 
   private Target device(CsiVolume volume) throws IOException, InterruptedException {
-    return Target.device(
-        volume.id(),
-        cluster().execCommand(Testbed.CLIENT, List.of()),
-        volume.target(Testbed.CLIENT).toString(),
-        cluster().daemons());
+    return Testbed.device(cluster(), volume, Testbed.CLIENT);
   }
 
   private Target writtenAtRandom(String name, long bytes) throws IOException, InterruptedException {

@@ -91,7 +91,14 @@ public final class PodBenchMain implements Callable<Integer> {
       names = "--release",
       paramLabel = "COMMIT",
       description = "What the release subjects run. Default: ${DEFAULT-VALUE}.")
-  String release = "92c968b";
+  String release = "94c827a4";
+
+  @Option(
+      names = "--disk-profile",
+      paramLabel = "NAME",
+      description =
+          "Every subject's disks: hdd, consumer-ssd, cloud, or the unthrottled nvme (default).")
+  String diskProfile = Testbed.UNTHROTTLED;
 
   @Option(
       names = "--profile",
@@ -133,7 +140,14 @@ public final class PodBenchMain implements Callable<Integer> {
     }
     Files.createDirectories(out);
     try (Testbed testbed =
-        new Testbed(top, folder, (long) sizeMebibytes << 20, warmUpSeconds > 0, release, cells)) {
+        new Testbed(
+            top,
+            folder,
+            (long) sizeMebibytes << 20,
+            warmUpSeconds > 0,
+            release,
+            diskProfile,
+            cells)) {
       try {
         List<Entry> entries = prepare(testbed);
         warmUp(entries);
@@ -170,6 +184,13 @@ public final class PodBenchMain implements Callable<Integer> {
   }
 
   private void validate() {
+    if (!diskProfile.matches("hdd|consumer-ssd|cloud|nvme")) {
+      throw invalid(
+          line("Invalid --disk-profile %s: use hdd, consumer-ssd, cloud or nvme.", diskProfile));
+    }
+    if (!diskProfile.equals(Testbed.UNTHROTTLED)) {
+      subjects = subjects.stream().filter(it -> it != Subject.QEMU).toList();
+    }
     checkRange("--seconds", seconds, 1, 600);
     checkRange("--rounds", rounds, 1, 100);
     checkRange("--warm-up", warmUpSeconds, 0, 600);
@@ -211,7 +232,9 @@ public final class PodBenchMain implements Callable<Integer> {
   /** All cells run before any is measured, because a new kind of request deoptimises JIT code. */
   private void warmUp(List<Entry> entries) throws InterruptedException {
     for (Entry entry : entries) {
-      if (warmUpSeconds > 0 && (entry.subject.isVolume() || entry.cell == Cell.REBUILD)) {
+      if (warmUpSeconds > 0
+          && !entry.cell.isCount()
+          && (entry.subject.isVolume() || entry.cell == Cell.REBUILD)) {
         progress(line("warming up %s %s", entry.cell, entry.subject));
         attempt(entry.subject, () -> entry.trial.run(warmUpSeconds));
       }
@@ -241,19 +264,21 @@ public final class PodBenchMain implements Callable<Integer> {
   private void report(Results results, int round, double steal) throws IOException {
     String method =
         line(
-            "Medians of %d rounds of %d s after %d s of warm-up, on %d MiB. %d CPUs, Linux %s, up"
-                + " to %.0f%% CPU steal.%n%n",
+            "Medians of %d rounds of %d s after %d s of warm-up, on %d MiB of %s. %d CPUs, Linux"
+                + " %s, up to %.0f%% CPU steal.%n%n",
             round,
             seconds,
             warmUpSeconds,
             sizeMebibytes,
+            diskProfile,
             Runtime.getRuntime().availableProcessors(),
             System.getProperty("os.version"),
             100 * steal);
     Files.writeString(
         out.resolve("speed.md"),
         method + "![Speed by workload](speed.svg)\n\n" + SpeedTables.render(results));
-    Files.writeString(out.resolve("speed.svg"), SpeedChart.render(results));
+    Files.writeString(
+        out.resolve("speed.svg"), SpeedChart.render(results.only(cell -> !cell.isCost())));
   }
 
   private void append(String tables) throws IOException {
@@ -264,7 +289,7 @@ public final class PodBenchMain implements Callable<Integer> {
   private void measureIdle() throws IOException, InterruptedException {
     progress("attaching idle volumes");
     try (Testbed testbed =
-        new Testbed(top, folder, (long) sizeMebibytes << 20, false, release, cells)) {
+        new Testbed(top, folder, (long) sizeMebibytes << 20, false, release, diskProfile, cells)) {
       try {
         append(IdleCost.measure(testbed, replicatedSubjects(), idleVolumes));
       } finally {
@@ -308,14 +333,17 @@ public final class PodBenchMain implements Callable<Integer> {
 
   private Sample sample(Entry entry, Patience patience) throws IOException, InterruptedException {
     Sample sample = patience.measure(() -> entry.trial.run(seconds));
-    progress(line("%s %s: %,.0f/s", entry.cell, entry.subject, sample.operations()));
+    progress(line("%s %s: %,.2f", entry.cell, entry.subject, sample.operations()));
     return sample;
   }
 
   private void profile(Testbed testbed, List<Entry> entries)
       throws IOException, InterruptedException {
     for (Entry entry : entries) {
-      if (entry.subject.isVolume() && !failed.contains(entry.subject)) {
+      if (entry.subject.isVolume()
+          && !entry.cell.isCost()
+          && entry.cell != Cell.FULL_WRITE
+          && !failed.contains(entry.subject)) {
         Path report = out.resolve(line("profile-%s-%s.txt", entry.subject, entry.cell));
         progress("writing " + report);
         Profiler.profile(

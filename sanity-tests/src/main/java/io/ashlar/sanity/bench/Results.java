@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
 /** The samples of the pod benchmark, by cell and subject. */
@@ -15,6 +16,12 @@ final class Results {
         .computeIfAbsent(cell, _ -> new EnumMap<>(Subject.class))
         .computeIfAbsent(subject, _ -> new ArrayList<>())
         .add(sample);
+  }
+
+  Results only(Predicate<Cell> wanted) {
+    Results some = new Results();
+    cells().stream().filter(wanted).forEach(cell -> some.samples.put(cell, samples.get(cell)));
+    return some;
   }
 
   List<Cell> cells() {

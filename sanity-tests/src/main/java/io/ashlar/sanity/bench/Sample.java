@@ -48,6 +48,11 @@ record Sample(
     return nanos / 1000;
   }
 
+  /** A figure without latencies. */
+  static Sample only(double figure) {
+    return new Sample(figure, Double.NaN, Double.NaN, Double.NaN, Double.NaN);
+  }
+
   /** For a workload whose CPU time cannot be attributed to its operations. */
   Sample withoutCpu() {
     return new Sample(operations, Double.NaN, p50Micros, p99Micros, p999Micros);

@@ -12,17 +12,21 @@ import java.util.stream.Stream;
 /** Renders the pod benchmark's results as Markdown. */
 final class SpeedTables {
   private static final String SPEED = "Speed";
+  private static final String COSTS = "Costs and counts";
 
   private record Column(String title, ToDoubleFunction<Cell> value) {}
 
   private SpeedTables() {}
 
-  static String render(Results results) {
+  static String render(Results all) {
+    Results results = all.only(cell -> !cell.isCost());
+    Results costs = all.only(Cell::isCost);
     return table(SPEED, "%,.0f", results, figures(results, Sample::operations))
         + table("Speed ratio", "%.2f", results, ratios(results))
         + table("Of reads alone, or of a cached map", "%.2f", results, fractions(results))
         + table("p99 latency (µs)", "%,.0f", results, figures(results, Sample::p99Micros))
-        + table("CPU per I/O (µs)", "%,.1f", results, figures(results, Sample::cpuMicros));
+        + table("CPU per I/O (µs)", "%,.1f", results, figures(results, Sample::cpuMicros))
+        + table(COSTS, "%.2f", costs, figures(costs, Sample::operations));
   }
 
   private static List<Column> fractions(Results results) {
@@ -101,7 +105,8 @@ final class SpeedTables {
       List<Double> values =
           columns.stream().map(column -> column.value.applyAsDouble(cell)).toList();
       if (values.stream().anyMatch(Double::isFinite)) {
-        String label = title.equals(SPEED) ? cell.titleWithUnit() : cell.title;
+        String label =
+            title.equals(SPEED) || title.equals(COSTS) ? cell.titleWithUnit() : cell.title;
         rows.append(
             row(label, values.stream().map(value -> value.isNaN() ? "" : line(format, value))));
       }

@@ -10,6 +10,7 @@ import io.ashlar.sanity.cluster.Copies;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -24,6 +25,7 @@ final class Testbed implements AutoCloseable {
   static final String CLIENT = "node1";
 
   static final long SETUP_SECONDS = 900;
+  static final String UNTHROTTLED = "nvme";
   private static final List<String> OTHERS = List.of("node2", "node3");
   private static final long DATABASE_BYTES = 1L << 30;
 
@@ -34,6 +36,8 @@ final class Testbed implements AutoCloseable {
   private final long largeDiskBytes;
   private final boolean precondition;
   private final String releaseCommit;
+  private final String diskProfile;
+  private final Map<Subject, CostTrials> costs = new EnumMap<>(Subject.class);
   private final Peers peers;
   private final Map<String, DevCluster> clusters = new HashMap<>();
   private final Map<String, Target> targets = new HashMap<>();
@@ -49,6 +53,7 @@ final class Testbed implements AutoCloseable {
       long sizeBytes,
       boolean precondition,
       String releaseCommit,
+      String diskProfile,
       List<Cell> cells)
       throws IOException {
     this.largeDiskBytes = LargeTrials.diskBytes(sizeBytes, cells);
@@ -57,7 +62,8 @@ final class Testbed implements AutoCloseable {
     this.folder = folder;
     this.sizeBytes = sizeBytes;
     this.diskBytes = DATABASE_BYTES + 8 * sizeBytes;
-    this.precondition = precondition;
+    this.diskProfile = diskProfile;
+    this.precondition = precondition && diskProfile.equals(UNTHROTTLED);
     this.peers = new Peers(folder.resolve("peers"), sizeBytes);
   }
 
@@ -79,21 +85,61 @@ final class Testbed implements AutoCloseable {
     return clusters.get(name);
   }
 
-  private DevCluster up(String name, int nodes, long bytes, Subject subject)
+  /** A cluster for cells that need other nodes or disks. */
+  DevCluster ownCluster(Subject subject, String purpose, int nodes, long bytes, String... options)
       throws IOException, InterruptedException {
-    String disk = (bytes >> 20) + "M";
-    String tree = tree(subject).toString();
-    return DevCluster.up(
-        top,
-        folder.resolve(name),
-        nodes,
-        "--tls",
-        "--mtu",
-        "1500",
-        "--disk-size",
-        disk,
-        "--tree",
-        tree);
+    String name = subject + "-" + purpose;
+    if (!clusters.containsKey(name)) {
+      clusters.put(name, up(name, nodes, bytes, subject, options));
+    }
+    return clusters.get(name);
+  }
+
+  private DevCluster up(String name, int nodes, long bytes, Subject subject, String... more)
+      throws IOException, InterruptedException {
+    List<String> options =
+        new ArrayList<>(List.of("--tls", "--mtu", "1500", "--disk-size", (bytes >> 20) + "M"));
+    options.addAll(List.of("--tree", tree(subject).toString(), "--disk-profile", diskProfile));
+    options.addAll(List.of(more));
+    return DevCluster.up(top, folder.resolve(name), nodes, options.toArray(String[]::new));
+  }
+
+  CostTrials costs(Subject subject) {
+    return costs.computeIfAbsent(subject, _ -> new CostTrials(this, subject));
+  }
+
+  /**
+   * A file for the raw subject. With a profile it is an emulated disk, which only the client's node
+   * sees.
+   */
+  Target rawDisk(String name, long bytes) throws IOException, InterruptedException {
+    String path = file(name).toString();
+    if (diskProfile.equals(UNTHROTTLED)) {
+      return Target.file(name, path);
+    }
+    DevCluster cluster = cluster(Subject.RAW);
+    var _ =
+        cluster.exec(
+            CLIENT,
+            top + "/deploy/dev/lib/emulated-disk",
+            diskProfile,
+            path,
+            path + ".data",
+            Long.toString(bytes));
+    return Target.device(name, cluster.execCommand(CLIENT, List.of()), path, List.of());
+  }
+
+  /** A directory for the raw subject. With a profile it is ext4 on an emulated disk. */
+  private Path rawDirectory(String name, long bytes) throws IOException, InterruptedException {
+    Path directory = Files.createDirectories(file(name));
+    if (!diskProfile.equals(UNTHROTTLED)) {
+      var _ = rawDisk(name + ".disk", bytes);
+      String mount =
+          "mkfs.ext4 -q -E lazy_itable_init=0 \"$1.disk.data\" && mount -o loop \"$1.disk\" \"$1\""
+              + " && losetup --direct-io=on \"$(findmnt -no SOURCE \"$1\")\"";
+      var _ = cluster(Subject.RAW).exec(CLIENT, "sh", "-c", mount, "sh", directory.toString());
+    }
+    return directory;
   }
 
   /** The built source tree that runs the subject's daemons. */
@@ -135,7 +181,7 @@ final class Testbed implements AutoCloseable {
     if (!targets.containsKey(name)) {
       Target target =
           switch (subject.product) {
-            case RAW -> Target.file(name, folder.resolve(name).toString());
+            case RAW -> rawDisk(name, sizeBytes);
             case ASHLAR, RELEASE ->
                 Target.device(
                     name,
@@ -161,7 +207,11 @@ final class Testbed implements AutoCloseable {
             cluster.execCommand(CLIENT, List.of()),
             volume(subject, name, 2 * sizeBytes, CsiVolume.EXT4).resolve("file").toString(),
             cluster.daemons())
-        : Target.file(name, folder.resolve(name).toString());
+        : Target.device(
+            name,
+            cluster.execCommand(CLIENT, List.of()),
+            rawDirectory(name, 2 * sizeBytes).resolve("file").toString(),
+            List.of());
   }
 
   /** Delays every frame to and from the nodes other than the client's; 0 ends that. */
@@ -186,7 +236,7 @@ final class Testbed implements AutoCloseable {
       Path data =
           subject.isVolume()
               ? volume(subject, name, DATABASE_BYTES, CsiVolume.EXT4)
-              : folder.resolve(name);
+              : rawDirectory(name, DATABASE_BYTES);
       List<String> script =
           cluster(subject).execCommand(CLIENT, List.of(top + "/deploy/dev/lib/bench-postgres"));
       Pgbench database = new Pgbench(script, root, name);
@@ -204,6 +254,17 @@ final class Testbed implements AutoCloseable {
 
   static CsiVolume volume(DevCluster cluster, String name, long bytes, int replicas, String use)
       throws IOException, InterruptedException {
+    return volume(cluster, name, bytes, replicas, use, Map.of());
+  }
+
+  static CsiVolume volume(
+      DevCluster cluster,
+      String name,
+      long bytes,
+      int replicas,
+      String use,
+      Map<String, String> parameters)
+      throws IOException, InterruptedException {
     Topology client = Topology.newBuilder().putSegments("topology.ashlar.io/node", CLIENT).build();
     CsiVolume volume =
         CsiVolume.create(
@@ -212,6 +273,7 @@ final class Testbed implements AutoCloseable {
                 .setName(name)
                 .setCapacityRange(CapacityRange.newBuilder().setRequiredBytes(bytes))
                 .addVolumeCapabilities(CsiVolume.capability(use))
+                .putAllParameters(parameters)
                 .putParameters("ashlar.io/replicas", Integer.toString(replicas - 1))
                 .setAccessibilityRequirements(
                     TopologyRequirement.newBuilder().addPreferred(client)));
@@ -219,6 +281,15 @@ final class Testbed implements AutoCloseable {
     volume.attach(node);
     volume.mount(node);
     return volume;
+  }
+
+  static Target device(DevCluster cluster, CsiVolume volume, String node)
+      throws IOException, InterruptedException {
+    return Target.device(
+        volume.id(),
+        cluster.execCommand(node, List.of()),
+        volume.target(node).toString(),
+        cluster.daemons());
   }
 
   private Target ceph(DevCluster cluster) throws IOException, InterruptedException {

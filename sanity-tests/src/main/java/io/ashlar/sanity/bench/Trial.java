@@ -28,6 +28,18 @@ interface Trial {
       case WIDE_WRITE -> testbed.large(subject).beyondMapCache(Workload.RANDOM_WRITE_32);
       case AGED_SCAN -> testbed.large(subject).agedScan();
       case REBUILD -> testbed.large(subject).rebuild();
+      case FULL_WRITE ->
+          subject.isVolume()
+              ? testbed.large(subject).nearlyFull()
+              : prepare(testbed, Cell.WRITE_32, subject);
+      case POOL_READ -> testbed.costs(subject).busiestPoolThread(Workload.RANDOM_READ_32);
+      case POOL_WRITE -> testbed.costs(subject).busiestPoolThread(Workload.RANDOM_WRITE_32);
+      case WRITE_CPU -> testbed.costs(subject).daemonsPerWrite();
+      case COMMIT_SYNCS -> testbed.costs(subject).syncsPerCommit();
+      case COMMIT_BYTES -> testbed.costs(subject).bytesPerCommit("none");
+      case COMMIT_BYTES_LZ4 -> testbed.costs(subject).bytesPerCommit("lz4");
+      case ZONE_READS -> testbed.costs(subject).readsAcrossZones();
+      case DISCARD -> testbed.costs(subject).discarded();
     };
   }
 
