@@ -19,6 +19,8 @@ import io.ashlar.cli.internal.command.node.NodeCommands;
 import io.ashlar.cli.internal.command.schedule.ScheduleCommands;
 import io.ashlar.cli.internal.command.snapshot.SnapshotCommands;
 import io.ashlar.cli.internal.command.volume.OperationCommands;
+import io.ashlar.cli.internal.command.volume.BenchCommand;
+import io.ashlar.cli.internal.command.volume.BenchLoadCommand;
 import io.ashlar.cli.internal.command.volume.ParameterHelp;
 import io.ashlar.cli.internal.command.volume.TrashCommands;
 import io.ashlar.cli.internal.command.volume.VolumeCommands;
@@ -56,6 +58,8 @@ import picocli.CommandLine.Command;
       MigrateCommand.class,
       CopyCommand.class,
       PreflightCommand.class,
+      BenchCommand.class,
+      BenchLoadCommand.class,
       SupportBundleCommand.class,
       WhoAmI.class,
       CompletionCommand.class,

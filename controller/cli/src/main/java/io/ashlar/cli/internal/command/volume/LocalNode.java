@@ -6,6 +6,7 @@ import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,5 +44,10 @@ final class LocalNode {
     } catch (IOException failed) {
       throw new Failure(ExitCodes.FAILED, failed.getMessage(), "Check the installation.");
     }
+  }
+
+  /** The directory of the socket, which the daemon sees too. */
+  Path directory() {
+    return Path.of(endpoint.replaceFirst("^unix:(//)?", "")).toAbsolutePath().getParent();
   }
 }

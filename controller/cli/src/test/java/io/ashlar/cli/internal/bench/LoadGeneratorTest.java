@@ -1,0 +1,44 @@
+package io.ashlar.cli.internal.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class LoadGeneratorTest {
+  @TempDir Path folder;
+
+  @Test
+  void measuresABlankDeviceAndRefusesOneWithData() throws Exception {
+    Path device = Files.write(folder.resolve("device"), new byte[2 << 20]);
+    List<BenchProgress> reports = new CopyOnWriteArrayList<>();
+    LoadGenerator.run(device, Duration.ofMillis(10), reports::add);
+    BenchProgress last = reports.getLast();
+    assertThat(last.phase()).isEqualTo(BenchProgress.Phase.FINISHED);
+    assertThat(last.results())
+        .hasSize(6)
+        .allMatch(it -> it.bytesPerSecond() > 0 && it.p99Micros() >= it.p50Micros());
+    assertThat(BenchProgress.parse(last.toLine())).contains(last);
+    assertThat(BenchProgress.parse("WARNING: something")).isEmpty();
+
+    byte[] written = Files.readAllBytes(device);
+    assertThatThrownBy(() -> LoadGenerator.run(device, Duration.ZERO, _ -> {}))
+        .hasMessageContaining("holds data");
+    assertThat(Files.readAllBytes(device)).isEqualTo(written);
+  }
+
+  @Test
+  void percentilesAreWithinTwoPercent() {
+    Latencies latencies = new Latencies();
+    LongStream.rangeClosed(1, 1_000).forEach(micros -> latencies.add(micros * 1_000));
+    assertThat(latencies.percentileMicros(50)).isBetween(490L, 510L);
+    assertThat(latencies.percentileMicros(99)).isBetween(970L, 1_010L);
+  }
+}
