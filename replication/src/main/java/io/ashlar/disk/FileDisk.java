@@ -320,9 +320,14 @@ public final class FileDisk implements Disk {
 
   @Override
   public void read(long offsetBytes, ByteBuffer into, Callback done) {
-    read(offsetBytes, into, () -> {}, done); }
+    read(offsetBytes, into, () -> {}, done);
+  }
 
-@Override public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) {checkAligned(offsetBytes, into); transfer(Operation.READ, offsetBytes, into, inspection, done); }
+  @Override
+  public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) {
+    checkAligned(offsetBytes, into);
+    transfer(Operation.READ, offsetBytes, into, inspection, done);
+  }
 
   @Override
   public void write(long offsetBytes, ByteBuffer from, Callback done) {
@@ -341,9 +346,12 @@ public final class FileDisk implements Disk {
     transfer(Operation.SYNC, 0, null, done);
   }
 
-  private void transfer(Operation operation, long offset, ByteBuffer buffer, Callback done) { transfer(operation, offset, buffer, () -> {}, done); }
+  private void transfer(Operation operation, long offset, ByteBuffer buffer, Callback done) {
+    transfer(operation, offset, buffer, () -> {}, done);
+  }
 
-private void transfer(Operation operation, long offset, ByteBuffer buffer, Runnable inspection, Callback done) {
+  private void transfer(
+      Operation operation, long offset, ByteBuffer buffer, Runnable inspection, Callback done) {
     check(!closed, "%s is closed", path);
     if (offloaded.isPresent()) {
       offloaded.get().transfer(operation, offset, buffer, inspection, done);

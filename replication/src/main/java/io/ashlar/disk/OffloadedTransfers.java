@@ -47,7 +47,12 @@ final class OffloadedTransfers {
     this.diskLoop.execute(() -> remote.open(path, fd, diskLoop.readiness()));
   }
 
-  void transfer(Operation operation, long offset, ByteBuffer buffer, Runnable inspection, Disk.Callback done) {
+  void transfer(
+      Operation operation,
+      long offset,
+      ByteBuffer buffer,
+      Runnable inspection,
+      Disk.Callback done) {
     if (pending.isEmpty()) {
       loop.execute(this::flush);
     }
@@ -84,21 +89,31 @@ final class OffloadedTransfers {
   private final class Transfer implements Disk.Callback {
     private final Operation operation;
     private final long offset;
-    private final ByteBuffer buffer; private final Runnable inspection;
+    private final ByteBuffer buffer;
+    private final Runnable inspection;
     private final Disk.Callback caller;
     private int errno;
 
-    Transfer(Operation operation, long offset, ByteBuffer buffer, Runnable inspection, Disk.Callback caller) {
+    Transfer(
+        Operation operation,
+        long offset,
+        ByteBuffer buffer,
+        Runnable inspection,
+        Disk.Callback caller) {
       this.operation = operation;
       this.offset = offset;
-      this.buffer = buffer; this.inspection = inspection;
+      this.buffer = buffer;
+      this.inspection = inspection;
       this.caller = caller;
     }
 
     /** On the disk loop. */
     @Override
     public void done(int result) {
-      errno = result; if (errno == 0) { inspection.run(); }
+      errno = result;
+      if (errno == 0) {
+        inspection.run();
+      }
       remote.completed(this);
     }
 

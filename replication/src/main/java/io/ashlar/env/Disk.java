@@ -30,12 +30,15 @@ public interface Disk extends AutoCloseable {
 
   void read(long offsetBytes, ByteBuffer into, Callback done);
 
-/**
- * A read whose data a disk loop may inspect on its way.
- *
- * @param inspection may or may not run: on another thread, after a successful read and before {@code done}
- */
-default void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) { read(offsetBytes, into, done); }
+  /**
+   * A read whose data a disk loop may inspect on its way.
+   *
+   * @param inspection may or may not run: on another thread, after a successful read and before
+   *     {@code done}
+   */
+  default void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) {
+    read(offsetBytes, into, done);
+  }
 
   void write(long offsetBytes, ByteBuffer from, Callback done);
 

@@ -31,7 +31,8 @@ public enum ParameterType {
   STEP("a size from 1Mi, or a percentage such as 25% (25pct in a label)"),
   SIZE("a size from 1Mi, or 0 for no limit"),
   KEYS("parameter names such as iops-limit,replicas, or all, or none"),
-  RESTORE_POINT("the id of a backup, a volume or a cluster, or newest"), READ_POLICY("zone, any or nearest");
+  RESTORE_POINT("the id of a backup, a volume or a cluster, or newest"),
+  READ_POLICY("zone, any or nearest");
 
   private static final String PERCENT = " ?(%|pct|percent)";
 
@@ -68,7 +69,11 @@ public enum ParameterType {
       case IOPS -> limit(lower.replaceFirst("(?<=[0-9])k$", "000"), Long::parseLong, 10);
       case BANDWIDTH -> limit(lower.replaceFirst("/s$", ""), ByteSizes::parse, 1 << 20);
       case SQUASH -> matching(lower, "none|root|rootuid|all");
-      case READ_POLICY -> matching(lower.replaceFirst("^all$", "any").replaceFirst("^local$", "nearest"), "zone|any|nearest"); case TEXT -> Optional.of(text);
+      case READ_POLICY ->
+          matching(
+              lower.replaceFirst("^all$", "any").replaceFirst("^local$", "nearest"),
+              "zone|any|nearest");
+      case TEXT -> Optional.of(text);
       case DURATION -> duration(lower);
       case KEYS ->
           lower.matches("none|")

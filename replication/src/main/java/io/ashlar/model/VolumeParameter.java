@@ -122,8 +122,13 @@ public enum VolumeParameter {
       ParameterType.DISK_CLASS,
       DiskClass.DEFAULT,
       "Keeps replicas on disks of this class. A change moves them online."),
-  READ_POLICY(Support.MUTABLE, ParameterType.READ_POLICY, "zone", "Which other replicas serve reads once the nearest is saturated: those in the client's zone,"
-+ " any, or none (nearest)."), NOCACHE(Support.IGNORED, ParameterType.TEXT, "", "There is no per-volume read cache."),
+  READ_POLICY(
+      Support.MUTABLE,
+      ParameterType.READ_POLICY,
+      "zone",
+      "Which other replicas serve reads once the nearest is saturated: those in the client's zone,"
+          + " any, or none (nearest)."),
+  NOCACHE(Support.IGNORED, ParameterType.TEXT, "", "There is no per-volume read cache."),
   SPOT_INSTANCES(
       Support.IGNORED, ParameterType.TEXT, "", "Use node-selector to avoid spot instances."),
   FENCED(Support.IGNORED, ParameterType.TEXT, "", "This label belongs on the pod."),

@@ -1,6 +1,7 @@
 package io.ashlar.model;
 
 import io.ashlar.model.internal.ReadRouting;
+
 /**
  * What a coordinator sees of a volume's record.
  *
@@ -15,12 +16,30 @@ public record VolumeView(
     FailureMode failureMode,
     Compression compression,
     Membership membership,
-    IoLimits limits, ReadRouting reads) {
+    IoLimits limits,
+    ReadRouting reads) {
 
-/** With all reads on the nearest replica. */
-public VolumeView(VolumeId volume, long revision, long sizeBytes, int replicas, FailureMode failureMode, Compression compression, Membership membership, IoLimits limits) {
-this(volume, revision, sizeBytes, replicas, failureMode, compression, membership, limits, ReadRouting.UNKNOWN); }
-
+  /** With all reads on the nearest replica. */
+  public VolumeView(
+      VolumeId volume,
+      long revision,
+      long sizeBytes,
+      int replicas,
+      FailureMode failureMode,
+      Compression compression,
+      Membership membership,
+      IoLimits limits) {
+    this(
+        volume,
+        revision,
+        sizeBytes,
+        replicas,
+        failureMode,
+        compression,
+        membership,
+        limits,
+        ReadRouting.UNKNOWN);
+  }
 
   /** Without I/O limits. */
   public VolumeView(
@@ -40,5 +59,8 @@ this(volume, revision, sizeBytes, replicas, failureMode, compression, membership
     return failureMode.copiesToWrite(replicas);
   }
 
-public VolumeView withReads(ReadRouting next) { return new VolumeView(volume, revision, sizeBytes, replicas, failureMode, compression, membership, limits, next); }
+  public VolumeView withReads(ReadRouting next) {
+    return new VolumeView(
+        volume, revision, sizeBytes, replicas, failureMode, compression, membership, limits, next);
+  }
 }

@@ -261,7 +261,7 @@ public final class LogReplica implements ReplicaStore {
     content.expireTombstones(upToVersion);
   }
 
-  /** Leaves the disk alone if a completed sync covers all changes of this replica (I33). */
+  /** Leaves the disk alone if a completed sync covers all changes of this replica (I35). */
   @Override
   public void sync(Callback done) {
     long changes = state.changes();

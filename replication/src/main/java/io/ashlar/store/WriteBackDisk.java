@@ -209,9 +209,16 @@ public final class WriteBackDisk implements Disk {
     }
   }
 
-  @Override public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) { if (overlaps(offsetBytes, into.remaining())) { read(offsetBytes, into, done); } else { disk.read(offsetBytes, into, inspection, done); } }
+  @Override
+  public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) {
+    if (overlaps(offsetBytes, into.remaining())) {
+      read(offsetBytes, into, done);
+    } else {
+      disk.read(offsetBytes, into, inspection, done);
+    }
+  }
 
-private boolean overlaps(long offsetBytes, long lengthBytes) {
+  private boolean overlaps(long offsetBytes, long lengthBytes) {
     if (buffered.isEmpty()) {
       return false;
     }

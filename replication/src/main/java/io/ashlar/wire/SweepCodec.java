@@ -33,7 +33,8 @@ final class SweepCodec {
       }
       case Sweep.Advance m -> {
         to.i64(m.attempt()).i64(m.liveFrom()).i32(m.extents());
-        to.i64(m.confirmed().end()).i64(m.confirmed().version()).sources(m.sources()); to.i64(m.nearMask());
+        to.i64(m.confirmed().end()).i64(m.confirmed().version()).sources(m.sources());
+        to.i64(m.nearMask());
         yield Command.SWEEP_ADVANCE;
       }
       case Sweep.Advanced m -> {
@@ -97,7 +98,8 @@ final class SweepCodec {
               in.i64(),
               in.i32(),
               new ResyncMarks.Mark(between(in, 0, ChangedExtents.END), in.i64()),
-              in.sources(), in.i64());
+              in.sources(),
+              in.i64());
       case SWEEP_ADVANCED ->
           new Sweep.Advanced(
               request, between(in, 0, ChangedExtents.END), in.i64(), in.i64(), in.i64());

@@ -271,9 +271,20 @@ public final class SimDisk implements Disk {
         });
   }
 
-  @Override public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) {read(offsetBytes, into, errno -> { if (errno == 0 && offloads && !rng.oneIn(4)) { inspection.run(); } done.done(errno); }); }
+  @Override
+  public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) {
+    read(
+        offsetBytes,
+        into,
+        errno -> {
+          if (errno == 0 && offloads && !rng.oneIn(4)) {
+            inspection.run();
+          }
+          done.done(errno);
+        });
+  }
 
-@Override
+  @Override
   public void write(long offsetBytes, ByteBuffer from, Callback done) {
     checkAligned(offsetBytes, from.remaining());
     byte[] bytes = new byte[from.remaining()];

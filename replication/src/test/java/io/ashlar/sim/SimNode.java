@@ -481,9 +481,12 @@ public final class SimNode {
       disk.read(offsetBytes, into, guarded(done));
     }
 
-    @Override public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) {disk.read(offsetBytes, into, inspection, guarded(done)); }
+    @Override
+    public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Callback done) {
+      disk.read(offsetBytes, into, inspection, guarded(done));
+    }
 
-@Override
+    @Override
     public void write(long offsetBytes, ByteBuffer from, Callback done) {
       disk.write(offsetBytes, from, guarded(done));
     }

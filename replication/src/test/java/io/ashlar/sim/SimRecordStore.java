@@ -1,14 +1,13 @@
 package io.ashlar.sim;
 
-import io.ashlar.model.Member;
-import java.util.stream.Collectors;
-import io.ashlar.model.internal.ReadRouting;
 import io.ashlar.env.RecordStore;
 import io.ashlar.model.CoordinatorRef;
+import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.internal.ReadRouting;
 import io.ashlar.model.internal.VolumeNodes;
 import io.ashlar.store.ReplicaStore.Callback;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * One volume's record with linearizable reads and compare-and-sets, whose answers may be lost,
@@ -143,13 +143,14 @@ public final class SimRecordStore {
 
   private VolumeView withMembership(Membership next, long revision) {
     return new VolumeView(
-        view.volume(),
-        revision,
-        view.sizeBytes(),
-        view.replicas(),
-        view.failureMode(),
-        view.compression(),
-        next).withReads(view.reads());
+            view.volume(),
+            revision,
+            view.sizeBytes(),
+            view.replicas(),
+            view.failureMode(),
+            view.compression(),
+            next)
+        .withReads(view.reads());
   }
 
   private void set(Membership next) {
@@ -283,9 +284,13 @@ public final class SimRecordStore {
     }
   }
 
-/** A read policy, and one or two zones. */
-private static ReadRouting drawRouting(SimRng rng, VolumeView view) {
-int zones = 1 + rng.nextInt(2);
-ReadRouting.Policy[] policies = ReadRouting.Policy.values();
-return new ReadRouting(policies[rng.nextInt(policies.length)], view.membership().members().stream().collect(Collectors.toMap(Member::node, _ -> rng.oneIn(zones) ? "" : "other"))); }
+  /** A read policy, and one or two zones. */
+  private static ReadRouting drawRouting(SimRng rng, VolumeView view) {
+    int zones = 1 + rng.nextInt(2);
+    ReadRouting.Policy[] policies = ReadRouting.Policy.values();
+    return new ReadRouting(
+        policies[rng.nextInt(policies.length)],
+        view.membership().members().stream()
+            .collect(Collectors.toMap(Member::node, _ -> rng.oneIn(zones) ? "" : "other")));
+  }
 }

@@ -34,7 +34,8 @@ final class DamageRun {
     spread = rng.oneIn(2) ? 1 : 70_001;
     fixture = new StoreFixture(seed, 60).format();
     fixture.sealing = seed % 2 == 0;
-    fixture.varied().options = new StoreOptions(1, new ScrubPlan(ROUND_NANOS, 1L << 30), StoreFixture.largeEntries(seed));
+    fixture.varied().options =
+        new StoreOptions(1, new ScrubPlan(ROUND_NANOS, 1L << 30), StoreFixture.largeEntries(seed));
     fixture.open();
     replica = fixture.create("v");
   }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Freed segments are discarded, and never at the cost of data (I19, I32). */
+/** Freed segments are discarded, and never at the cost of data (I19, I34). */
 final class DiscardTest {
   private static final long SECOND = 1_000_000_000;
   private static final int SEGMENT_BYTES = 1 << 20;

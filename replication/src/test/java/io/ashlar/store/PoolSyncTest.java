@@ -6,7 +6,7 @@ import io.ashlar.sim.SimDisk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A replica syncs the disks that it has written to, and no others (I33). */
+/** A replica syncs the disks that it has written to, and no others (I35). */
 final class PoolSyncTest {
   private static final int DISKS = 8;
   private final PoolFixture fixture = new PoolFixture(1, DISKS, 24).open();

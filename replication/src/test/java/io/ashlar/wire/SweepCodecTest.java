@@ -63,7 +63,8 @@ final class SweepCodecTest {
             number(),
             4,
             new ResyncMarks.Mark(number(), number()),
-            List.of(new Message.Source(number(), number(), "n", number())), number()),
+            List.of(new Message.Source(number(), number(), "n", number())),
+            number()),
         new Sweep.Advanced(number(), number(), number(), number(), number()),
         new Sweep.ListChanges(number(), 2, number(), number()),
         new Sweep.Changes(

@@ -1,7 +1,5 @@
 package io.ashlar.controller.nodes;
 
-import io.ashlar.model.internal.VolumeNodes;
-import io.ashlar.model.internal.ReadRouting;
 import com.google.protobuf.ByteString;
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.control.v1.CompareAndSetReply;
@@ -31,6 +29,8 @@ import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.ReadRouting;
+import io.ashlar.model.internal.VolumeNodes;
 import io.ashlar.tls.TlsNames;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -346,13 +346,23 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
   }
 
   private VolumeView view(Versioned<VolumeRecord> volume) {
-    VolumeView view = ControlMapping.volume(new Versioned<>(volume.key(), volume.value(), revision(volume)), this::replicationAddress);
-return volumes.allowsLevel(ReadRouting.LEVEL) ? withReadRouting(view, volume.value()) : view; }
+    VolumeView view =
+        ControlMapping.volume(
+            new Versioned<>(volume.key(), volume.value(), revision(volume)),
+            this::replicationAddress);
+    return volumes.allowsLevel(ReadRouting.LEVEL) ? withReadRouting(view, volume.value()) : view;
+  }
 
-private VolumeView withReadRouting(VolumeView view, VolumeRecord volume) {
-VolumeView.Builder routed = view.toBuilder().setReadPolicy(volume.spec().readPolicy());
-for (NodeId node : VolumeNodes.of(volume.membership())) { nodes.find(node).flatMap(it -> it.label(ReadRouting.ZONE_LABEL)).ifPresent(zone -> routed.putZones(node.value(), zone)); }
-return routed.build(); }
+  private VolumeView withReadRouting(VolumeView view, VolumeRecord volume) {
+    VolumeView.Builder routed = view.toBuilder().setReadPolicy(volume.spec().readPolicy());
+    for (NodeId node : VolumeNodes.of(volume.membership())) {
+      nodes
+          .find(node)
+          .flatMap(it -> it.label(ReadRouting.ZONE_LABEL))
+          .ifPresent(zone -> routed.putZones(node.value(), zone));
+    }
+    return routed.build();
+  }
 
   private String replicationAddress(NodeId node) {
     return nodes.find(node).map(status -> status.record().replicationAddress()).orElse("");

@@ -425,7 +425,8 @@ public record VolumeRecord(
         next.sizeBytes() != spec.sizeBytes()
             || next.replicas() != spec.replicas()
             || !next.failureMode().equals(spec.failureMode())
-            || next.compression() != spec.compression() || !next.readPolicy().equals(spec.readPolicy())
+            || next.compression() != spec.compression()
+            || !next.readPolicy().equals(spec.readPolicy())
             || !IoLimits.of(next.settings()).equals(IoLimits.of(spec.settings()));
     return notify ? respecified(next) : respecified(next).withOperations(operations);
   }

@@ -130,7 +130,9 @@ public record VolumeSpec(
     return VolumeParameter.DISK_CLASS.in(settings);
   }
 
-public String readPolicy() { return VolumeParameter.READ_POLICY.in(settings); }
+  public String readPolicy() {
+    return VolumeParameter.READ_POLICY.in(settings);
+  }
 
   /** In-sync replicas below which writes stall. */
   public int copiesToWrite() {

@@ -1,19 +1,19 @@
 package io.ashlar.node.agent;
 
-import java.util.stream.Collectors;
-import io.ashlar.model.NodeId;
-import java.util.Map;
-import io.ashlar.model.internal.ReadRouting;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.control.MembershipMapping;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.IoLimits;
+import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.internal.ReadRouting;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** control/v1 messages as values and back, the node's side of it. */
 final class ControlMapping {
@@ -28,7 +28,11 @@ final class ControlMapping {
         failureMode(message.getFailureMode()),
         compression(message.getCompression()),
         MembershipMapping.membership(message.getMembership()),
-        new IoLimits(message.getIoLimitsMap()), new ReadRouting(ReadRouting.Policy.of(message.getReadPolicy()), message.getZonesMap().entrySet().stream().collect(Collectors.toMap(it -> new NodeId(it.getKey()), Map.Entry::getValue))));
+        new IoLimits(message.getIoLimitsMap()),
+        new ReadRouting(
+            ReadRouting.Policy.of(message.getReadPolicy()),
+            message.getZonesMap().entrySet().stream()
+                .collect(Collectors.toMap(it -> new NodeId(it.getKey()), Map.Entry::getValue))));
   }
 
   private static FailureMode failureMode(String text) {

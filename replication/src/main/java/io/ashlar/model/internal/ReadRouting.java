@@ -1,28 +1,43 @@
 package io.ashlar.model.internal;
 
-import java.util.Map;
 import io.ashlar.model.NodeId;
+import java.util.Map;
+
 /**
  * Which replicas a volume's reads and resyncs prefer. Only speed and cost depend on it.
  *
  * @param zones of the volume's nodes; those without one form a zone together
  */
 public record ReadRouting(Policy policy, Map<NodeId, String> zones) {
-/** The feature level that introduced it. */
-public static final int LEVEL = 4;
+  /** The feature level that introduced it. */
+  public static final int LEVEL = 4;
 
-public static final String ZONE_LABEL = "topology.kubernetes.io/zone";
+  public static final String ZONE_LABEL = "topology.kubernetes.io/zone";
 
-/** While the zones are unknown, spreading reads could cross them. */
-public static final ReadRouting UNKNOWN = new ReadRouting(Policy.NEAREST, Map.of());
+  /** While the zones are unknown, spreading reads could cross them. */
+  public static final ReadRouting UNKNOWN = new ReadRouting(Policy.NEAREST, Map.of());
 
-/** Where reads go once the nearest replica is saturated. */
-public enum Policy { NEAREST, ZONE, ANY;
+  /** Where reads go once the nearest replica is saturated. */
+  public enum Policy {
+    NEAREST,
+    ZONE,
+    ANY;
 
-/** NEAREST for a name that this release does not know. */
-public static Policy of(String name) { return switch (name) { case "zone" -> ZONE; case "any" -> ANY; default -> NEAREST; }; } }
+    /** NEAREST for a name that this release does not know. */
+    public static Policy of(String name) {
+      return switch (name) {
+        case "zone" -> ZONE;
+        case "any" -> ANY;
+        default -> NEAREST;
+      };
+    }
+  }
 
-public ReadRouting { zones = Map.copyOf(zones); }
+  public ReadRouting {
+    zones = Map.copyOf(zones);
+  }
 
-public boolean inSameZone(NodeId one, NodeId other) { return zones.getOrDefault(one, "").equals(zones.getOrDefault(other, "")); }
+  public boolean inSameZone(NodeId one, NodeId other) {
+    return zones.getOrDefault(one, "").equals(zones.getOrDefault(other, ""));
+  }
 }

@@ -21,10 +21,10 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Lease-based reads with read repair. A read goes to one in-sync replica, which {@link ReadBalancer} chooses.
- * It completes only while all leases are valid (I7) and returns only acknowledged writes (I8). A
- * corrupt block is read from another replica and repaired with that replica's stored bytes. Loop
- * thread only.
+ * Lease-based reads with read repair. A read goes to one in-sync replica, which {@link
+ * ReadBalancer} chooses. It completes only while all leases are valid (I7) and returns only
+ * acknowledged writes (I8). A corrupt block is read from another replica and repaired with that
+ * replica's stored bytes. Loop thread only.
  */
 public final class ReadPath {
   /** Takes ownership of the run, which is null unless the status is OK. */
@@ -81,7 +81,8 @@ public final class ReadPath {
   private final CoordinatorContext context;
   private final VolumeCodec codec;
   private final IoFailureLog failures;
-  private final WritePipeline writes; private final ReadBalancer balancer;
+  private final WritePipeline writes;
+  private final ReadBalancer balancer;
 
   /** Reads that wait for a usable member. */
   private final List<Task> waiting = new ArrayList<>();
@@ -101,7 +102,8 @@ public final class ReadPath {
     this.context = context;
     this.codec = codec;
     this.failures = failures;
-    this.writes = writes; this.balancer = new ReadBalancer(context);
+    this.writes = writes;
+    this.balancer = new ReadBalancer(context);
   }
 
   /** Reads that found a write in flight on their block. */
@@ -121,7 +123,8 @@ public final class ReadPath {
   /** Retries bypass the window, since they replace a read that has left it. */
   private void admitThrottled() {
     while (!throttled.isEmpty()) {
-      MemberLink member = balancer.choose(context.sets().readableMask(), throttled.peek().firstBlock);
+      MemberLink member =
+          balancer.choose(context.sets().readableMask(), throttled.peek().firstBlock);
       if (!failed && (member == null || !member.acceptsReads())) {
         return;
       }
@@ -258,9 +261,8 @@ public final class ReadPath {
     return (context.sets().requiredMask() & ~task.corruptMask) == 0;
   }
 
-  
-
-  private void send(Task task, MemberLink member) { balancer.sent(member, task.firstBlock, task.count);
+  private void send(Task task, MemberLink member) {
+    balancer.sent(member, task.firstBlock, task.count);
     member.send(
         new Read(context.members().nextRequest(), context.epoch(), task.firstBlock, task.count),
         new ResponseHandler() {

@@ -24,7 +24,9 @@ final class InflightRequests {
       boolean timed,
       ResponseHandler handler,
       AdaptiveWindow window,
-      int blocks, boolean io, int readDepth) {}
+      int blocks,
+      boolean io,
+      int readDepth) {}
 
   /** In blocks: at least one part of a request. */
   final AdaptiveWindow reads = new AdaptiveWindow(TARGET_NANOS, 128, 256, 16_384);
@@ -32,7 +34,7 @@ final class InflightRequests {
   final AdaptiveWindow writes = new AdaptiveWindow(TARGET_NANOS, 128, 1_024, 16_384);
   final ReadLoad readLoad = new ReadLoad();
 
-private final Map<Long, Entry> byId = new LinkedHashMap<>();
+  private final Map<Long, Entry> byId = new LinkedHashMap<>();
 
   /** When the request that was then the oldest got its response. */
   private long advancedAt = Long.MIN_VALUE;
@@ -45,7 +47,8 @@ private final Map<Long, Entry> byId = new LinkedHashMap<>();
   void add(Message request, boolean timed, ResponseHandler handler, long now) {
     Entry entry =
         switch (request) {
-          case Message.Read read -> new Entry(now, timed, handler, reads, read.count(), true, readLoad.started());
+          case Message.Read read ->
+              new Entry(now, timed, handler, reads, read.count(), true, readLoad.started());
           case Message.Write write ->
               new Entry(now, timed, handler, writes, write.run().count(), true, 0);
           default -> new Entry(now, timed, handler, null, 0, request instanceof Message.Sync, 0);
@@ -70,7 +73,10 @@ private final Map<Long, Entry> byId = new LinkedHashMap<>();
     if (entry.window != null) {
       entry.window.completed(entry.blocks, now - entry.sentAt);
     }
-    if (entry.readDepth > 0) { readLoad.completed(entry.readDepth, now - entry.sentAt, now); } if (entry.io) {
+    if (entry.readDepth > 0) {
+      readLoad.completed(entry.readDepth, now - entry.sentAt, now);
+    }
+    if (entry.io) {
       ioResponses++;
       ioNanos += now - entry.sentAt;
     }
@@ -83,7 +89,8 @@ private final Map<Long, Entry> byId = new LinkedHashMap<>();
 
   void failAll() {
     List<Entry> failed = new ArrayList<>(byId.values());
-    byId.clear(); readLoad.disconnected();
+    byId.clear();
+    readLoad.disconnected();
     failed.stream()
         .filter(entry -> entry.window != null)
         .forEach(entry -> entry.window.abandoned(entry.blocks));

@@ -1,11 +1,11 @@
 package io.ashlar.protocol.peer;
 
-import io.ashlar.protocol.internal.ReadLoad;
 import io.ashlar.env.Link;
 import io.ashlar.model.Member;
 import io.ashlar.protocol.Timing;
 import io.ashlar.protocol.internal.DiskProgress;
 import io.ashlar.protocol.internal.LinkTiming;
+import io.ashlar.protocol.internal.ReadLoad;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Refused;
 import io.ashlar.wire.Message.Sealed;
@@ -191,9 +191,11 @@ public final class MemberLink {
     return inflight.reads.isOpen();
   }
 
-  public ReadLoad readLoad() { return inflight.readLoad; }
+  public ReadLoad readLoad() {
+    return inflight.readLoad;
+  }
 
-/** Whether the link's write window has space. */
+  /** Whether the link's write window has space. */
   public boolean acceptsWrites() {
     return inflight.writes.isOpen();
   }

@@ -1,12 +1,12 @@
 package io.ashlar.protocol.peer;
 
-import io.ashlar.model.NodeId;
 import static io.ashlar.model.Invariants.check;
 
 import io.ashlar.env.Link;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
+import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.VolumeId;
 import io.ashlar.protocol.CoordinatorEffects;
@@ -121,9 +121,11 @@ public final class Members {
   }
 
   /** The coordinator's node. */
-public NodeId localNode() { return self.node(); }
+  public NodeId localNode() {
+    return self.node();
+  }
 
-/** Whether every node understands the messages of this feature level. */
+  /** Whether every node understands the messages of this feature level. */
   public boolean allSupport(int featureLevel) {
     return effects.featureLevel() >= featureLevel;
   }
@@ -148,8 +150,9 @@ public NodeId localNode() { return self.node(); }
           // Requests for its missing shard never get a response, so reconnect.
           disconnect(known, now);
         } else if (left && !known.readLoad().isIdle()) {
-// Its disk may hang. This moves the reads to another replica.
-disconnect(known, now); }
+          // Its disk may hang. This moves the reads to another replica.
+          disconnect(known, now);
+        }
       }
     }
     long freed = 0;

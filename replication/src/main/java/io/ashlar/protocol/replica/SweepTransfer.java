@@ -83,9 +83,11 @@ final class SweepTransfer {
   }
 
   /** {@link SourceLinks#prefer}. */
-void prefer(List<Message.Source> inSync, long nearMask) { sources.prefer(inSync, nearMask); }
+  void prefer(List<Message.Source> inSync, long nearMask) {
+    sources.prefer(inSync, nearMask);
+  }
 
-void revoke() {
+  void revoke() {
     grantedBlocks = 0;
   }
 

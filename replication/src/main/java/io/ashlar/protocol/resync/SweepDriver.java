@@ -1,10 +1,10 @@
 package io.ashlar.protocol.resync;
 
-import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.ReadRouting;
 import io.ashlar.model.Blocks;
+import io.ashlar.model.NodeId;
 import io.ashlar.model.Version;
 import io.ashlar.model.internal.ChangedExtents;
+import io.ashlar.model.internal.ReadRouting;
 import io.ashlar.model.internal.ResyncMarks;
 import io.ashlar.protocol.ResyncBudget;
 import io.ashlar.protocol.ResyncHint;
@@ -87,7 +87,15 @@ final class SweepDriver {
     throttle.partBegins(extents, sentAt);
     requests.sendUntimed(
         target,
-        new Sweep.Advance(request, context.epoch(), attempt, liveFrom, extents, confirmed, sources, nearMask(sources)),
+        new Sweep.Advance(
+            request,
+            context.epoch(),
+            attempt,
+            liveFrom,
+            extents,
+            confirmed,
+            sources,
+            nearMask(sources)),
         response -> {
           Sweep.Advanced next = (Sweep.Advanced) response;
           throttle.partEnds(next.receivedBytes() - last.receivedBytes(), context.now());
@@ -99,12 +107,17 @@ final class SweepDriver {
   }
 
   private long nearMask(List<Message.Source> sources) {
-ReadRouting routing = context.record().current().reads();
-long mask = 0;
-for (int i = 0; i < sources.size(); i++) { if (routing.inSameZone(target.member().node(), new NodeId(sources.get(i).node()))) { mask |= 1L << i; } }
-return mask; }
+    ReadRouting routing = context.record().current().reads();
+    long mask = 0;
+    for (int i = 0; i < sources.size(); i++) {
+      if (routing.inSameZone(target.member().node(), new NodeId(sources.get(i).node()))) {
+        mask |= 1L << i;
+      }
+    }
+    return mask;
+  }
 
-/** The target names itself if its {@link ResyncBudget} deferred the part. */
+  /** The target names itself if its {@link ResyncBudget} deferred the part. */
   private void refused(Message.Done refusal) {
     if (refusal.outcome() != Outcome.REFUSED) {
       abort.accept("Pull returned " + refusal.outcome());

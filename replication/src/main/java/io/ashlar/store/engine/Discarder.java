@@ -8,7 +8,7 @@ import io.ashlar.store.segment.Segments;
 
 /**
  * Discards free segments one at a time, so that an SSD or a thin disk does not keep them as data.
- * Invariant I32: a segment is reused only after its discard has completed. Loop thread only.
+ * Invariant I34: a segment is reused only after its discard has completed. Loop thread only.
  */
 final class Discarder {
   private static final long PAUSE_NANOS_MIN = 20_000_000;

@@ -26,9 +26,13 @@ abstract class ForwardingDisk implements Disk {
 
   @Override
   public final void read(long offsetBytes, ByteBuffer into, Disk.Callback done) {
-    read(offsetBytes, into, () -> {}, done); }
+    read(offsetBytes, into, () -> {}, done);
+  }
 
-@Override public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Disk.Callback done) { disk.read(offsetBytes, into, inspection, done); }
+  @Override
+  public void read(long offsetBytes, ByteBuffer into, Runnable inspection, Disk.Callback done) {
+    disk.read(offsetBytes, into, inspection, done);
+  }
 
   @Override
   public void write(long offsetBytes, ByteBuffer from, Disk.Callback done) {

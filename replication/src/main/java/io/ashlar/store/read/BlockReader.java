@@ -51,7 +51,7 @@ public final class BlockReader {
   private final Runnable done;
 
   /** In disk order, as far as a disk loop has computed them. */
-private final long[] checksums;
+  private final long[] checksums;
 
   private boolean gaps;
   private int outstanding;
@@ -98,7 +98,9 @@ private final long[] checksums;
       this.places[ranks[i]] = places[i];
       this.storedBytes[ranks[i]] = storedBytes[i];
     }
-    this.done = done; this.checksums = new long[places.length]; Arrays.fill(checksums, NO_CHECKSUM);
+    this.done = done;
+    this.checksums = new long[places.length];
+    Arrays.fill(checksums, NO_CHECKSUM);
     this.unreadable = new boolean[places.length];
     this.bufferPages = new int[places.length];
     this.joined = new boolean[places.length];
@@ -168,7 +170,8 @@ private final long[] checksums;
     int from = 0;
     for (int i = 1; i <= places.length; i++) {
       if (i == places.length || !joined[i]) {
-        read(from, i, checksumming(from, i)); from = i;
+        read(from, i, checksumming(from, i));
+        from = i;
       }
     }
     completed();
@@ -183,7 +186,8 @@ private final long[] checksums;
     segments.pin(page);
     disk.read(
         page << Format.PAGE_SHIFT,
-        into, inspection,
+        into,
+        inspection,
         errno -> {
           segments.unpin(page);
           if (errno != 0) {
@@ -201,15 +205,24 @@ private final long[] checksums;
     }
     for (int i = from; i < end; i++) {
       // Checksums wait for all retries, since packed blocks share pages of the buffer.
-read(i, i + 1, () -> {});
+      read(i, i + 1, () -> {});
     }
   }
 
   private void completed() {
-    if (--outstanding == 0) { done.run(); } }
+    if (--outstanding == 0) {
+      done.run();
+    }
+  }
 
-private Runnable checksumming(int from, int end) { ByteBuffer view = bytes.view();
-return () -> { for (int rank = from; rank < end; rank++) { checksums[rank] = checksum(view, rank); } }; }
+  private Runnable checksumming(int from, int end) {
+    ByteBuffer view = bytes.view();
+    return () -> {
+      for (int rank = from; rank < end; rank++) {
+        checksums[rank] = checksum(view, rank);
+      }
+    };
+  }
 
   private int checksum(ByteBuffer view, int rank) {
     return Format.crc(view, bufferOffset(rank), storedBytes[rank]);

@@ -332,7 +332,7 @@ public final class Segments {
     discarding = -1;
   }
 
-  /** Writers must then wait (I32). They cannot skip it, because recovery follows the free list. */
+  /** Writers must then wait (I34). They cannot skip it, because recovery follows the free list. */
   public boolean isNextDiscarding() {
     return !free.isEmpty() && free.peek() == discarding;
   }

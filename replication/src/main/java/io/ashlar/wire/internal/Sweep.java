@@ -47,7 +47,8 @@ public sealed interface Sweep extends Message {
       long liveFrom,
       int extents,
       ResyncMarks.Mark confirmed,
-      List<Message.Source> sources, long nearMask)
+      List<Message.Source> sources,
+      long nearMask)
       implements Request {}
 
   /**

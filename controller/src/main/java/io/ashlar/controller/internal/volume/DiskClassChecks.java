@@ -1,13 +1,13 @@
 package io.ashlar.controller.internal.volume;
 
-import io.ashlar.model.VolumeParameter;
-import io.ashlar.model.internal.ReadRouting;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.model.VolumeParameter;
 import io.ashlar.model.internal.DiskClass;
+import io.ashlar.model.internal.ReadRouting;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -17,7 +17,8 @@ final class DiskClassChecks {
   private DiskClassChecks() {}
 
   /** Earlier releases would put the replicas on any disk. */
-  static void requireLevel(Cluster cluster, VolumeSpec spec) { requireReadPolicy(cluster, spec);
+  static void requireLevel(Cluster cluster, VolumeSpec spec) {
+    requireReadPolicy(cluster, spec);
     if (!spec.diskClass().equals(DiskClass.DEFAULT)
         && !cluster.volumes().allowsLevel(DiskClass.LEVEL)) {
       throw new RefusedException(
@@ -31,7 +32,8 @@ final class DiskClassChecks {
   /**
    * A class with too few nodes or too little space is accepted: the replicas wait where they are.
    */
-  static void requireChange(Cluster cluster, VolumeSpec before, VolumeSpec next) { requireReadPolicy(cluster, next);
+  static void requireChange(Cluster cluster, VolumeSpec before, VolumeSpec next) {
+    requireReadPolicy(cluster, next);
     if (!next.diskClass().equals(before.diskClass())) {
       requireLevel(cluster, next);
       requireOffered(cluster, next);
@@ -39,11 +41,17 @@ final class DiskClassChecks {
   }
 
   private static void requireReadPolicy(Cluster cluster, VolumeSpec spec) {
-if (spec.settings().containsKey(VolumeParameter.READ_POLICY.key()) && !cluster.volumes().allowsLevel(ReadRouting.LEVEL)) {
-throw new RefusedException(RefusedException.Kind.WRONG_STATE, "read-policy needs feature level %d: finish the upgrade ('ashlar cluster get' shows what"
-+ " it waits for)", ReadRouting.LEVEL); } }
+    if (spec.settings().containsKey(VolumeParameter.READ_POLICY.key())
+        && !cluster.volumes().allowsLevel(ReadRouting.LEVEL)) {
+      throw new RefusedException(
+          RefusedException.Kind.WRONG_STATE,
+          "read-policy needs feature level %d: finish the upgrade ('ashlar cluster get' shows what"
+              + " it waits for)",
+          ReadRouting.LEVEL);
+    }
+  }
 
-private static void requireOffered(Cluster cluster, VolumeSpec spec) {
+  private static void requireOffered(Cluster cluster, VolumeSpec spec) {
     SortedSet<String> offered = offered(cluster);
     if (!offered.contains(spec.diskClass())) {
       throw Checks.invalid(
