@@ -1,13 +1,18 @@
 package io.ashlar.sanity.kubernetes;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.sanity.cluster.Commands;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+
 /** {@code kubectl ashlar bench}. */
 final class BenchScenarioTest extends KubernetesScenario {
-@Test void measuresAClassAndRemovesAVolumeThatItWouldKeep() throws Exception {
-ensureInstalled();
-kube.apply(
+  @Test
+  void measuresAClassAndRemovesAVolumeThatItWouldKeep() throws Exception {
+    ensureInstalled();
+    kube.apply(
         """
         apiVersion: storage.k8s.io/v1
         kind: StorageClass
@@ -17,11 +22,27 @@ kube.apply(
         reclaimPolicy: Retain
         parameters: {ashlar.io/keep-deleted: 24h}
         """);
-assertThatThrownBy(() -> ashlar("bench", "--storage-class", "absent")).hasMessageContaining("measured");
+    assertThatThrownBy(() -> bench("--storage-class", "absent")).hasMessageContaining("measured");
 
-assertThat(ashlar("bench", "--storage-class", "measured", "--size", "64M", "--seconds", "4")).containsPattern("random read, QD32 +[1-9]").containsPattern("QD\\d+: ").doesNotContain("No diagnosis");
+    assertThat(bench("--storage-class", "measured", "--size", "64M", "--seconds", "4"))
+        .containsPattern("random read, QD32 +[1-9]")
+        .containsPattern("QD\\d+: ")
+        .doesNotContain("No diagnosis");
 
-await("the scratch volume is gone", () -> !kube.kubectl("get", "jobs,pv", "-A").contains("ashlar-bench"));
-assertThat(ashlar("volume", "list") + ashlar("trash", "list")).doesNotContain("ashlar-bench");
-kube.kubectl("delete", "storageclass", "measured"); }
+    await(
+        "the scratch volume is gone",
+        () -> !kube.kubectl("get", "jobs,pv", "-A").contains("ashlar-bench"));
+    assertThat(ashlar("volume", "list") + ashlar("trash", "list")).doesNotContain("ashlar-bench");
+    kube.kubectl("delete", "storageclass", "measured");
+  }
+
+  private String bench(String... options) throws Exception {
+    String path =
+        "PATH=%s/bin:%s:%s/deploy/package"
+            .formatted(System.getenv("ASHLAR_KUBERNETES_DIR"), System.getenv("PATH"), kube.top());
+    return Commands.run(
+        600,
+        Stream.concat(Stream.of("env", path, "kubectl", "ashlar", "bench"), Stream.of(options))
+            .toList());
+  }
 }
