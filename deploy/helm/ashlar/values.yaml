@@ -105,7 +105,7 @@ node:
   tag: ashlar
   # Kernel interface of new volume devices: auto, ublk, nbd or fuse. See docs/reference/kernels.md.
   frontEnd: auto
-  # Threads of the data path: 1 to 16, or auto for half of the daemon's CPUs, at most 4.
+  # Threads of the data path: 1 to 16, or auto for half of the daemon's CPUs.
   dataLoops: auto
   # Limit the queue depth of volumes that slow others on their node down.
   fairScheduling: true

@@ -204,11 +204,21 @@ final class CoordinatorMachineTest {
     ScriptedCluster cluster = ScriptedCluster.serving(3);
     cluster.member(1).keepBack(Read.class);
     CompletableFuture<Status> read = cluster.read(0);
+    cluster.recordGoesOutAt(next -> next.inSyncCount() == 2); // it does not learn of the eviction
     cluster.passUntil(it -> it.membership().inSyncCount() == 2);
     assertThat(read).isNotDone();
     cluster.change(it -> it.withMembers(without(1, it)));
-    var _ = cluster.takeSnapshot(1); // finds that the record is another one
-    cluster.pass(500);
+    cluster.recordIsOut(false);
+    cluster.pass(1_000);
+    assertThat(read).isCompletedWithValue(Status.OK);
+  }
+
+  @Test
+  void aReadOnAnEvictedMemberMovesToAnother() {
+    ScriptedCluster cluster = ScriptedCluster.serving(3);
+    cluster.member(1).keepBack(Read.class);
+    CompletableFuture<Status> read = cluster.read(0);
+    cluster.passUntil(it -> it.membership().inSyncCount() == 2);
     assertThat(read).isCompletedWithValue(Status.OK);
   }
 

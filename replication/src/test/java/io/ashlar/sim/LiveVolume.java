@@ -24,6 +24,7 @@ import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.CloneLink;
+import io.ashlar.model.internal.ReadRouting;
 import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.VolumeCoordinator;
@@ -59,6 +60,8 @@ final class LiveVolume implements RecordStore {
 
   private int outstanding;
   long writtenBytes;
+  ReadRouting reads = new ReadRouting(ReadRouting.Policy.ZONE, Map.of());
+  private Runnable onCompletion = () -> {};
 
   LiveVolume(LiveCluster cluster, VolumeId id, List<LiveNode> on) {
     this(cluster, id, on, Optional.empty());
@@ -153,13 +156,14 @@ final class LiveVolume implements RecordStore {
 
   private VolumeView view() {
     return new VolumeView(
-        id,
-        revision,
-        BLOCKS * BLOCK_BYTES,
-        membership.members().size() - 1,
-        FailureMode.ALWAYSON,
-        Compression.NONE,
-        membership);
+            id,
+            revision,
+            BLOCKS * BLOCK_BYTES,
+            membership.members().size() - 1,
+            FailureMode.ALWAYSON,
+            Compression.NONE,
+            membership)
+        .withReads(reads);
   }
 
   void change(UnaryOperator<Membership> step) {
@@ -293,7 +297,25 @@ final class LiveVolume implements RecordStore {
                 }
                 data.release();
               }
+              onCompletion.run();
             }));
+  }
+
+  /** Runs this many requests at a queue depth, and returns their rate per virtual second. */
+  double rate(int requests, int depth, Runnable request) {
+    long begun = cluster.events.now();
+    int[] left = {requests - depth};
+    onCompletion =
+        () -> {
+          if (left[0]-- > 0) {
+            request.run();
+          }
+        };
+    for (int i = 0; i < depth; i++) {
+      request.run();
+    }
+    awaitRequests(600);
+    return requests * 1e9 / (cluster.events.now() - begun);
   }
 
   void awaitRequests(int seconds) {

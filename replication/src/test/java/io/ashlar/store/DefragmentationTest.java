@@ -122,7 +122,7 @@ final class DefragmentationTest {
                   call -> {
                     ByteBuffer into = call.getArgument(1);
                     int at = into.position();
-                    Disk.Callback done = call.getArgument(2);
+                    Disk.Callback done = call.getArgument(3);
                     disk.read(
                         call.getArgument(0),
                         into,
@@ -133,7 +133,7 @@ final class DefragmentationTest {
                     return null;
                   })
               .when(spy)
-              .read(anyLong(), any(), any());
+              .read(anyLong(), any(), any(), any());
           return spy;
         };
     replica = fixture.open().create("v");

@@ -55,7 +55,7 @@ final class LateCollectionTest {
   }
 
   private static Disk.Callback callback(Object[] arguments) {
-    return (Disk.Callback) arguments[2];
+    return (Disk.Callback) arguments[arguments.length - 1];
   }
 
   private void write(ReplicaStore replica, long block) {

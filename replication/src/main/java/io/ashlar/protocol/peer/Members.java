@@ -158,16 +158,16 @@ public final class Members {
     long freed = 0;
     List<MemberLink> departed = new ArrayList<>();
     for (MemberLink link : bySlot) {
-      boolean gone =
-          link != null
-              && membership.member(link.member().replica()).isEmpty()
-              && (needed & link.bit()) == 0;
-      if (gone) {
+      boolean gone = link != null && membership.member(link.member().replica()).isEmpty();
+      if (gone && (needed & link.bit()) == 0) {
         byReplica.remove(link.member().replica());
         bySlot[link.slot()] = null;
         link.close();
         departed.add(link);
         freed |= link.bit();
+      } else if (gone && !link.readLoad().isIdle()) {
+        link.close();
+        departed.add(link);
       }
     }
     all = byReplica.values().toArray(MemberLink[]::new);

@@ -168,6 +168,7 @@ final class SweepTarget {
     part = advance;
     partStartedAt = context.clock().nanos();
     markIfDue(advance.confirmed());
+    transfer.prefer(advance.sources(), advance.nearMask());
     transfer.grant((long) advance.extents() * Blocks.EXTENT_BLOCKS, advance.sources());
   }
 
