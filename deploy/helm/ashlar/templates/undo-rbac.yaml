@@ -6,9 +6,10 @@ metadata:
   labels: {{- include "ashlar.labels" . | nindent 4 }}
   annotations: {{ include "ashlar.pruneLast" . }}
 rules:
+  # Only the claims of expired branches are deleted.
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
-    verbs: [create]
+    verbs: [create, delete]
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get]

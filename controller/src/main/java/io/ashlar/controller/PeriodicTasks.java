@@ -14,6 +14,7 @@ import io.ashlar.controller.internal.observe.ReplicaSurvey;
 import io.ashlar.controller.internal.observe.UnguardedNodes;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.ports.Periodic;
+import io.ashlar.controller.internal.volume.BranchExpiry;
 import io.ashlar.controller.internal.volume.ClaimLabelSync;
 import io.ashlar.controller.internal.volume.ReplaceReconciler;
 import io.ashlar.controller.internal.volume.RewindReconciler;
@@ -130,6 +131,12 @@ final class PeriodicTasks {
     term.every(TICK.dividedBy(2), "trash", new TrashCollector(cluster, events)::step);
     leadRewinds(term);
     claimObjects.ifPresent(it -> leadReplacements(term, it));
+    claimObjects.ifPresent(
+        it ->
+            term.every(
+                TICK.multipliedBy(10),
+                "branch-expiry",
+                new BranchExpiry(cluster, it, events)::step));
     leadShares(term);
     orchestrator.ifPresent(it -> lead(term, it));
   }

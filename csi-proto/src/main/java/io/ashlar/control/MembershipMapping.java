@@ -13,6 +13,7 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.CloneLink;
 import io.ashlar.model.internal.MultiAttachment;
 import java.util.List;
 import java.util.Optional;
@@ -147,7 +148,8 @@ public final class MembershipMapping {
   public static CloneSource source(io.ashlar.control.v1.CloneSource message) {
     return new CloneSource(
         new VolumeId(message.getVolumeId()),
-        new Snapshot(message.getSnapshot(), message.getVersion()));
+        new Snapshot(message.getSnapshot(), message.getVersion()),
+        message.getLinked() ? CloneLink.KEPT : CloneLink.NONE);
   }
 
   public static io.ashlar.control.v1.CloneSource message(CloneSource source) {
@@ -155,6 +157,7 @@ public final class MembershipMapping {
         .setVolumeId(source.volume().value())
         .setSnapshot(source.snapshot().number())
         .setVersion(source.snapshot().version())
+        .setLinked(source.isShared())
         .build();
   }
 

@@ -27,12 +27,14 @@ public enum ParameterType {
   DISK_CLASS(DiskClass.EXPECTED),
   DISK_SELECTOR(
       "the name of a disk class, or class=NAME; 'ashlar disk add --class' gives disks a class"),
+
   THRESHOLD("a percentage from 10 to 99, true or false"),
   STEP("a size from 1Mi, or a percentage such as 25% (25pct in a label)"),
   SIZE("a size from 1Mi, or 0 for no limit"),
   KEYS("parameter names such as iops-limit,replicas, or all, or none"),
   RESTORE_POINT("the id of a backup, a volume or a cluster, or newest"),
-  READ_POLICY("zone, any or nearest");
+  READ_POLICY("zone, any or nearest"),
+  CLONE_MODE("full or linked");
 
   private static final String PERCENT = " ?(%|pct|percent)";
 
@@ -68,6 +70,7 @@ public enum ParameterType {
       case SECTOR -> matching(lower.replaceFirst("^4k(i|ib|b)?$", "4096"), "512|4096");
       case IOPS -> limit(lower.replaceFirst("(?<=[0-9])k$", "000"), Long::parseLong, 10);
       case BANDWIDTH -> limit(lower.replaceFirst("/s$", ""), ByteSizes::parse, 1 << 20);
+      case CLONE_MODE -> matching(lower, "full|linked");
       case SQUASH -> matching(lower, "none|root|rootuid|all");
       case READ_POLICY ->
           matching(

@@ -96,6 +96,12 @@ public enum VolumeParameter {
       ParameterType.RESTORE_POINT,
       "newest",
       "Chooses what restore-from restores, when the claim's history has forked."),
+  CLONE_MODE(
+      Support.MUTABLE,
+      ParameterType.CLONE_MODE,
+      "full",
+      "Whether a new clone copies its source or shares its blocks. A change to full flattens it"
+          + " online."),
   KEEP_DELETED(
       Support.MUTABLE,
       ParameterType.DURATION,

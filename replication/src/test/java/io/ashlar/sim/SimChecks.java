@@ -319,7 +319,7 @@ final class SimChecks {
         : Optional.empty();
   }
 
-  private BlockRun peek(ReplicaStore store, long firstBlock, int count) {
+  BlockRun peek(ReplicaStore store, long firstBlock, int count) {
     BlockRun own = StoreProbe.peek(store, firstBlock, count);
     return store.meta().source().isPresent() ? cluster.source().under(own) : own;
   }

@@ -204,12 +204,24 @@ final class SimClone {
         node.replicas()
             .replica(SOURCE)
             .filter(machine -> machine.ready() && !(needed && machine.whole()))
+            .filter(_ -> !linked || !isInSync(node))
             .ifPresent(
                 machine ->
                     node.replicas().delete(SOURCE, machine.meta().incarnation(), ignored -> {}));
       }
     }
     cluster.events().after(SimCluster.SECOND, this::giveUp);
+  }
+
+  /** Its disks may return, and the controller keeps a source that such a replica reads. */
+  private boolean isInSync(SimNode node) {
+    return cluster
+        .records()
+        .view()
+        .membership()
+        .memberOn(node.id())
+        .filter(Member::inSync)
+        .isPresent();
   }
 
   /** What a copy of the volume holds, of which this is in its own map. */

@@ -102,11 +102,7 @@ final class SimLostBlock {
   }
 
   private long[] versions(SimNode node) {
-    long[] versions = new long[cluster.options().blocks()];
-    for (int block = 0; block < versions.length; block++) {
-      versions[block] = StoreProbe.version(storeOf(node), block);
-    }
-    return versions;
+    return cluster.checks().peek(storeOf(node), 0, cluster.options().blocks()).versions();
   }
 
   /** One whose bytes can rot on each of these nodes without that the log takes it for torn. */

@@ -20,6 +20,7 @@ import io.ashlar.cli.internal.command.schedule.ScheduleCommands;
 import io.ashlar.cli.internal.command.snapshot.SnapshotCommands;
 import io.ashlar.cli.internal.command.volume.BenchCommand;
 import io.ashlar.cli.internal.command.volume.BenchLoadCommand;
+import io.ashlar.cli.internal.command.volume.BranchCommand;
 import io.ashlar.cli.internal.command.volume.OperationCommands;
 import io.ashlar.cli.internal.command.volume.ParameterHelp;
 import io.ashlar.cli.internal.command.volume.TrashCommands;
@@ -48,6 +49,7 @@ import picocli.CommandLine.Command;
       UiCommand.class,
       VolumeCommands.class,
       SnapshotCommands.class,
+      BranchCommand.class,
       TrashCommands.class,
       BackupCommands.class,
       ScheduleCommands.class,

@@ -25,6 +25,7 @@ import io.ashlar.controller.api.internal.node.DisksResource;
 import io.ashlar.controller.api.internal.node.NodesResource;
 import io.ashlar.controller.api.internal.snapshot.SnapshotsResource;
 import io.ashlar.controller.api.internal.volume.AttachmentsResource;
+import io.ashlar.controller.api.internal.volume.BranchesResource;
 import io.ashlar.controller.api.internal.volume.DiagnosisResource;
 import io.ashlar.controller.api.internal.volume.IoResource;
 import io.ashlar.controller.api.internal.volume.OperationsResource;
@@ -161,6 +162,7 @@ public final class ApiServer implements AutoCloseable {
     all.add(new PowerLossResource(context));
     all.add(new TrashResource(context));
     all.add(new RewindResource(context));
+    all.add(new BranchesResource(context));
     all.add(new ReplacementsResource(context));
     all.add(new OperationsResource(context));
     all.add(new DisksResource(context));

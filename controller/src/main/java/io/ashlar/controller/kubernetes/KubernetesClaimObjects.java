@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /** {@link ClaimObjects} on the API server. It changes no existing claim. */
@@ -206,6 +207,25 @@ final class KubernetesClaimObjects implements ClaimObjects {
                 .create();
           }
         });
+  }
+
+  @Override
+  public boolean deleteIf(VolumeRecord volume, BiPredicate<Map<String, String>, Instant> test) {
+    Optional<ObjectMeta> claim =
+        call(() -> persistentVolume(volume).flatMap(this::claimOf))
+            .filter(it -> it.getDeletionTimestamp() == null)
+            .filter(it -> test.test(it.getAnnotations(), Instant.parse(it.getCreationTimestamp())));
+    claim.ifPresent(
+        it ->
+            run(
+                () ->
+                    client
+                        .persistentVolumeClaims()
+                        .inNamespace(it.getNamespace())
+                        .withName(it.getName())
+                        .lockResourceVersion(it.getResourceVersion())
+                        .delete()));
+    return claim.isPresent();
   }
 
   @Override

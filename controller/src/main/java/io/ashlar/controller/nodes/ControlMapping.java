@@ -87,7 +87,8 @@ final class ControlMapping {
         new SnapshotSpace(
             ImmutableIntArray.copyOf(info.getMeasuredSnapshotsList()),
             ImmutableLongArray.copyOf(info.getReclaimableBytesList())),
-        DiskClass.orDefault(info.getPool()).intern());
+        DiskClass.orDefault(info.getPool()).intern(),
+        info.getNeedsSource());
   }
 
   static Copy copy(NodeId node, ReplicaInfo info) {

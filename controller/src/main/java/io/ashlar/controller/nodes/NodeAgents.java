@@ -86,7 +86,8 @@ public interface NodeAgents {
                         0,
                         0,
                         0,
-                        Corruption.NONE))
+                        Corruption.NONE,
+                        it.needsSource()))
             .toList());
   }
 

@@ -5,19 +5,26 @@ import com.google.common.collect.SetMultimap;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.Rewind;
+import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.controller.store.UnreadableRecord;
+import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Consistent queries of which clones depend on which snapshots. Thread-safe. */
 public final class CloneSources {
+  private static final Predicate<VolumeRecord> LINKED = SourceLink::isLinked;
+
   private final Records<VolumeRecord> volumes;
 
   private final Optional<List<Versioned<VolumeRecord>>> listing;
@@ -65,13 +72,24 @@ public final class CloneSources {
         .filter(record -> record.source().filter(it -> it.is(volume, snapshot)).isPresent());
   }
 
-  /** Whether a clone on this node is still being filled from the volume's replica there. */
+  /** The volume's linked clones, from the cache. */
+  public Stream<VolumeRecord> linkedTo(VolumeId volume) {
+    return volumes.cached().where(LINKED).stream()
+        .map(Versioned::value)
+        .filter(it -> it.source().orElseThrow().volume().equals(volume));
+  }
+
+  /** Whether a clone on this node still reads the volume's replica there. */
   public boolean isSource(VolumeId volume, NodeId node) {
     return volumes.listFor("source", volume.value()).stream()
         .map(Versioned::value)
         .filter(VolumeRecord::needsSource)
         .filter(made -> made.source().orElseThrow().volume().equals(volume))
-        .anyMatch(made -> made.replicas().stream().anyMatch(copy -> copy.node().equals(node)));
+        .anyMatch(
+            made ->
+                made.replicas().stream()
+                    .anyMatch(
+                        copy -> copy.node().equals(node) && SourceLink.readsSource(made, copy)));
   }
 
   /**
@@ -81,13 +99,21 @@ public final class CloneSources {
   BiPredicate<VolumeId, NodeId> possibleSources() {
     List<UnreadableRecord> unreadable = new ArrayList<>();
     SetMultimap<VolumeId, NodeId> sources = HashMultimap.create();
-    for (Versioned<VolumeRecord> volume : volumes.list(unreadable::add)) {
-      VolumeRecord clone = volume.value();
-      if (clone.needsSource()) {
-        clone
-            .replicas()
-            .forEach(it -> sources.put(clone.source().orElseThrow().volume(), it.node()));
-      }
+    Map<VolumeId, VolumeRecord> clones = new HashMap<>();
+    volumes.list(unreadable::add).stream()
+        .map(Versioned::value)
+        .filter(VolumeRecord::needsSource)
+        .forEach(it -> clones.put(it.id(), it));
+    for (VolumeRecord clone : clones.values()) {
+      List<NodeId> readers =
+          clone.replicas().stream()
+              .filter(it -> SourceLink.readsSource(clone, it))
+              .map(Member::node)
+              .toList();
+      Stream.concat(
+              Stream.of(clone),
+              SourceLink.sources(clone, id -> Optional.ofNullable(clones.get(id))).stream())
+          .forEach(it -> sources.putAll(it.source().orElseThrow().volume(), readers));
     }
     return (volume, node) ->
         sources.containsEntry(volume, node)

@@ -5,11 +5,17 @@ import io.ashlar.controller.internal.observe.ChangedVolumes;
 import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.state.SnapshotBook;
+import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -30,6 +36,10 @@ public final class Sweeper implements AutoCloseable {
   private final VolumeReconciler reconciler;
   private final ReplicaCollector collector;
   private final ChangedVolumes changes;
+
+  /** The key of each linked clone's source, which a deleted record no longer tells. */
+  private final Map<String, String> sourceKeys = new HashMap<>();
+
   private final Consumer<String> kick;
   private final Consumer<List<VolumeRecord>> observer;
   private final Periodic periodic;
@@ -88,8 +98,10 @@ public final class Sweeper implements AutoCloseable {
     cluster.nodes().readScheduling();
     revisitAfterTimeouts();
     changes.forEach(
-        (key, record) ->
-            record.ifPresentOrElse(it -> sweep(key, it), () -> reconciler.forget(key)));
+        (key, record) -> {
+          record.ifPresentOrElse(it -> sweep(key, it), () -> reconciler.forget(key));
+          revisitLinked(key, record);
+        });
     observer.accept(
         closed ? List.of() : Lists.transform(cluster.volumes().cached().all(), Versioned::value));
   }
@@ -102,6 +114,20 @@ public final class Sweeper implements AutoCloseable {
     if (pending || awaitsTimeout(record)) {
       changes.revisit(key);
     }
+  }
+
+  /** What a linked clone needs depends on its source's record, and the other way round. */
+  private void revisitLinked(String key, Optional<VolumeRecord> record) {
+    Optional.ofNullable(sourceKeys.remove(key)).ifPresent(changes::revisit);
+    record
+        .filter(SourceLink::isLinked)
+        .flatMap(it -> VolumeKeys.ofId(it.source().orElseThrow().volume().value()))
+        .ifPresent(source -> sourceKeys.put(key, source));
+    record.stream()
+        .filter(it -> !it.snapshots().equals(SnapshotBook.EMPTY))
+        .flatMap(it -> cluster.cloneSources().linkedTo(it.id()))
+        .filter(reconciler::needsWork)
+        .forEach(clone -> changes.revisit(VolumeKeys.ofName(clone.spec().name())));
   }
 
   /** A resync can time out, or its pool fill up, without any change being reported. */

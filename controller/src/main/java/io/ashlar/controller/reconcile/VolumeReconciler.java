@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile;
 
+import io.ashlar.controller.reconcile.internal.LinkSupervisor;
 import io.ashlar.controller.reconcile.internal.MultiAttachSupervisor;
 import io.ashlar.controller.reconcile.replica.AttachedRepair;
 import io.ashlar.controller.reconcile.replica.DetachedRepair;
@@ -15,6 +16,7 @@ import io.ashlar.controller.reconcile.volume.DeletionReconciler;
 import io.ashlar.controller.reconcile.volume.ExpansionReconciler;
 import io.ashlar.controller.state.Operations;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Member;
@@ -39,6 +41,7 @@ public final class VolumeReconciler {
   private final AttachedRepair attachedRepair;
   private final SnapshotReconciler snapshots;
   private final CloneProgress cloning;
+  private final LinkSupervisor links;
   private final AbandonedAttachment abandoned;
   private final MultiAttachSupervisor multiAttach;
   private final RecordRecovery recovery;
@@ -54,7 +57,8 @@ public final class VolumeReconciler {
     this.replaceGrace = replaceGrace;
     this.creation = new CreationReconciler(cluster);
     this.deletion = new DeletionReconciler(cluster);
-    this.addition = new ReplicaAddition(cluster, clock);
+    this.addition = new ReplicaAddition(cluster, clock, replaceGrace);
+    this.links = new LinkSupervisor(cluster, addition);
     this.expansion = new ExpansionReconciler(cluster);
     this.replacement = new ReplicaReplacement(cluster, clock, replaceGrace);
     this.eviction = new ReplicaEviction(cluster, replacement::mayStay);
@@ -97,7 +101,9 @@ public final class VolumeReconciler {
     if (revoked instanceof Step.Again) {
       return revoked;
     }
-    Step cloned = Step.sooner(revoked, cloning.step(volume));
+    Step cloned =
+        Step.sooner(
+            revoked, SourceLink.isLinked(record) ? links.step(volume) : cloning.step(volume));
     if (cloned instanceof Step.Again) {
       return cloned;
     }
@@ -189,7 +195,7 @@ public final class VolumeReconciler {
         || multiAttach.wanted(record)
         || replacement.wanted(record).isPresent()
         || snapshots.wanted(record)
-        || record.needsSource()
+        || (SourceLink.isLinked(record) ? links.wanted(record) : record.needsSource())
         || attachedRepair.wanted(record)
         || repair.wanted(record);
   }

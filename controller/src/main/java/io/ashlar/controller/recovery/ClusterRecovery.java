@@ -17,7 +17,6 @@ import io.ashlar.model.MembershipRecovery.Copy;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,10 +108,7 @@ public final class ClusterRecovery {
     // Clones first: a source without its clones' records would release the snapshots that they
     // read.
     for (Evidence evidence :
-        survey.volumes().stream()
-            .filter(scope::includes)
-            .sorted(Comparator.comparing(it -> it.neededSource().isEmpty()))
-            .toList()) {
+        survey.volumes().stream().filter(scope::includes).sorted(Evidence.CLONES_FIRST).toList()) {
       Verdict verdict = verdicts.get(evidence.volume());
       if (verdict.membership().isPresent() && created++ < budget) {
         verdict = create(evidence, verdict);
@@ -164,7 +160,7 @@ public final class ClusterRecovery {
                 it.newest()
                     .flatMap(saved -> obstacle(saved, namesakes))
                     .orElseGet(() -> rules.judge(it))));
-    for (Evidence clone : survey.volumes()) {
+    for (Evidence clone : survey.volumes().stream().sorted(Evidence.CLONES_FIRST).toList()) {
       if (!scope.includes(clone) || verdicts.get(clone.volume()).membership().isEmpty()) {
         clone
             .neededSource()

@@ -5,6 +5,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRecovery.Copy;
 import io.ashlar.model.VolumeId;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,6 +16,16 @@ import java.util.Optional;
  */
 record Evidence(
     VolumeId volume, List<SavedRecord> saved, List<Copy> copies, List<Membership> coordinators) {
+  /** A clone has more origins than its source, which may be a clone too. */
+  static final Comparator<Evidence> CLONES_FIRST =
+      Comparator.comparingInt(
+          it ->
+              it.newest()
+                  .flatMap(saved -> saved.record().source())
+                  .filter(ContentSource::needed)
+                  .map(source -> -1 - source.origins().size())
+                  .orElse(0));
+
   Optional<SavedRecord> newest() {
     return saved.stream().max(SavedRecord.OLDEST_FIRST);
   }

@@ -467,6 +467,10 @@ public record VolumeRecord(
     return with(copy -> copy.key = Optional.of(next));
   }
 
+  public VolumeRecord withSource(ContentSource next) {
+    return with(copy -> copy.source = Optional.of(next));
+  }
+
   /** All copies have everything that it was made from. */
   public VolumeRecord takenOver() {
     return with(copy -> copy.source = source.map(ContentSource::takenOver));

@@ -90,6 +90,7 @@ components:
       properties:
         to: {type: string, description: "As for the plan. Send the plan's snapshot, so that a repeated request means the same."}
         name: {type: string, description: "NAME or NAMESPACE/NAME of the new claim. Without a claim, the name of the new volume."}
+        cloneMode: {type: string, description: "full or linked. Default: the volume's clone-mode."}
     RewindPlan:
       type: object
       additionalProperties: false

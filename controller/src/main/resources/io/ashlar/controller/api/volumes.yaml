@@ -179,6 +179,16 @@ components:
         usedBytes: {type: integer, description: "Written and not trimmed; absent if no in-sync replica reported."}
         storedBytes: {type: integer, description: "What usedBytes take in one replica, after compression."}
         snapshotBytes: {type: integer, description: "Held only by snapshots, before compression."}
+        link:
+          type: object
+          description: Present for a linked clone. The three sizes above then exclude what it shares.
+          additionalProperties: false
+          required: [source, sharedBytes, sharedOn, flattening]
+          properties:
+            source: {type: string, description: "The id of the snapshot that it reads, which may be deleted."}
+            sharedBytes: {type: integer, description: "An upper bound of what it shares in one replica, which flattening would copy."}
+            sharedOn: {type: array, items: {type: string}, description: The nodes whose replicas read the source. Any others are full copies.}
+            flattening: {type: boolean, description: "Whether a replica copies the source, or waits for the space to."}
     Claim:
       type: object
       additionalProperties: false

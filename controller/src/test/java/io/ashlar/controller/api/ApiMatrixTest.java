@@ -197,6 +197,7 @@ final class ApiMatrixTest {
   void aTenantCannotLeaveTheirNamespace() throws Exception {
     for (String template :
         List.of(
+            "POST /branches {'namespace':'shop','claims':['data'],'into':'bank'}",
             "POST /volumes/{volume}/rewind-copy {'to':'shop-snapshot','name':'bank/copy'}",
             "POST /replacements {'trashed':'{trashed}','claim':'bank/data'}",
             "POST /replacements {'backup':'{backup}','claim':'bank/data'}",

@@ -355,7 +355,8 @@ final class CopyBench implements AutoCloseable {
                           0,
                           0,
                           0,
-                          corruption))
+                          corruption,
+                          false))
               .toList());
     }
 

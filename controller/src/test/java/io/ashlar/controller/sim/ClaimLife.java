@@ -130,7 +130,13 @@ final class ClaimLife {
                 () ->
                     site.services()
                         .rewinds()
-                        .copy(volume.value(), to, copy, Map.of(), site.services().deadline()))
+                        .copy(
+                            volume.value(),
+                            to,
+                            copy,
+                            Optional.of(copy.hashCode() % 2 == 0 ? "linked" : "full"),
+                            Map.of(),
+                            site.services().deadline()))
             .volume()
             .id(),
         byTime ? moment.token : site.content(volume).tokenOf(oldest.number()));

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** One seed of clones whose deferred hydration meets a fault or a request. */
+/** One seed of clones whose deferred hydration or link meets a fault or a request. */
 final class CloneRun {
   private static final long POOL_BYTES = 100L << 30;
   private static final long VOLUME_BYTES = POOL_BYTES / 10;
@@ -26,6 +26,7 @@ final class CloneRun {
 
   private ModelClaim source;
   private ModelClaim clone;
+  private boolean linked;
 
   CloneRun(long seed) {
     world = new World(seed, 2);
@@ -41,13 +42,18 @@ final class CloneRun {
     }
     timeline.run(Duration.ofMinutes(1));
     for (int episode = 0; episode < EPISODES; episode++) {
+      linked = world.random.nextBoolean();
       createClone(episode);
       timeline.run(Duration.ofMinutes(world.random.nextInt(1, 30)));
       Violation.require(
           clones.deferring().size() == clone.replicas + 1,
           "a healthy clone does not defer its hydration: %s",
           clone.volume);
-      disturb();
+      if (linked) {
+        disturbLink();
+      } else {
+        disturb();
+      }
       timeline.runUntilCalm();
       requireIndependent();
       deleteAll();
@@ -73,7 +79,11 @@ final class CloneRun {
                 claim.name,
                 SizeRange.atLeast(VOLUME_BYTES),
                 SimClient.USE,
-                Map.of("ashlar.io/replicas", "" + replicas))
+                Map.of(
+                    "ashlar.io/replicas",
+                    "" + replicas,
+                    "ashlar.io/clone-mode",
+                    linked ? "linked" : "full"))
             .withSource(new VolumeRequest.FromVolume(source.volume.id.value()));
     timeline.note("clones", claim.name);
     repeat(
@@ -141,6 +151,45 @@ final class CloneRun {
         ending.run();
       }
     }
+  }
+
+  /** Ends by flattening the clone. */
+  private void disturbLink() {
+    timeline.note("clone_snapshots", clone.name);
+    repeat(() -> world.controllers.any().client().snapshot(clone.volume.id, "of-" + clone.name));
+    for (int fault = 0; fault < 2; fault++) {
+      Runnable ending = faults.start(clone);
+      clones.step();
+      timeline.run(Duration.ofMinutes(world.pick(List.of(1, 15, 90))));
+      timeline.note("faults_ended", "");
+      ending.run();
+      timeline.runUntilCalm();
+      new ConvergenceChecks(world).check(world.controllers.any());
+      Violation.require(
+          clone.volume.replicas.stream().allMatch(it -> it.shares),
+          "a fault ends the sharing: %s of %s",
+          clone.volume,
+          source.volume);
+    }
+    if (world.random.nextBoolean()) {
+      timeline.note("sources_shrunk", source.name);
+      source.replicas--;
+      repeat(
+          () -> LinkedClones.set(services(), source.volume.id, "replicas", "" + source.replicas));
+      timeline.runUntilCalm();
+      Violation.require(
+          clones.deferring().size() == source.replicas + 1
+              && source.volume.replicas.size() == source.replicas + 1,
+          "a replica shares a source that has left: %s",
+          source.volume);
+    }
+    timeline.note("flattenings", clone.name);
+    repeat(() -> LinkedClones.set(services(), clone.volume.id, "clone-mode", "full"));
+    repeat(
+        () ->
+            services()
+                .snapshots()
+                .delete(services().snapshots().requireByIdOrName("of-" + clone.name).id()));
   }
 
   private void requireHydrating(String why) {

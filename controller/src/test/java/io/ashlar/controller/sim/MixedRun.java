@@ -32,6 +32,7 @@ final class MixedRun {
   private final ModelTarget target = new ModelTarget();
   private final Timeline timeline;
   private final Random random;
+  private final LinkedClones linked;
   private final List<PolicyChecks> policies;
   private final List<ClaimLife> claims = new ArrayList<>();
   private final Map<VolumeId, Long> copies = new TreeMap<>();
@@ -44,6 +45,7 @@ final class MixedRun {
     west = new ModelSite(-seed - 1, target, writtenMillis, this::timeline);
     timeline = new Timeline(List.of(east.world, west.world), this::checkRound);
     random = east.world.random;
+    linked = new LinkedClones(east);
     policies = List.of(new PolicyChecks(east, target, true), new PolicyChecks(east, target, false));
   }
 
@@ -75,6 +77,7 @@ final class MixedRun {
     claims.stream().filter(it -> it.deleted).forEach(ClaimLife::bringBack);
     passDays(2);
     copies.forEach((copy, token) -> east.expect(copy, token, "in a copy"));
+    linked.check();
     claims.forEach(claim -> policies.forEach(it -> it.checkBounded(claim.volume)));
     pair.ifPresent(StandbyPair::check);
   }
@@ -91,6 +94,9 @@ final class MixedRun {
         Map.entry("overlaps", () -> new OverlapEpisode(west, timeline).run()),
         Map.entry("copies", this::copy),
         Map.entry("clones", () -> claim().cloneTwice()),
+        Map.entry("linked_clones", () -> linked.create(claim().volume)),
+        Map.entry("branches", new BranchEpisode(west, timeline)::run),
+        Map.entry("linked_changes", linked::change),
         Map.entry("migrations", () -> claim().migrate()),
         Map.entry("deletions", () -> claim().delete()),
         Map.entry("deletions", () -> claim().delete()),

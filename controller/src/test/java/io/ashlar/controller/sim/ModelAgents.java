@@ -100,7 +100,7 @@ class ModelAgents implements NodeAgents {
                     it.incarnation,
                     it.promise.epoch(),
                     it.promise.lineage(),
-                    false,
+                    it.needsSource,
                     it.isWhole()))
         .toList();
   }

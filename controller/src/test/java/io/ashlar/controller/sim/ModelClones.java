@@ -1,7 +1,6 @@
 package io.ashlar.controller.sim;
 
 import io.ashlar.controller.nodes.AgentException;
-import io.ashlar.controller.nodes.NodeAgents.Replica;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -15,7 +14,8 @@ import java.util.Optional;
 
 /**
  * Node agents that also model clones. An unhydrated replica reads from the source's replica on its
- * node, and is lost with that replica or its snapshot.
+ * node, and is lost with that replica or its snapshot. A linked one keeps its source through a
+ * resync, and waits while that is incomplete.
  */
 final class ModelClones extends ModelAgents {
   static final Duration DEFERRAL = Duration.ofHours(1);
@@ -58,35 +58,26 @@ final class ModelClones extends ModelAgents {
       return;
     }
     ModelReplica base = node.replicas.get(source.get().volume());
-    if (base == null || !base.snapshots.containsKey(source.get().snapshot())) {
+    if (base == null
+        || (source.get().isShared() && !base.isWhole())
+        || !base.snapshots.containsKey(source.get().snapshot())) {
       throw new AgentException(
           AgentException.Kind.REFUSED, node.id, "the call", "the source is not here", null);
     }
     super.createReplica(member, volume, sizeBytes, view, source);
     ModelReplica replica = node.replicas.get(volume);
-    replica.volume.writes = 1; // unlike an empty volume, it can be lost
-    replica.writes = 1;
-    if (replica.volume.replicas.size() == 1) {
+    replica.needsSource = true;
+    replica.shares = source.get().isShared();
+    boolean founding = view.inSync().contains(member.replica());
+    if (founding) {
+      replica.volume.writes = 1; // unlike an empty volume, it can be lost
+      replica.writes = 1;
+    }
+    if (founding && replica.volume.replicas.size() == 1) {
       replica.volume.content.bytes = base.volume.content.bytes;
       replica.volume.content.write(base.volume.content.tokenOf(source.get().snapshot().number()));
     }
     unhydrated.put(replica, new Hydration(base, source.get(), world.loop.now()));
-  }
-
-  @Override
-  public List<Replica> listReplicas(NodeId node) throws AgentException {
-    return super.listReplicas(node).stream()
-        .map(
-            it ->
-                new Replica(
-                    it.volume(),
-                    it.replica(),
-                    it.incarnation(),
-                    it.promisedEpoch(),
-                    it.lineage(),
-                    unhydrated.containsKey(world.nodes.get(node).replicas.get(it.volume())),
-                    it.whole()))
-        .toList();
   }
 
   @Override
@@ -95,6 +86,7 @@ final class ModelClones extends ModelAgents {
     Hydration hydration = unhydrated.get(world.nodes.get(id).replicas.get(volume));
     if (hydration != null && start && !hydration.started) {
       hydration.started = true;
+      world.nodes.get(id).replicas.get(volume).shares = false;
       world.count("hydrations_requested");
     }
     return hydration != null && !hydration.started;
@@ -112,16 +104,36 @@ final class ModelClones extends ModelAgents {
   }
 
   void step() {
-    unhydrated.entrySet().removeIf(it -> hasEnded(it.getKey(), it.getValue()));
+    for (ModelReplica replica : List.copyOf(unhydrated.keySet())) {
+      if (hasEnded(replica, unhydrated.get(replica))) {
+        unhydrated.remove(replica);
+        replica.needsSource = false;
+        replica.shares = false;
+        replica.awaitsSource = false;
+        if (replica.node.all().contains(replica)) {
+          replica.node.changed(replica);
+        }
+      }
+    }
   }
 
   private boolean hasEnded(ModelReplica replica, Hydration hydration) {
     ModelNode node = replica.node;
     // A resync replaces the whole content.
-    if (node.replicas.get(replica.volume.id) != replica || !replica.isWhole()) {
+    if (node.replicas.get(replica.volume.id) != replica
+        || (!replica.shares && (replica.resyncing || replica.shardMissing))) {
       return true;
     }
     ModelReplica base = hydration.base;
+    boolean awaits = replica.shares && node.replicas.get(base.volume.id) == base && !base.isWhole();
+    if (awaits != replica.awaitsSource) {
+      replica.awaitsSource = awaits;
+      node.changed(replica);
+      world.activity++;
+    }
+    if (awaits) {
+      return false;
+    }
     if (node.replicas.get(base.volume.id) != base
         || base.shardMissing
         || (!base.resyncing && !base.snapshots.containsKey(hydration.source.snapshot()))) {
@@ -138,7 +150,7 @@ final class ModelClones extends ModelAgents {
       }
       return true;
     }
-    if (!node.up) {
+    if (!node.up || replica.shares) {
       return false;
     }
     hydration.started |=

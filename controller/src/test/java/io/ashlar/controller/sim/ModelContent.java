@@ -56,8 +56,9 @@ final class ModelContent {
   /** Gives an in-sync replica the size of this content and of its snapshots. */
   void measure(ModelReplica replica) {
     long before = replica.bytes();
-    Set<Integer> counted = new HashSet<>(List.of(0, current.blocks));
-    replica.storedBytes = current.blocks == 0 ? 0 : bytes;
+    // A clone's first content is its source's.
+    Set<Integer> counted = new HashSet<>(List.of(0, replica.shares ? 1 : 0));
+    replica.storedBytes = counted.add(current.blocks) ? bytes : 0;
     replica.snapshots.replaceAll(
         (it, _) -> counted.add(snapshots.get(it.number()).blocks) ? bytes : 0);
     if (replica.bytes() != before) {

@@ -165,7 +165,7 @@ final class ModelCoordinator {
     return Optional.ofNullable(world.nodes.get(member.node()))
         .filter(node::reaches)
         .flatMap(it -> it.find(volume.id, member))
-        .filter(it -> it.pool.hungSinceNanos.isEmpty());
+        .filter(it -> it.pool.hungSinceNanos.isEmpty() && !it.awaitsSource);
   }
 
   private List<Member> inSync() {

@@ -29,6 +29,14 @@ final class ModelReplica {
   long storedBytes;
   boolean resyncing;
   boolean shardMissing;
+  boolean needsSource;
+
+  /** A linked replica that has not begun to copy its source. */
+  boolean shares;
+
+  /** Its source's replica is incomplete, so it accepts no connection. */
+  boolean awaitsSource;
+
   final Set<Long> corrupt = new TreeSet<>();
 
   /** With the bytes that only each one holds, oldest first. */
@@ -45,7 +53,7 @@ final class ModelReplica {
   }
 
   boolean isWhole() {
-    return !resyncing && !shardMissing;
+    return !resyncing && !shardMissing && !awaitsSource;
   }
 
   long snapshotBytes() {
@@ -73,13 +81,14 @@ final class ModelReplica {
         incarnation,
         promise.epoch(),
         !isWhole(),
-        shardMissing,
+        shardMissing || awaitsSource,
         storedBytes,
         storedBytes,
         snapshotBytes(),
         new Corruption(corrupt.size(), List.copyOf(corrupt)),
         SnapshotSpace.UNKNOWN,
-        pool.diskClass);
+        pool.diskClass,
+        needsSource);
   }
 
   @Override

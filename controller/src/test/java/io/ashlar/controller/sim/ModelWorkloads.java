@@ -3,6 +3,7 @@ package io.ashlar.controller.sim;
 import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.backup.internal.ClaimClass;
 import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.ClaimTemplate;
@@ -10,8 +11,10 @@ import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.ScaledWorkload;
+import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -32,6 +36,9 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
 
   /** By claim. Other volumes have no PersistentVolume. */
   final Map<String, VolumeId> bound = new TreeMap<>();
+
+  /** The claims of other namespaces, by NAMESPACE/NAME. */
+  final Map<String, VolumeId> elsewhere = new TreeMap<>();
 
   private final World world;
   private final Map<VolumeId, ModelNode> attachments = new TreeMap<>();
@@ -166,7 +173,25 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
 
   @Override
   public void bind(ClaimTemplate claim, VolumeRecord volume) {
-    bind(claim.name(), volume.id());
+    if (claim.namespace().equals(ModelSite.NAMESPACE)) {
+      bind(claim.name(), volume.id());
+    } else {
+      elsewhere.put(claim.qualifiedName(), volume.id());
+      ClaimMetadata metadata =
+          new ClaimMetadata(claim.labels(), claim.annotations(), "ashlar", "", "{}", 0);
+      world.kubernetes.bindings.put(
+          volume.id(),
+          new ClaimState(claim.namespace(), claim.name(), claim.labels(), Optional.of(metadata)));
+    }
+  }
+
+  @Override
+  public boolean deleteIf(VolumeRecord volume, BiPredicate<Map<String, String>, Instant> test) {
+    return elsewhere.containsValue(volume.id())
+        && test.test(
+            world.kubernetes.bindings.get(volume.id()).metadata().orElseThrow().annotations(),
+            Instant.EPOCH)
+        && elsewhere.values().remove(volume.id());
   }
 
   @Override
@@ -176,7 +201,7 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
 
   @Override
   public void requireBindable(ClaimTemplate claim, String volumeName, long sizeBytes) {
-    if (bound.containsKey(claim.name())) {
+    if (volumeOf(claim.namespace(), claim.name()).isPresent()) {
       throw new RefusedException(RefusedException.Kind.WRONG_STATE, "the claim exists");
     }
   }
@@ -225,7 +250,10 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
 
   @Override
   public Optional<VolumeId> volumeOf(String namespace, String claim) {
-    return Optional.ofNullable(bound.get(claim));
+    return Optional.ofNullable(
+        namespace.equals(ModelSite.NAMESPACE)
+            ? bound.get(claim)
+            : elsewhere.get(namespace + "/" + claim));
   }
 
   @Override

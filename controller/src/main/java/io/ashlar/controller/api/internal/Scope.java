@@ -190,6 +190,13 @@ public final class Scope {
     return backup;
   }
 
+  /** Refuses a tenant who may not create claims there. The namespace need not have volumes yet. */
+  public void requireClaimsIn(String namespace) {
+    if (isTenant()) {
+      requireRight(namespace);
+    }
+  }
+
   private boolean changes() {
     return !route.method().equals(HandlerType.GET);
   }

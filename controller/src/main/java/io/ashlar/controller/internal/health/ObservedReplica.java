@@ -10,6 +10,7 @@ import io.ashlar.model.internal.DiskClass;
  * @param shardMissing a disk with one of its shards is absent or has failed
  * @param storedBytes on the disks, after compression, without snapshots
  * @param snapshotBytes held only by snapshots, before compression
+ * @param needsSource a clone that still reads its source
  */
 public record ObservedReplica(
     VolumeId volume,
@@ -22,8 +23,9 @@ public record ObservedReplica(
     long snapshotBytes,
     Corruption corruption,
     SnapshotSpace snapshotSpace,
-    String diskClass) {
-  /** In the default class. */
+    String diskClass,
+    boolean needsSource) {
+  /** In the default class, with no measured snapshots. */
   public ObservedReplica(
       VolumeId volume,
       long incarnation,
@@ -34,7 +36,7 @@ public record ObservedReplica(
       long storedBytes,
       long snapshotBytes,
       Corruption corruption,
-      SnapshotSpace snapshotSpace) {
+      boolean needsSource) {
     this(
         volume,
         incarnation,
@@ -45,31 +47,8 @@ public record ObservedReplica(
         storedBytes,
         snapshotBytes,
         corruption,
-        snapshotSpace,
-        DiskClass.DEFAULT);
-  }
-
-  /** With no measured snapshots. */
-  public ObservedReplica(
-      VolumeId volume,
-      long incarnation,
-      int promisedEpoch,
-      boolean incomplete,
-      boolean shardMissing,
-      long mappedBytes,
-      long storedBytes,
-      long snapshotBytes,
-      Corruption corruption) {
-    this(
-        volume,
-        incarnation,
-        promisedEpoch,
-        incomplete,
-        shardMissing,
-        mappedBytes,
-        storedBytes,
-        snapshotBytes,
-        corruption,
-        SnapshotSpace.UNKNOWN);
+        SnapshotSpace.UNKNOWN,
+        DiskClass.DEFAULT,
+        needsSource);
   }
 }

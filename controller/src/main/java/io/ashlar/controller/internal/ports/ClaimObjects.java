@@ -6,8 +6,11 @@ import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.ScaledWorkload;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /**
  * Creates the orchestrator's claims, and holds their volumes. Calls block, and throw a {@link
@@ -22,6 +25,12 @@ public interface ClaimObjects {
 
   /** Creates a PersistentVolume and its claim. Idempotent. */
   void bind(ClaimTemplate claim, VolumeRecord volume);
+
+  /**
+   * Deletes the volume's claim if its annotations and creation time pass the test, and says
+   * whether.
+   */
+  boolean deleteIf(VolumeRecord volume, BiPredicate<Map<String, String>, Instant> test);
 
   /** Who uses the volume's claim now. */
   Users usersOf(VolumeRecord volume);

@@ -12,6 +12,7 @@ import io.ashlar.controller.internal.request.VolumeWatch;
 import io.ashlar.controller.internal.snapshot.GroupSnapshotService;
 import io.ashlar.controller.internal.snapshot.SnapshotIndex;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
+import io.ashlar.controller.internal.volume.BranchService;
 import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.internal.volume.ReplaceService;
 import io.ashlar.controller.internal.volume.RewindService;
@@ -134,5 +135,11 @@ public record Services(
 
   public ReplaceService replacements() {
     return new ReplaceService(cluster(), records, claimObjects());
+  }
+
+  /** Empty without an orchestrator. */
+  public Optional<BranchService> branches() {
+    return claimObjects()
+        .map(it -> new BranchService(cluster(), volumes, snapshots, groupSnapshots, rewinds, it));
   }
 }

@@ -13,6 +13,7 @@ import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.internal.SnapshotTerms;
+import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
@@ -191,7 +192,7 @@ public final class GroupSnapshotService {
 
   /** A snapshot would lack the blocks that a clone still reads from its source. */
   private void requireIndependent(VolumeRecord record) {
-    if (record.needsSource()) {
+    if (SourceLink.blocksSnapshots(record)) {
       // The record shows no request yet that would end a deferred hydration.
       var _ =
           cluster.toAll(

@@ -14,7 +14,7 @@ public record TakenSnapshot(VolumeRecord volume, VolumeSnapshot snapshot) {
   }
 
   /** The snapshots of a volume that users see, oldest first. */
-  static Stream<TakenSnapshot> allOf(Versioned<VolumeRecord> volume) {
+  public static Stream<TakenSnapshot> allOf(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
     return record.operations().deleting().isPresent()
         ? Stream.empty()

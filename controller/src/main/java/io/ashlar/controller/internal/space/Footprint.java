@@ -1,8 +1,10 @@
 package io.ashlar.controller.internal.space;
 
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.model.Member;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -18,11 +20,19 @@ public record Footprint(long bytes, long atLeastBytes, boolean reported) {
 
   /** From the volume's own replicas; a clone that is being filled will grow beyond this. */
   static Footprint of(VolumeRecord volume, ReplicaSizes sizes, ToLongFunction<Member> poolUsed) {
+    return of(volume, sizes, poolUsed, _ -> true);
+  }
+
+  static Footprint of(
+      VolumeRecord volume,
+      ReplicaSizes sizes,
+      ToLongFunction<Member> poolUsed,
+      Predicate<Member> among) {
     long bytes = -1;
     long atLeast = 0;
     long fullestPool = 0;
     for (Member member : volume.membership().members()) {
-      if (member.inSync()) {
+      if (member.inSync() && among.test(member)) {
         fullestPool = Math.max(fullestPool, poolUsed.applyAsLong(member));
         Optional<ReplicaSizes.Size> size = sizes.of(member, volume.id());
         if (size.isPresent()) {
@@ -34,7 +44,9 @@ public record Footprint(long bytes, long atLeastBytes, boolean reported) {
     if (bytes >= 0) {
       return new Footprint(bytes, atLeast, true);
     }
-    if (volume.membership().generation() == 0 && volume.source().isEmpty()) {
+    if (volume.membership().generation() == 0
+        && (volume.source().isEmpty()
+            || SourceLink.of(volume).filter(SourceLink.NEW::equals).isPresent())) {
       return EMPTY; // never attached
     }
     long versions = 1L + volume.membership().snapshots().size();
@@ -55,6 +67,10 @@ public record Footprint(long bytes, long atLeastBytes, boolean reported) {
             .max()
             .orElse(bytes);
     return new Footprint(Math.min(content, source.spec().sizeBytes()), 0, reported);
+  }
+
+  Footprint plus(Footprint other) {
+    return new Footprint(bytes + other.bytes, atLeastBytes, reported && other.reported);
   }
 
   Footprint orLarger(Footprint other) {

@@ -8,6 +8,7 @@ import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.DataLoss;
+import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -137,7 +139,7 @@ public final class Ledger {
         pool.provisionedBytes += volume.spec().sizeBytes();
         pool.copies++;
         if (footprint.isPresent() && member.state() != ReplicaState.FAILED) {
-          copyClaim(volume, member, footprint.get()).ifPresent(pool.claims::add);
+          copyClaim(volume, member, footprint(volume, member)).ifPresent(pool.claims::add);
           fillClaim(volume, member, footprint.get(), restoring).ifPresent(pool.claims::add);
           rollbackClaim(volume, member, footprint.get()).ifPresent(pool.claims::add);
           pool.committedBytes += committedBytes(volume, footprint.get());
@@ -190,6 +192,14 @@ public final class Ledger {
   }
 
   private Footprint measure(VolumeRecord volume) {
+    if (SourceLink.isLinked(volume)) {
+      Predicate<Member> shares = it -> it.inSync() && SourceLink.shares(volume, it);
+      // A full copy bounds what a linked replica would take, but only from above.
+      Footprint any = Footprint.of(volume, sizes, this::usedBytes);
+      return volume.replicas().stream().anyMatch(shares)
+          ? Footprint.of(volume, sizes, this::usedBytes, shares)
+          : new Footprint(any.bytes(), 0, any.reported());
+    }
     Footprint own = Footprint.of(volume, sizes, this::usedBytes);
     return volume
         .source()
@@ -221,7 +231,10 @@ public final class Ledger {
     }
     Optional<Long> held = sizes.of(member, volume.id()).map(ReplicaSizes.Size::atMostBytes);
     boolean wasCopied = member.joinAttempt() != 0 && footprint.reported();
-    if (member.inSync() && held.isEmpty() && !volume.needsSource() && !wasCopied) {
+    if (member.inSync()
+        && held.isEmpty()
+        && !SourceLink.copiesSource(volume, member)
+        && !wasCopied) {
       return Optional.empty();
     }
     // The report of an empty replica may still be that of a deleted predecessor.
@@ -258,6 +271,47 @@ public final class Ledger {
             : new Claim(Claim.Kind.RESTORE, volume, member, remaining, 0, true));
   }
 
+  private Footprint footprint(VolumeRecord volume, Member member) {
+    return SourceLink.shares(volume, member) ? footprint(volume) : ofFullCopy(volume);
+  }
+
+  /** What a replica takes that shares no blocks with a source. */
+  Footprint ofFullCopy(VolumeRecord volume) {
+    if (!SourceLink.isLinked(volume)) {
+      return footprint(volume);
+    }
+    Predicate<Member> full = it -> it.inSync() && !SourceLink.readsSource(volume, it);
+    if (volume.replicas().stream().anyMatch(full)) {
+      return Footprint.of(volume, sizes, this::usedBytes, full);
+    }
+    // Replicas that are flattening already hold part of what they shared.
+    return volume.replicas().stream().anyMatch(it -> it.inSync() && SourceLink.shares(volume, it))
+        ? footprint(volume).plus(shared(volume))
+        : footprint(volume).orLarger(shared(volume));
+  }
+
+  /** An upper bound of what a linked clone reads from its sources; empty for other volumes. */
+  public Footprint shared(VolumeRecord volume) {
+    if (!SourceLink.isLinked(volume)) {
+      return Footprint.EMPTY;
+    }
+    return volume(volume.source().orElseThrow().volume())
+        .map(it -> ofClone(it, false))
+        .orElse(new Footprint(volume.spec().sizeBytes(), 0, false));
+  }
+
+  /** The nodes on which a new replica would be linked. */
+  List<NodeId> linkSites(VolumeRecord volume) {
+    return volume.source().flatMap(it -> volume(it.volume())).stream()
+        .flatMap(
+            source ->
+                source.membership().members().stream()
+                    .filter(it -> SourceLink.canUse(volume, source, it) && live(it).isPresent()))
+        .map(Member::node)
+        .toList();
+  }
+
+  /** Of a linked clone, without what it shares. */
   public Footprint footprint(VolumeRecord volume) {
     Footprint known = footprints.get(volume.id());
     return known == null ? measure(volume) : known;
@@ -269,7 +323,11 @@ public final class Ledger {
    * @param direct the clone is of the current content, not of an older snapshot
    */
   public Footprint ofClone(VolumeRecord source, boolean direct) {
-    return Footprint.of(source, sizes, this::usedBytes).cloned(source, direct, sizes);
+    Footprint all =
+        Footprint.of(source, sizes, this::usedBytes)
+            .cloned(source, direct, sizes)
+            .plus(shared(source));
+    return new Footprint(Math.min(all.bytes(), source.spec().sizeBytes()), 0, all.reported());
   }
 
   /**

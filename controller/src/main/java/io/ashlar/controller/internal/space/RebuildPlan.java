@@ -4,6 +4,7 @@ import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.placement.PlacementRules;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.util.ArrayList;
@@ -20,11 +21,13 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Shares the available space among all missing replicas: least redundant volumes first, then the
  * smallest. A replica that fits nowhere takes nothing, so it does not starve the others. Volumes
- * with no replica to copy from are left out. Immutable.
+ * with no replica to copy from are left out. Linked clones come after their sources, and follow
+ * them. Immutable.
  */
 public final class RebuildPlan {
   /** Whether a missing replica can be built. */
@@ -39,6 +42,8 @@ public final class RebuildPlan {
   }
 
   private record Demand(VolumeRecord volume, int rank, long bytes, List<NodeId> holders) {}
+
+  private record Site(Target target, long bytes) {}
 
   private record Grant(int rank, PoolId pool, long bytes) {}
 
@@ -78,6 +83,9 @@ public final class RebuildPlan {
       new TreeMap<>(Comparator.comparing(PoolId::node).thenComparing(PoolId::diskClass));
   private boolean estimated;
 
+  /** The nodes of each volume that misses replicas, with the planned ones. */
+  private final Map<VolumeId, List<NodeId>> holdersByVolume = new HashMap<>();
+
   /** For the replicas that are missing now, or on unreachable or draining nodes. */
   public static RebuildPlan of(Ledger ledger) {
     return without(ledger, Set.of());
@@ -97,10 +105,10 @@ public final class RebuildPlan {
     }
     List<Demand> unplaced = new ArrayList<>();
     for (Demand demand : demands(volumes, lost)) {
-      Optional<Target> target = best(demand, demand.bytes());
-      if (target.isPresent()) {
-        take(demand, target.get());
-        grants.add(new Grant(demand.rank(), target.get().pool, demand.bytes()));
+      Optional<Site> site = site(demand, true);
+      if (site.isPresent()) {
+        take(demand, site.get());
+        grants.add(new Grant(demand.rank(), site.get().target.pool, site.get().bytes));
         outcomes.putIfAbsent(demand.volume().id(), Outcome.FITS);
       } else {
         unplaced.add(demand);
@@ -115,6 +123,7 @@ public final class RebuildPlan {
       Redundancy left = Redundancy.of(ledger, volume, lost);
       if (volume.exists() && left.inSync() > 0 && left.missing() > 0) {
         List<NodeId> holders = new ArrayList<>(left.staying()); // shared by the volume's demands
+        holdersByVolume.put(volume.id(), holders);
         for (int index = 0; index < left.missing(); index++) {
           demands.add(
               new Demand(volume, left.rank() + index, ledger.footprint(volume).bytes(), holders));
@@ -122,24 +131,50 @@ public final class RebuildPlan {
       }
     }
     demands.sort(
-        Comparator.comparingInt(Demand::rank)
+        Comparator.<Demand>comparingInt(
+                it ->
+                    SourceLink.isKept(it.volume())
+                        ? it.volume().source().orElseThrow().origins().size()
+                        : 0)
+            .thenComparingInt(Demand::rank)
             .thenComparingLong(Demand::bytes)
             .thenComparing(it -> it.volume().id().value()));
     return demands;
   }
 
+  private Optional<Site> site(Demand demand, boolean mustFit) {
+    VolumeRecord volume = demand.volume();
+    if (SourceLink.isKept(volume)) {
+      List<NodeId> beside =
+          holdersByVolume.getOrDefault(
+              volume.source().orElseThrow().volume(), ledger.linkSites(volume));
+      Optional<Target> linked =
+          best(
+              demand,
+              ledger.rules(volume),
+              mustFit ? demand.bytes() : Long.MIN_VALUE,
+              beside::contains);
+      if (linked.isPresent()) {
+        return Optional.of(new Site(linked.get(), demand.bytes()));
+      }
+    }
+    long bytes = ledger.ofFullCopy(volume).bytes();
+    return best(demand, mustFit ? bytes : Long.MIN_VALUE).map(it -> new Site(it, bytes));
+  }
+
   private Optional<Target> best(Demand demand, long availableMin) {
     PlacementRules rules = ledger.rules(demand.volume());
-    Optional<Target> best = best(demand, rules, availableMin);
+    Optional<Target> best = best(demand, rules, availableMin, _ -> true);
     return best.isPresent() || !demand.volume().changesClass()
         ? best
         : Ledger.classesFor(demand.volume(), rules.diskClass()).stream()
-            .flatMap(other -> best(demand, rules.inClass(other), availableMin).stream())
+            .flatMap(other -> best(demand, rules.inClass(other), availableMin, _ -> true).stream())
             .findFirst();
   }
 
   /** Like placement, it prefers the failure domain with the fewest replicas of the volume. */
-  private Optional<Target> best(Demand demand, PlacementRules rules, long availableMin) {
+  private Optional<Target> best(
+      Demand demand, PlacementRules rules, long availableMin, Predicate<NodeId> among) {
     VolumeRecord volume = demand.volume();
     List<NodeId> taken = new ArrayList<>(demand.holders());
     volume.replicas().forEach(member -> taken.add(member.node()));
@@ -162,7 +197,8 @@ public final class RebuildPlan {
           break;
         }
         if (target.provisionableBytes >= volume.spec().sizeBytes()
-            && !taken.contains(target.node.id())) {
+            && !taken.contains(target.node.id())
+            && among.test(target.node.id())) {
           best = target;
           bestCrowding = crowding;
         }
@@ -186,9 +222,10 @@ public final class RebuildPlan {
     return domains;
   }
 
-  private static void take(Demand demand, Target target) {
+  private static void take(Demand demand, Site site) {
+    Target target = site.target;
     target.listedIn.forEach(it -> it.remove(target));
-    target.availableBytes -= demand.bytes();
+    target.availableBytes -= site.bytes;
     target.listedIn.forEach(it -> it.add(target));
     target.provisionableBytes -= demand.volume().spec().sizeBytes();
     demand.holders().add(target.node.id());
@@ -196,15 +233,15 @@ public final class RebuildPlan {
 
   /** Books a replica that does not fit where it would go, to learn how much that node lacks. */
   private void overdraw(Demand demand) {
-    Optional<Target> target = best(demand, Long.MIN_VALUE);
-    if (target.isPresent()) {
-      take(demand, target.get());
-      missingBytes.put(target.get().pool, -target.get().availableBytes);
+    Optional<Site> site = site(demand, false);
+    if (site.isPresent()) {
+      take(demand, site.get());
+      missingBytes.put(site.get().target.pool, -site.get().target.availableBytes);
       estimated |= !ledger.footprint(demand.volume()).reported();
     }
     outcomes.merge(
         demand.volume().id(),
-        target.isPresent() ? Outcome.NO_SPACE : Outcome.NO_NODE,
+        site.isPresent() ? Outcome.NO_SPACE : Outcome.NO_NODE,
         (before, now) -> before == Outcome.FITS ? now : before);
   }
 
@@ -247,10 +284,9 @@ public final class RebuildPlan {
   Map<PoolId, Long> reservedBelow(int rank) {
     Map<PoolId, Long> reserved = new HashMap<>();
     for (Grant grant : grants) {
-      if (grant.rank() >= rank) {
-        break;
+      if (grant.rank() < rank) {
+        reserved.merge(grant.pool(), grant.bytes(), Long::sum);
       }
-      reserved.merge(grant.pool(), grant.bytes(), Long::sum);
     }
     return reserved;
   }

@@ -83,11 +83,12 @@ public record RollbackSpace(long growthBytes, long presentBytes) {
     long size = volume.spec().sizeBytes();
     int newest =
         volume.membership().snapshots().stream().mapToInt(Snapshot::number).max().orElse(target);
+    Ledger ledger = listing.cluster.space().view().ledger();
     RollbackSpace bound =
         new RollbackSpace(
-            Math.min(replica.snapshotBytes(), size),
+            Math.min(replica.snapshotBytes() + ledger.shared(volume).bytes(), size),
             replica.storedBytes() + replica.snapshotBytes());
-    if (!exact && bound.shortage(listing.cluster.space().view().ledger(), volume).isEmpty()) {
+    if (!exact && bound.shortage(ledger, volume).isEmpty()) {
       return bound;
     }
     long pinned = newest == target ? 0 : listing.bytes(newest, target).orElse(size);

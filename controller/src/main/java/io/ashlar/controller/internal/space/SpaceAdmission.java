@@ -8,6 +8,7 @@ import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.state.Scheduling;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.store.Records;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Member;
@@ -261,7 +262,7 @@ public final class SpaceAdmission {
     String diskClass = request.rules().diskClass();
     return books
         .shortlist
-        .filter(_ -> request.copies() == 1)
+        .filter(_ -> request.copies() == 1 && !SourceLink.isKept(volume))
         .map(it -> ledger.projected(it.next(request), _ -> diskClass, Claim.Kind.COPY, reserved))
         .map(few -> place(ledger, volume, request, few))
         .filter(plan -> !plan.chosen().isEmpty())
@@ -280,16 +281,55 @@ public final class SpaceAdmission {
     candidates.stream()
         .filter(it -> isBackingOff(volume.id(), it, request.rules().diskClass()))
         .forEach(it -> excluded.add(it.id()));
+    List<NodeId> sites = ledger.linkSites(volume);
+    if (!sites.isEmpty() && request.rules().diskClass().equals(volume.spec().diskClass())) {
+      Set<NodeId> others = new HashSet<>(ledger.nodes());
+      sites.forEach(others::remove);
+      others.addAll(excluded);
+      Placement.Plan linked =
+          placement.planCopy(
+              excluding(request, others), candidates, ledger.footprint(volume).bytes());
+      if (!linked.chosen().isEmpty()) {
+        return linked;
+      }
+    }
     return placement.planCopy(
-        new PlacementRequest(
-            request.copies(),
-            request.sizeBytes(),
-            request.holders(),
-            excluded,
-            request.preferred(),
-            request.rules()),
-        candidates,
-        ledger.footprint(volume).bytes());
+        excluding(request, excluded), candidates, ledger.ofFullCopy(volume).bytes());
+  }
+
+  private static PlacementRequest excluding(PlacementRequest request, Set<NodeId> excluded) {
+    return new PlacementRequest(
+        request.copies(),
+        request.sizeBytes(),
+        request.holders(),
+        excluded,
+        request.preferred(),
+        request.rules());
+  }
+
+  /**
+   * Lets a linked replica copy its source, if its pool has the space.
+   *
+   * @param claim records that
+   */
+  public boolean admitFlattening(VolumeRecord volume, Member member, Runnable claim) {
+    return exclusively(
+        ledger -> {
+          boolean fits =
+              ledger.live(member).isPresent()
+                  && ledger
+                      .projected(
+                          List.of(member.node()), _ -> member.pool(), Claim.Kind.RESTORE, Map.of())
+                      .stream()
+                      .flatMap(node -> node.pool().stream())
+                      .anyMatch(
+                          pool ->
+                              placement.space().admitsCopy(pool, ledger.shared(volume).bytes()));
+          if (fits) {
+            claim.run();
+          }
+          return fits;
+        });
   }
 
   /**
@@ -314,6 +354,15 @@ public final class SpaceAdmission {
    * moves to its own class once it is filled. To be called within {@link #exclusively}.
    */
   public Placement.Plan planClone(PlacementRequest request, VolumeRecord source, boolean direct) {
+    return planBeside(request, source, view.ledger().ofClone(source, direct).bytes());
+  }
+
+  /** The same for a linked clone, which copies nothing. */
+  public Placement.Plan planLinkedClone(PlacementRequest request, VolumeRecord source) {
+    return planBeside(request, source, 0);
+  }
+
+  private Placement.Plan planBeside(PlacementRequest request, VolumeRecord source, long bytes) {
     Ledger ledger = view.ledger();
     return placement.planCopy(
         request,
@@ -327,7 +376,7 @@ public final class SpaceAdmission {
                     .orElse(source.spec().diskClass()),
             Claim.Kind.UNSIZED,
             Map.of()),
-        ledger.ofClone(source, direct).bytes());
+        bytes);
   }
 
   /**

@@ -136,6 +136,7 @@ public final class ClaimLabelSync {
     ParameterLocks.requireKept(Parameters.ofVolume(record), changes);
     VolumeSpec next = Parameters.changes(changes).applied(record.spec()).withClaim(claim, changes);
     DiskClassChecks.requireChange(cluster, record.spec(), next);
+    CloneModes.requireLevel(cluster, next);
     Capacity.requireWritable(cluster, record, next);
     if (write(volume, next) && !changes.isEmpty()) {
       events.volume(record.id(), Events.normal("LabelsApplied", "Applied %s", changes));

@@ -225,7 +225,7 @@ public final class RewindPoints {
     }
   }
 
-  private static Optional<Instant> timestamp(String text) {
+  static Optional<Instant> timestamp(String text) {
     String iso =
         text.strip()
             .toUpperCase(Locale.ROOT)

@@ -19,6 +19,7 @@ import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.ScaledWorkload;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.VolumeParameter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,6 +124,13 @@ public final class RewindService {
         holds.workloadsToStop(volume),
         obstacles,
         found.closer().map(RewindPoints::advice).stream().toList());
+  }
+
+  /** The snapshots of one instant, in the order of the volumes. */
+  List<TakenSnapshot> resolve(List<VolumeRecord> all, String to) {
+    return all.size() == 1
+        ? List.of(find(all.getFirst(), to).snapshot())
+        : RewindPoints.resolveGroup(all, this::historyOf, to, now());
   }
 
   private RewindPoints.Found find(VolumeRecord volume, String to) {
@@ -292,11 +300,21 @@ public final class RewindService {
    * Idempotent for the same snapshot.
    *
    * @param name of the new claim, or else of the new volume
+   * @param cloneMode empty for the volume's own
    * @param secrets those that stage the volume, for its key
    */
   public Copy copy(
-      String volumeId, String to, String name, Map<String, String> secrets, Deadline deadline) {
+      String volumeId,
+      String to,
+      String name,
+      Optional<String> cloneMode,
+      Map<String, String> secrets,
+      Deadline deadline) {
     VolumeRecord source = records.require(volumeId).value();
+    Map<String, String> parameters =
+        Parameters.ofClass(
+            cloneMode.map(it -> Map.of(VolumeParameter.CLONE_MODE.key(), it)).orElse(Map.of()));
+    ParameterLocks.requireKept(Parameters.ofVolume(source), parameters);
     TakenSnapshot target = find(source, to).snapshot();
     Optional<ClaimTemplate> claim =
         claims.flatMap(it -> it.templateOf(source)).map(it -> renamed(it, name));
@@ -318,7 +336,7 @@ public final class RewindService {
             volumeName,
             SizeRange.ANY,
             source.spec().uses(),
-            Map.of(),
+            parameters,
             Map.of(),
             secrets,
             new VolumeRequest.FromSnapshot(target.id()),

@@ -22,6 +22,7 @@ import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.keys.WrappedKey;
@@ -138,6 +139,7 @@ final class VolumeCreator {
             .orElseGet(() -> Sizes.forNew(request.size(), request.uses()));
     VolumeSpec spec = settings.spec(sizeBytes, source, cluster.volumes()::allowsLevel);
     DiskClassChecks.requireLevel(cluster, spec);
+    CloneModes.requireLevel(cluster, spec);
     // Placement would not notice, since a clone starts in the class of its source.
     source.ifPresent(it -> DiskClassChecks.requireChange(cluster, it.volume().spec(), spec));
     List<Map<String, String>> preferred = settings.preferred();
@@ -147,10 +149,22 @@ final class VolumeCreator {
             source,
             wanted.seed.flatMap(RestoreSeed::key),
             settings.encryption());
+    Optional<SnapshotContent> linkable =
+        source.filter(it -> CloneModes.mayLink(cluster, spec, it.volume()));
     Supplier<Optional<VolumeRecord>> write =
         () -> {
-          Placement.Plan plan = place(spec, source, wanted.seed.isPresent(), preferred);
-          return record(key, wanted, spec, source, dataKey, plan);
+          Optional<Placement.Plan> linked =
+              linkable
+                  .map(
+                      it ->
+                          cluster
+                              .space()
+                              .planLinkedClone(
+                                  placementRequest(spec, source, preferred), it.volume()))
+                  .filter(it -> !it.chosen().isEmpty());
+          Placement.Plan plan =
+              linked.orElseGet(() -> place(spec, source, wanted.seed.isPresent(), preferred));
+          return record(key, wanted, spec, source, linked.isPresent(), dataKey, plan);
         };
     // A clone's record claims space at once.
     return source.isPresent() ? cluster.space().exclusively(_ -> write.get()) : write.get();
@@ -175,15 +189,7 @@ final class VolumeCreator {
       boolean seeded,
       List<Map<String, String>> preferred) {
     SpaceAdmission space = cluster.space();
-    Set<NodeId> excluded = source.map(this::nodesWithout).orElse(Set.of());
-    PlacementRequest request =
-        new PlacementRequest(
-            spec.copies(),
-            spec.sizeBytes(),
-            Set.of(),
-            excluded,
-            preferred,
-            PlacementRules.of(spec));
+    PlacementRequest request = placementRequest(spec, source, preferred);
     if (source.isEmpty()) {
       return seeded ? space.planFill(request) : cluster.plan(request);
     }
@@ -192,8 +198,17 @@ final class VolumeCreator {
     Placement.Plan plan = space.planClone(request, from, direct);
     return plan.chosen().isEmpty()
         ? space.planClone(
-            new PlacementRequest(1, spec.sizeBytes(), Set.of(), excluded, preferred), from, direct)
+            new PlacementRequest(1, spec.sizeBytes(), Set.of(), request.excluded(), preferred),
+            from,
+            direct)
         : plan;
+  }
+
+  private PlacementRequest placementRequest(
+      VolumeSpec spec, Optional<SnapshotContent> source, List<Map<String, String>> preferred) {
+    Set<NodeId> excluded = source.map(this::nodesWithout).orElse(Set.of());
+    return new PlacementRequest(
+        spec.copies(), spec.sizeBytes(), Set.of(), excluded, preferred, PlacementRules.of(spec));
   }
 
   private Set<NodeId> nodesWithout(SnapshotContent source) {
@@ -208,6 +223,7 @@ final class VolumeCreator {
       Validated wanted,
       VolumeSpec spec,
       Optional<SnapshotContent> source,
+      boolean linked,
       Optional<WrappedKey> dataKey,
       Placement.Plan plan) {
     // One replica is enough for a clone: the others are rebuilt from it.
@@ -236,7 +252,10 @@ final class VolumeCreator {
             dataKey);
     VolumeRecord record =
         source
-            .map(it -> blank.from(it.asSource(), it.info()))
+            .map(
+                it ->
+                    blank.from(
+                        linked ? it.asSource().withLink(SourceLink.NEW) : it.asSource(), it.info()))
             .orElse(blank)
             .withEra(cluster.clock().age().era());
     if (members.size() < spec.copies()) {
@@ -260,7 +279,7 @@ final class VolumeCreator {
         .map(Versioned::value);
   }
 
-  private static void requireMatch(VolumeRecord existing, Validated wanted) {
+  private void requireMatch(VolumeRecord existing, Validated wanted) {
     VolumeSpec old = existing.spec();
     VolumeRequest request = wanted.request;
     String name = request.name();
@@ -269,6 +288,14 @@ final class VolumeCreator {
           Kind.CONFLICT,
           "volume '%s' is in the trash: restore or purge it with 'ashlar trash', or use another"
               + " name",
+          name);
+    }
+    if (existing.snapshots().sourceDeleted()
+        && cluster.cloneSources().linkedTo(existing.id()).anyMatch(SourceLink::isKept)) {
+      throw new RefusedException(
+          Kind.CONFLICT,
+          "volume '%s' was deleted, but linked clones still share its blocks: flatten or delete"
+              + " them first, or use another name",
           name);
     }
     if (existing.snapshots().sourceDeleted()

@@ -37,6 +37,7 @@ final class VolumeUpdater {
     VolumeRecords.requireRevision(found, expected);
     requireHeadroom(before, update.applied(before.spec()).sizeBytes() - before.spec().sizeBytes());
     DiskClassChecks.requireChange(cluster, before.spec(), update.applied(before.spec()));
+    CloneModes.requireLevel(cluster, update.applied(before.spec()));
     boolean upgraded = cluster.volumes().allowsLevel(VolumeSpec.SETTINGS_LEVEL);
     Versioned<VolumeRecord> changed =
         records

@@ -8,6 +8,7 @@ import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.Publication;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
 import java.time.Duration;
@@ -63,7 +64,7 @@ final class WritePressure {
                 .filter(it -> it.applied().isEmpty() && !it.demoted())
                 .isPresent();
         if (filled
-            || volume.needsSource()
+            || SourceLink.copiesSource(volume, member)
             || RestoreChanges.isScratch(volume)
             || (!member.inSync() && member.lastInSync() == 0)) {
           copying = true;

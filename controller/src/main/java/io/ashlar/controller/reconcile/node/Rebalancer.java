@@ -10,9 +10,11 @@ import io.ashlar.controller.placement.Move.Reason;
 import io.ashlar.controller.placement.MovePlanner;
 import io.ashlar.controller.placement.PoolUsage;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.reconcile.internal.LinkSupervisor;
 import io.ashlar.controller.state.Operations.Moving;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Attachment;
@@ -293,15 +295,23 @@ public final class Rebalancer {
     return true;
   }
 
-  /** Clones read from the local replica of their source until they are filled. */
+  /** Clones read the local replica of their source, which therefore moves only if it must. */
   private List<VolumeRecord> movable(List<VolumeRecord> volumes) {
-    Set<VolumeId> cloneSources =
+    Map<Boolean, Set<VolumeId>> sourcesByLink =
         volumes.stream()
             .filter(VolumeRecord::needsSource)
-            .map(it -> it.source().orElseThrow().volume())
-            .collect(Collectors.toSet());
+            .collect(
+                Collectors.partitioningBy(
+                    SourceLink::isLinked,
+                    Collectors.mapping(
+                        it -> it.source().orElseThrow().volume(), Collectors.toSet())));
     return volumes.stream()
-        .filter(it -> isSettled(it) && !cloneSources.contains(it.id()) && !isBackingOff(it))
+        .filter(
+            it -> isSettled(it) && !sourcesByLink.get(false).contains(it.id()) && !isBackingOff(it))
+        .filter(
+            it ->
+                !sourcesByLink.get(true).contains(it.id())
+                    || LinkSupervisor.isMisplaced(cluster, it))
         .toList();
   }
 

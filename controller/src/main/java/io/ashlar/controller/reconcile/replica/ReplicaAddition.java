@@ -6,7 +6,9 @@ import io.ashlar.controller.placement.Placement;
 import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
+import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Member;
@@ -43,6 +45,7 @@ public final class ReplicaAddition {
 
   private final Cluster cluster;
   private final Clock clock;
+  private final SourceFollowing following;
   private final Map<Long, Integer> tries = new ConcurrentHashMap<>();
   private final Map<Failed, Long> failedAtNanos = new ConcurrentHashMap<>();
 
@@ -54,6 +57,14 @@ public final class ReplicaAddition {
   }
 
   public ReplicaAddition(Cluster cluster, Clock clock) {
+    this(cluster, clock, Duration.ZERO);
+  }
+
+  /**
+   * @param replaceGrace how long a linked clone's source may wait for a lost replica
+   */
+  public ReplicaAddition(Cluster cluster, Clock clock, Duration replaceGrace) {
+    this.following = new SourceFollowing(cluster, clock, replaceGrace);
     this.cluster = cluster;
     this.clock = clock;
   }
@@ -61,9 +72,14 @@ public final class ReplicaAddition {
   /** Records a target node that the space ledger admits. Without one, the next sweep retries. */
   public Step begin(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
+    if (SourceLink.isKept(record)
+        && following.site(record, avoided(record.id())).isEmpty()
+        && following.awaitsSite(record)) {
+      return Step.DONE;
+    }
     PlacementRequest request = request(record, avoided(record.id()));
     Consumer<Placement.Chosen> claim =
-        chosen -> cluster.volumes().swap(volume, record.adding(cluster.newMember(chosen)));
+        chosen -> cluster.volumes().swap(volume, adding(record, chosen));
     Set<NodeId> cordoned =
         DrainPolicy.lastResorts(cluster.nodes(), cluster.nodes().drains(), record);
     boolean admitted =
@@ -71,6 +87,36 @@ public final class ReplicaAddition {
             || (!cordoned.isEmpty()
                 && cluster.space().admitReplica(record, request, cordoned, claim));
     return admitted ? Step.AGAIN : Step.DONE;
+  }
+
+  private VolumeRecord adding(VolumeRecord record, Placement.Chosen chosen) {
+    Member member = cluster.newMember(chosen);
+    return following.canLink(record, chosen)
+        ? record.adding(member)
+        : SourceLink.withCopying(record.adding(member), member);
+  }
+
+  /**
+   * Moves a linked replica that its source has left behind. Empty if the source offers no other
+   * node, and is not about to.
+   */
+  public Optional<Step> followSource(Versioned<VolumeRecord> volume, Member stranded) {
+    VolumeRecord record = volume.value();
+    Optional<Placement.Chosen> site = following.site(record, avoided(record.id()));
+    if (site.isPresent()
+        && cluster
+            .space()
+            .admitMove(
+                record,
+                site.get(),
+                () ->
+                    cluster
+                        .volumes()
+                        .swap(volume, record.moving(stranded, cluster.newMember(site.get())))
+                        .isPresent())) {
+      return Optional.of(Step.AGAIN);
+    }
+    return Optional.of(Step.DONE).filter(_ -> following.awaitsSite(record));
   }
 
   /** Where one more replica would go. */
@@ -121,7 +167,10 @@ public final class ReplicaAddition {
               record.id(),
               record.spec().sizeBytes(),
               initialView(record.membership()),
-              Optional.empty());
+              record
+                  .source()
+                  .filter(_ -> SourceLink.shares(record, member))
+                  .map(ContentSource::forCopies));
     } catch (AgentException failed) {
       return failed(volume, member, failed);
     }
@@ -144,8 +193,9 @@ public final class ReplicaAddition {
 
   private Step failed(Versioned<VolumeRecord> volume, Member member, AgentException failed) {
     boolean refused = failed.kind() == AgentException.Kind.REFUSED;
+    // A source's replica learns a moment after its record that it is in sync.
     boolean exhausted =
-        refused
+        (refused && !SourceLink.shares(volume.value(), member))
             || !cluster.nodes().isReachable(member.node())
             || tries.merge(member.replica(), 1, Integer::sum) >= TRIES_MAX;
     if (exhausted) {

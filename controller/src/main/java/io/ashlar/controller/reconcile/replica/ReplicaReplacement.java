@@ -75,7 +75,10 @@ public final class ReplicaReplacement {
         cluster.nodes().hasFailedPool(member) || cluster.nodes().isDeleted(member.node());
     if (member.inSync()) {
       reinstated.remove(member.replica());
-      return record.membership().attachment().isEmpty() && (broken || silent.compareTo(grace) > 0);
+      return record.membership().attachment().isEmpty()
+          && (broken
+              || silent.compareTo(grace) > 0
+              || (silent.isPositive() && blocksClones(record)));
     }
     return broken
         || cannotResync(member)
@@ -124,8 +127,14 @@ public final class ReplicaReplacement {
             member -> member.replica() != lost.replica() && cluster.health().isIntact(member));
   }
 
-  private static boolean blocksWrites(VolumeRecord record) {
-    return record.membership().inSyncNodes() < record.spec().copiesToWrite();
+  private boolean blocksWrites(VolumeRecord record) {
+    return record.membership().inSyncNodes() < record.spec().copiesToWrite()
+        || blocksClones(record);
+  }
+
+  /** A linked clone's rebuild waits for its source's. */
+  private boolean blocksClones(VolumeRecord record) {
+    return cluster.cloneSources().linkedTo(record.id()).anyMatch(this::blocksWrites);
   }
 
   /**

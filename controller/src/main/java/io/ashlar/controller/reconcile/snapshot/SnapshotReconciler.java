@@ -6,6 +6,7 @@ import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
+import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.model.CoordinatorRef;
@@ -14,7 +15,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,8 +55,24 @@ public final class SnapshotReconciler {
   public boolean wanted(VolumeRecord record) {
     return record.exists()
         && (SnapshotChanges.needCoordinator(record)
-            || record.snapshots().all().stream().anyMatch(VolumeSnapshot::hidden)
+            || !transientSnapshots(record).isEmpty()
             || !SnapshotChanges.tidied(record).equals(record));
+  }
+
+  /** The hidden snapshots, except those that linked clones hold for the time being. */
+  private List<VolumeSnapshot> transientSnapshots(VolumeRecord record) {
+    List<VolumeSnapshot> hidden =
+        record.snapshots().all().stream().filter(VolumeSnapshot::hidden).toList();
+    if (hidden.isEmpty()) {
+      return hidden;
+    }
+    Set<Integer> held =
+        cluster
+            .cloneSources()
+            .linkedTo(record.id())
+            .map(it -> it.source().orElseThrow().snapshot())
+            .collect(Collectors.toSet());
+    return hidden.stream().filter(it -> !held.contains(it.number())).toList();
   }
 
   public Step step(Versioned<VolumeRecord> volume) {
@@ -66,7 +85,7 @@ public final class SnapshotReconciler {
     if (!SnapshotChanges.needCoordinator(record)) {
       return hidden(volume);
     }
-    if (record.needsSource()) {
+    if (SourceLink.blocksSnapshots(record)) {
       return Step.after(RETRY, "the clone is still being filled");
     }
     Optional<CoordinatorRef> coordinator =
@@ -98,8 +117,7 @@ public final class SnapshotReconciler {
   /** Reveals a committed group's snapshot, or deletes one that was taken for a clone. */
   private Step hidden(Versioned<VolumeRecord> volume) {
     VolumeRecord record = volume.value();
-    List<VolumeSnapshot> hidden =
-        record.snapshots().all().stream().filter(VolumeSnapshot::hidden).toList();
+    List<VolumeSnapshot> hidden = transientSnapshots(record);
     for (VolumeSnapshot snapshot : hidden) {
       if (snapshot.isOfGroup() && isShown(snapshot.group())) {
         VolumeRecord shown = SnapshotChanges.shown(record, snapshot.group());

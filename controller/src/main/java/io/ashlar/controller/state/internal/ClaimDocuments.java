@@ -98,6 +98,13 @@ public record ClaimDocuments(ClaimTemplate template) {
     return model().at("/spec/persistentVolumeReclaimPolicy").asText().equals("Retain");
   }
 
+  /** The template's PersistentVolume with another reclaim policy. */
+  public String modelWithPolicy(String reclaimPolicy) {
+    ObjectNode volume = model();
+    volume.withObject("/spec").put("persistentVolumeReclaimPolicy", reclaimPolicy);
+    return volume.toString();
+  }
+
   private ObjectNode model() {
     try {
       return JSON.readValue(template.persistentVolume(), ObjectNode.class);

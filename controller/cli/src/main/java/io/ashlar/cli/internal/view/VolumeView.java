@@ -25,7 +25,8 @@ public final class VolumeView implements View<Volume> {
             String.join(",", volume.attachedNodes().orElse(volume.node().stream().toList()))),
         Claims.nameOr(volume.claim(), "-"),
         Sizes.text(volume.usedBytes()),
-        Sizes.text(volume.storedBytes()));
+        Sizes.text(volume.storedBytes())
+            + volume.link().map(it -> " + " + Sizes.text(it.sharedBytes()) + " shared").orElse(""));
   }
 
   /** NAMESPACE/CLAIM if the volume has a claim, else its name. */
@@ -86,6 +87,17 @@ public final class VolumeView implements View<Volume> {
       lines.add("Stored", Sizes.text(volume.storedBytes()) + " per replica");
       lines.add("In snapshots", Sizes.text(volume.snapshotBytes()));
     }
+    volume
+        .link()
+        .ifPresent(
+            link -> {
+              lines.add("Linked to", link.source() + (link.flattening() ? " (flattening)" : ""));
+              lines.add(
+                  "Shared",
+                  "up to %s on %s"
+                      .formatted(
+                          Sizes.text(link.sharedBytes()), String.join(", ", link.sharedOn())));
+            });
   }
 
   private static void addShare(VolumeShare share, Details lines) {

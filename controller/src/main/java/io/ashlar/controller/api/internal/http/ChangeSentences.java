@@ -36,6 +36,7 @@ final class ChangeSentences {
           entry(
               "DELETE /volumes/{volume}/attachments/{node}",
               "The volume was detached from node {node}[ with force={force}]"),
+          entry("POST /branches", "Branched the claim into another namespace"),
           entry("POST /rewinds", "Started a rewind to snapshot {to}"),
           entry("POST /replacements", "Started a restore that replaces the volume"),
           entry("POST /operations/{operation}/cancel", "Cancelled operation {operation}"),

@@ -54,7 +54,7 @@ public record RewindResource(ApiServices context) implements Resource {
 
   private record NewRewind(String to, Boolean safetySnapshot) {}
 
-  private record NewCopy(String to, String name) {}
+  private record NewCopy(String to, String name, String cloneMode) {}
 
   @Override
   public String name() {
@@ -110,7 +110,7 @@ public record RewindResource(ApiServices context) implements Resource {
             : selected(Scope.of(exchange), namespace.get(), selector.orElse("")));
   }
 
-  private List<String> selected(Scope scope, String namespace, String selector) {
+  List<String> selected(Scope scope, String namespace, String selector) {
     if (!namespace.matches("[a-z0-9][-a-z0-9]{0,62}")) {
       throw Checks.invalid("'%s' is not the name of a namespace", namespace);
     }
@@ -220,6 +220,7 @@ public record RewindResource(ApiServices context) implements Resource {
                 source.id().value(),
                 required("to", wanted.to()),
                 Scope.of(exchange).newClaim(wanted.name(), source),
+                Optional.ofNullable(wanted.cloneMode()),
                 context
                     .claims()
                     .filter(_ -> source.key().isPresent())

@@ -7,6 +7,7 @@ import io.ashlar.controller.api.internal.ApiServices;
 import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.internal.health.Observations;
 import io.ashlar.controller.internal.health.Presence;
+import io.ashlar.controller.internal.space.Ledger;
 import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.nodes.NodeAgents;
@@ -29,6 +30,7 @@ final class VolumeDetails {
   private final Map<NodeId, NodeStatsReply> stats;
   private final Supplier<Optional<Map<String, List<String>>>> pods;
   private final Supplier<Map<String, String>> peerProblems;
+  private final Supplier<Ledger> ledger;
 
   VolumeDetails(ApiServices context, Scope scope, List<Versioned<VolumeRecord>> volumes) {
     this.context = context;
@@ -45,6 +47,7 @@ final class VolumeDetails {
                     .toList());
     pods = Suppliers.memoize(context.pods()::byClaim);
     peerProblems = Suppliers.memoize(context.reports()::peerProblems);
+    ledger = Suppliers.memoize(context.cluster().space().view()::ledger);
   }
 
   HealthReport health(VolumeRecord volume) {
@@ -84,6 +87,10 @@ final class VolumeDetails {
         .attention()
         .problem(key)
         .or(() -> Optional.ofNullable(peerProblems.get().get(key)));
+  }
+
+  long sharedBytes(VolumeRecord volume) {
+    return ledger.get().shared(volume).bytes();
   }
 
   Optional<ReplicaUsage> usage(VolumeRecord volume) {

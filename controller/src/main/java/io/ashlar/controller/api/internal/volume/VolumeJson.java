@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.control.v1.ReplicaUsage;
 import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.nodes.NodeAgents.Resync;
+import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.Share;
@@ -15,6 +16,7 @@ import io.ashlar.controller.state.VolumeUse;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.controller.state.internal.RollbackJob;
+import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -62,7 +64,8 @@ public record VolumeJson(
     Long storedBytes,
     Long snapshotBytes,
     ShareJson share,
-    List<String> attachedNodes) {
+    List<String> attachedNodes,
+    LinkJson link) {
 
   /** Of a volume that is a device and nothing else. */
   public static final String RAW = "none";
@@ -87,6 +90,21 @@ public record VolumeJson(
       return new ShareJson(
           share.nodeNames(),
           record.membership().attachment().isPresent() && !share.address().isEmpty());
+    }
+  }
+
+  record LinkJson(String source, long sharedBytes, List<String> sharedOn, boolean flattening) {
+    private static LinkJson of(VolumeRecord record, VolumeDetails details) {
+      ContentSource source = record.source().orElseThrow();
+      return new LinkJson(
+          SnapshotIds.of(source.volume(), source.snapshot()),
+          details.sharedBytes(record),
+          record.replicas().stream()
+              .filter(it -> SourceLink.readsSource(record, it))
+              .map(it -> it.node().value())
+              .toList(),
+          !SourceLink.isKept(record)
+              || record.replicas().stream().anyMatch(it -> SourceLink.copiesSource(record, it)));
     }
   }
 
@@ -150,7 +168,8 @@ public record VolumeJson(
         usage.map(ReplicaUsage::getStoredBytes).orElse(null),
         usage.map(ReplicaUsage::getSnapshotBytes).orElse(null),
         record.shared() ? ShareJson.of(record) : null,
-        attachedNodes(record));
+        attachedNodes(record),
+        SourceLink.isLinked(record) ? LinkJson.of(record, details) : null);
   }
 
   private static List<String> attachedNodes(VolumeRecord record) {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
       "Creates a volume, or returns an identical existing one.",
       "A clone or restore inherits the parameters of its source, except those given here.",
       "Example: ashlar volume create data --size 10G replicas=2 compression=lz4",
-      "Example: ashlar volume create copy --from-snapshot monday"
+      "Example: ashlar volume create copy --from-snapshot monday clone-mode=linked"
     })
 final class VolumeCreate extends VolumeVerb {
   @Option(

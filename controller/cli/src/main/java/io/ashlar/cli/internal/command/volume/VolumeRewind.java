@@ -83,6 +83,12 @@ public final class VolumeRewind extends Verb {
               + " volume.")
   private String copy;
 
+  @Option(
+      names = "--clone-mode",
+      paramLabel = "full|linked",
+      description = "With --as: copy the data, or share it. Default: the volume's clone-mode.")
+  private String cloneMode;
+
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
@@ -107,6 +113,12 @@ public final class VolumeRewind extends Verb {
 
   @Override
   protected void run(Api api) throws Failure, InterruptedException {
+    if (cloneMode != null && copy == null) {
+      throw new Failure(
+          ExitCodes.INVALID_USAGE,
+          "--clone-mode applies only to a copy",
+          "Add --as NEW, or leave it out.");
+    }
     require(
         volumes.isEmpty() != namespace.isEmpty() && (selector.isEmpty() || volumes.isEmpty()),
         "either name the volumes, or give --namespace with an optional --selector");
@@ -161,7 +173,12 @@ public final class VolumeRewind extends Verb {
       BoundVolume made =
           api.call(
               Operations.rewindToCopy(
-                  found.id(), NewRewindCopy.builder().to(plan.snapshot()).name(copy).build()));
+                  found.id(),
+                  NewRewindCopy.builder()
+                      .to(plan.snapshot())
+                      .name(copy)
+                      .cloneMode(cloneMode)
+                      .build()));
       print(made, TrashView.text(made, "has the content of " + point));
       return;
     }

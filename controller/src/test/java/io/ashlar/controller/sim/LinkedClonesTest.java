@@ -1,0 +1,98 @@
+package io.ashlar.controller.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.ashlar.controller.internal.space.RebuildPlan;
+import io.ashlar.model.VolumeId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Linked clones and branches, through the real services on the simulator's ports. */
+final class LinkedClonesTest {
+  private ModelSite site;
+  private Timeline timeline;
+
+  @BeforeEach
+  void install() {
+    site = new ModelSite(1, new ModelTarget(), new HashMap<>(), () -> timeline);
+    timeline = new Timeline(site.world, site::checkRound);
+    timeline.runUntilCalm();
+  }
+
+  private VolumeId image(long gibibytes) {
+    VolumeId image = site.create("image", gibibytes * ModelSite.GIB, Duration.ZERO);
+    var _ = site.write(image);
+    site.stopPod(image);
+    return image;
+  }
+
+  private VolumeId cloneOf(VolumeId source) {
+    return LinkedClones.cloneOf(site, source).id();
+  }
+
+  @Test
+  void aBranchHasOneInstantAndExpires() {
+    assertThatCode(new BranchEpisode(site, timeline)::run).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aRebuildCopiesTheSourceOnceAsForecast() {
+    VolumeId image = image(20);
+    List<VolumeId> clones = List.of(cloneOf(image), cloneOf(image), cloneOf(cloneOf(image)));
+    ModelNode lost = site.world.pick(site.world.nodes.values());
+    site.world.addNode(lost.zone, ModelSite.POOL_BYTES);
+    timeline.runUntilCalm();
+    assertThat(
+            RebuildPlan.without(site.services().cluster().space().view().ledger(), Set.of(lost.id))
+                .copyBytes())
+        .isEqualTo(20 * ModelSite.GIB);
+
+    site.world.deleteNode(lost);
+    timeline.note("nodes_lost", lost);
+    timeline.runUntilCalm();
+
+    assertThat(site.world.nodes.values())
+        .allMatch(
+            it -> it.usedBytes() == 20 * ModelSite.GIB && it.replicas.keySet().containsAll(clones));
+  }
+
+  @Test
+  void flatteningWaitsForSpace() {
+    VolumeId clone = cloneOf(image(60));
+    timeline.runUntilCalm();
+    site.call(() -> LinkedClones.set(site.services(), clone, "clone-mode", "full"));
+    timeline.run(Duration.ofMinutes(5));
+
+    assertThat(site.world.truth(clone).replicas).hasSize(2).allMatch(it -> it.shares);
+  }
+
+  @Test
+  void aChainOutlivesItsDeletedSourcesAndItsRecords() {
+    SimStore.Backup empty = site.world.store.backup();
+    VolumeId image = image(1);
+    long token = site.content(image).token();
+    VolumeId middle = cloneOf(image);
+    VolumeId clone = cloneOf(middle);
+    List.of(image, middle).forEach(site::delete);
+    timeline.runUntilCalm();
+
+    site.world.controllers.killAll();
+    site.world.store.restore(empty);
+    site.world.controllers.startAll();
+    timeline.note("stores_replaced", "");
+    timeline.run(Duration.ofMinutes(1));
+    site.call(() -> site.client().recover(Set.of()));
+    timeline.runUntilCalm();
+    assertThat(site.read(clone)).isEqualTo(token);
+    assertThat(site.world.truth(clone).replicas).hasSize(2).allMatch(it -> it.shares);
+
+    site.delete(clone);
+    timeline.run(Duration.ofMinutes(2));
+    assertThat(site.world.records()).isEmpty();
+  }
+}
