@@ -3,7 +3,7 @@ import { change, path, requireUnused } from "../api/client";
 import { useNodes } from "../api/queries";
 import type { Schemas, Volume } from "../api/types";
 import { Notice } from "../components/Notice";
-import { plural } from "../model/format";
+import { bytes, plural } from "../model/format";
 import { acceptsReplicas } from "../model/nodes";
 import { href } from "../model/route";
 import { diskClassOf, displayName, type Named, suggestName } from "../model/volumes";
@@ -13,17 +13,39 @@ import { NameField } from "./NameField";
 export function Clone({ source, from }: { source: Named; from: Omit<Schemas["NewVolume"], "name"> }) {
   const run = async (field: (name: string) => string) => {
     await requireUnused("/volumes", field("name"));
-    await change("POST", "/volumes", { ...from, name: field("name") });
+    const parameters = { "ashlar.io/clone-mode": field("mode") };
+    await change("POST", "/volumes", { ...from, name: field("name"), parameters });
     location.hash = href("volumes", field("name"));
     return `Created volume ${field("name")}`;
   };
   return (
     <ActionDialog title={`Clone ${displayName(source)}`} verb="Clone" run={run}>
       <p>
-        The clone is an independent volume and is usable at once. It has no PersistentVolumeClaim: for a pod, create a
-        claim with a <code>dataSource</code> instead.
+        The clone is usable at once, and outlives its source. It has no PersistentVolumeClaim: for a pod, create a claim
+        with a <code>dataSource</code> instead.
       </p>
       <NameField suggestion={suggestName(source, "clone")} />
+      <label class="field">
+        Mode
+        <select name="mode">
+          <option value="full">Full: copies the source</option>
+          <option value="linked">Linked: stores only its changes</option>
+        </select>
+      </label>
+    </ActionDialog>
+  );
+}
+
+export function Flatten({ volume }: { volume: Volume }) {
+  const run = async () => {
+    await change("PATCH", path`/volumes/${volume.id}`, {
+      parameters: { "ashlar.io/clone-mode": "full" },
+    } satisfies Schemas["VolumeChange"]);
+    return `Flattening ${displayName(volume)}`;
+  };
+  return (
+    <ActionDialog title={`Flatten ${displayName(volume)}`} verb="Flatten" run={run}>
+      <p>Each replica copies up to {bytes(volume.link?.sharedBytes ?? 0)} from the source. This cannot be undone.</p>
     </ActionDialog>
   );
 }

@@ -1,7 +1,7 @@
 import { ActionButton } from "../actions/ActionDialog";
 import { BackUp } from "../actions/backups";
 import { TakeSnapshot } from "../actions/snapshots";
-import { ChangeDiskClass, ChangeReplicas, Clone, DeleteVolume } from "../actions/volumes";
+import { ChangeDiskClass, ChangeReplicas, Clone, DeleteVolume, Flatten } from "../actions/volumes";
 import { hasStatus } from "../api/client";
 import { useNodes, useVolume } from "../api/queries";
 import type { Volume } from "../api/types";
@@ -25,6 +25,10 @@ function Details({ volume }: { volume: Volume }) {
     Used: size(volume.usedBytes),
     "Stored per replica": size(volume.storedBytes),
     "Held by snapshots": size(volume.snapshotBytes),
+    ...(volume.link && {
+      "Shared with the source": `Up to ${bytes(volume.link.sharedBytes)} on ${volume.link.sharedOn.join(", ")}`,
+      [volume.link.flattening ? "Flattening from" : "Linked to"]: <code>{volume.link.source}</code>,
+    }),
     "File system": volume.fileSystem === "none" ? "Raw block" : volume.fileSystem,
     ...(volume.share && {
       "NFS server": volume.share.serving ? volume.node : "Not running",
@@ -60,6 +64,7 @@ function Actions({ volume }: { volume: Volume }) {
       </ActionButton>
       <ActionButton opens={<BackUp volume={volume} />}>Back up</ActionButton>
       <ActionButton opens={<Clone source={volume} from={{ fromVolume: volume.id }} />}>Clone volume</ActionButton>
+      {volume.link?.flattening === false && <ActionButton opens={<Flatten volume={volume} />}>Flatten</ActionButton>}
       <ActionButton opens={<ChangeReplicas volume={volume} />}>Change replicas</ActionButton>
       {otherClass && <ActionButton opens={<ChangeDiskClass volume={volume} />}>Change disk class</ActionButton>}
       {/* Kubernetes owns the lifecycle of a volume that has a claim. */}
