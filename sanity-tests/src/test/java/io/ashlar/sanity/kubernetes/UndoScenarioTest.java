@@ -3,34 +3,14 @@ package io.ashlar.sanity.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The trash and {@code volume rewind}, with PostgreSQL on an encrypted volume. */
-final class UndoScenarioTest extends KubernetesScenario {
-  @TempDir Path folder;
-
-  @BeforeEach
-  void install() throws Exception {
-    ensureInstalled();
-    Database.loadImage(kube, folder);
-    kube.apply(
-        """
-        apiVersion: storage.k8s.io/v1
-        kind: StorageClass
-        metadata: {name: undo}
-        provisioner: csi.ashlar.io
-        volumeBindingMode: WaitForFirstConsumer
-        parameters: {ashlar.io/keep-deleted: 24h, ashlar.io/encryption: "true"}
-        """);
-  }
-
+final class UndoScenarioTest extends PostgresScenario {
   @Test
   void theClaimOfADeletedNamespaceReturnsFromTheTrash() throws Exception {
     kube.kubectl("create", "namespace", "shop");
@@ -97,68 +77,5 @@ final class UndoScenarioTest extends KubernetesScenario {
     return ashlar(
         Stream.concat(Stream.of("volume", "rewind", "ledger/data-db-0"), Stream.of(options))
             .toArray(String[]::new));
-  }
-
-  private void startDatabase(String namespace) throws Exception {
-    kube.apply(
-        """
-        apiVersion: apps/v1
-        kind: StatefulSet
-        metadata: {name: db, namespace: %s}
-        spec:
-          selector: {matchLabels: {app: db}}
-          volumeClaimTemplates:
-            - metadata: {name: data}
-              spec: {storageClassName: undo, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
-          template:
-            metadata: {labels: {app: db}}
-            spec:
-              securityContext: {runAsUser: 999, runAsGroup: 999, fsGroup: 999}
-              terminationGracePeriodSeconds: 2
-              containers:
-                - name: postgres
-                  image: %s
-                  volumeMounts: [{name: data, mountPath: /data}, {name: socket, mountPath: /tmp}]
-              volumes: [{name: socket, emptyDir: {}}]
-        """
-            .formatted(namespace, Kube.image("postgres")));
-    awaitDatabase(namespace);
-  }
-
-  private void awaitDatabase(String namespace) throws Exception {
-    await("PostgreSQL responds", () -> sql(namespace, "select 1").equals("1"));
-  }
-
-  private void deleteNamespace(String namespace) throws Exception {
-    kube.kubectl("delete", "namespace", namespace, "--wait=false");
-    await(
-        "the namespace is gone",
-        () -> kube.field("namespace/" + namespace, ".metadata.name").isEmpty());
-  }
-
-  private String claimField(String namespace, String claim, String path) throws Exception {
-    return kube.kubectl("-n", namespace, "get", "pvc/" + claim, "-o", "jsonpath={" + path + "}");
-  }
-
-  private String sql(String namespace, String statement) throws Exception {
-    return sql(namespace, "db-0", statement);
-  }
-
-  private String sql(String namespace, String pod, String statement) throws Exception {
-    return kube.kubectl(
-            "-n",
-            namespace,
-            "exec",
-            pod,
-            "--",
-            "psql",
-            "-h",
-            "/tmp",
-            "-U",
-            "postgres",
-            "-qAt",
-            "-c",
-            statement)
-        .strip();
   }
 }
