@@ -1,5 +1,8 @@
 package io.ashlar.backup;
 
+import io.ashlar.backup.internal.BlockSource;
+import java.util.concurrent.atomic.AtomicReference;
+import java.nio.file.Path;
 import io.ashlar.block.BlockRun;
 import io.ashlar.model.Blocks;
 import io.ashlar.seal.DataKey;
@@ -14,7 +17,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Restores or verifies one backup. Writes nothing to the repository. */
+/** Restores, verifies or opens one backup. Writes nothing to the repository. */
 public final class BackupReader {
   private final VolumeObjects objects;
   private final Manifest manifest;
@@ -59,23 +62,7 @@ public final class BackupReader {
 
   /** Makes the volume equal to the backup, durably. Until it returns the volume is inconsistent. */
   public void restore(Start start, Optional<DataKey> key, VolumeSink sink) {
-    BlockDecoder decoder =
-        new BlockDecoder(
-            manifest
-                .volume()
-                .key()
-                .map(
-                    wrapped ->
-                        manifest
-                            .volume()
-                            .unlock(
-                                key.filter(it -> it.check().equals(wrapped.check()))
-                                    .orElseThrow(
-                                        () ->
-                                            BackupException.permanent(
-                                                "backup %s was encrypted with another data key",
-                                                manifest.id())))));
-    read((root, pipeline) -> restore(root, start, pipeline, decoder, sink));
+    BlockDecoder decoder = decoder(key); read((root, pipeline) -> restore(root, start, pipeline, decoder, sink));
   }
 
   private void restore(
@@ -120,7 +107,20 @@ public final class BackupReader {
             });
   }
 
-  private Change change(int section, String name, Predicate<String> lacks) {
+  /**
+ * Opens the backup for random access.
+ *
+ * @param scratch a directory for the cache
+ */
+public BlockSource open(Optional<DataKey> key, Path scratch) {
+AtomicReference<RootIndex> found = new AtomicReference<>();
+read((root, _) -> found.set(root));
+return new BackupImage(objects, found.get(), decoder(key), scratch); }
+
+private BlockDecoder decoder(Optional<DataKey> key) {
+return new BlockDecoder(manifest.volume().key().map(wrapped -> manifest.volume().unlock(key.filter(it -> it.check().equals(wrapped.check())).orElseThrow(() -> BackupException.permanent("backup %s was encrypted with another data key", manifest.id()))))); }
+
+private Change change(int section, String name, Predicate<String> lacks) {
     SectionIndex index = index(section, name);
     return new Change(
         lacks.test(index.base()),

@@ -21,7 +21,7 @@ import java.util.function.ObjIntConsumer;
  * The results of a backup's damage scan, which spare later jobs the sections that have not changed:
  * see "Check records" in docs/internals/backup-format.md. Thread-safe.
  *
- * <p>Invariant: a result counts only while the name, size and modification time of every object in
+ * <p>Invariant: a result counts only while the name, size, modification time and revision of every object in
  * its section are as they were. Losing a record costs only requests.
  */
 final class CheckRecord {
@@ -120,7 +120,7 @@ final class CheckRecord {
 
   /** A section's fingerprint is the sum of these, because listings need not be ordered. */
   static long fingerprint(Listed object) {
-    return hash(object.key() + " " + object.bytes() + " " + object.modified().toEpochMilli());
+    return hash(object.key() + " " + object.bytes() + " " + object.modified().toEpochMilli() + " " + object.revision() + " " + object.archived());
   }
 
   /** Moves a scan's time back to that of the listing which it relied on. */

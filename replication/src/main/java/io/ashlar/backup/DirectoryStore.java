@@ -1,5 +1,7 @@
 package io.ashlar.backup;
 
+import java.util.Map;
+import java.nio.file.attribute.FileTime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -87,15 +89,15 @@ public final class DirectoryStore implements ObjectStore {
   }
 
   private void walk(Path path, String prefix, Consumer<Listed> visitor) throws IOException {
-    BasicFileAttributes attributes;
+    Map<String, Object> attributes;
     try {
-      attributes = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+      attributes = Files.readAttributes(path, "unix:isDirectory,lastModifiedTime,size,ctime", LinkOption.NOFOLLOW_LINKS);
     } catch (NoSuchFileException deleted) {
       return;
     }
-    if (!attributes.isDirectory()) {
+    if (!(boolean) attributes.get("isDirectory")) {
       visitor.accept(
-          new Listed(key(path), attributes.lastModifiedTime().toInstant(), attributes.size()));
+          new Listed(key(path), ((FileTime) attributes.get("lastModifiedTime")).toInstant(), (long) attributes.get("size"), attributes.get("ctime").toString(), false));
       return;
     }
     try (DirectoryStream<Path> children =

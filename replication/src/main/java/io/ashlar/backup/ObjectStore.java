@@ -17,8 +17,12 @@ public interface ObjectStore extends AutoCloseable {
    *
    * @param modified by the storage's clock
    * @param bytes negative if unknown
+   * @param revision changes with every write, as an ETag does; empty if unknown
+   * @param archived in a storage class that cannot be read without a restore
    */
-  record Listed(String key, Instant modified, long bytes) {
+  record Listed(String key, Instant modified, long bytes, String revision, boolean archived) {
+public Listed(String key, Instant modified, long bytes) { this(key, modified, bytes, "", false); }
+
     public Listed(String key, Instant modified) {
       this(key, modified, -1);
     }

@@ -1,5 +1,6 @@
 package io.ashlar.backup;
 
+import java.util.function.IntConsumer;
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 import static io.ashlar.model.Invariants.require;
 
@@ -79,13 +80,16 @@ public final class Pack {
   }
 
   /** The runs, whose payloads are views of the buffer. They must ascend within the given blocks. */
-  public static List<BlockRun> parse(ByteBuffer in, long fromBlock, long endBlock) {
+  public static List<BlockRun> parse(ByteBuffer in, long fromBlock, long endBlock) { return parse(in, fromBlock, endBlock, _ -> {}); }
+
+/** @param ends gets the buffer's position after each run */
+static List<BlockRun> parse(ByteBuffer in, long fromBlock, long endBlock, IntConsumer ends) {
     List<BlockRun> runs = new ArrayList<>();
     int blocks = 0;
     try {
       while (in.hasRemaining()) {
         runs.add(parseRun(in, runs.isEmpty() ? fromBlock : runs.getLast().endBlock(), endBlock));
-        blocks += runs.getLast().count();
+        ends.accept(in.position()); blocks += runs.getLast().count();
         require(blocks <= BLOCKS_MAX, "too many blocks");
       }
       return runs;

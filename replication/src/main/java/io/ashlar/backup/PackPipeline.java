@@ -17,7 +17,7 @@ import java.util.function.Function;
 final class PackPipeline implements AutoCloseable {
   private static final int DEPTH = 4;
   private static final int LEVEL = 1;
-  private static final int PACK_BYTES_MAX = Pack.bytesFor(Pack.BLOCKS_MAX);
+  static final int PACK_BYTES_MAX = Pack.bytesFor(Pack.BLOCKS_MAX);
 
   private final Arena arena = Arena.ofShared();
   private final Workers workers = new Workers("backup-io", DEPTH);
@@ -25,7 +25,9 @@ final class PackPipeline implements AutoCloseable {
 
   /** One pack, before and after compression. */
   record Buffers(ByteBuffer raw, ByteBuffer stored) {
-    void compress() {
+    static Buffers allocate(Arena arena) { return new Buffers(arena.allocate(PACK_BYTES_MAX).asByteBuffer(), arena.allocate(Zstd.compressBound(PACK_BYTES_MAX) + ObjectCipher.OVERHEAD_BYTES).asByteBuffer()); }
+
+void compress() {
       Zstd.compress(stored.clear(), raw, LEVEL);
       stored.flip();
     }
@@ -45,12 +47,7 @@ final class PackPipeline implements AutoCloseable {
    */
   <T> void submit(Function<Buffers, T> work, Consumer<T> then) {
     workers.awaitCapacity();
-    Buffers buffers =
-        free.isEmpty()
-            ? new Buffers(
-                arena.allocate(PACK_BYTES_MAX).asByteBuffer(),
-                arena.allocate(Zstd.compressBound(PACK_BYTES_MAX)).asByteBuffer())
-            : free.pop();
+    Buffers buffers = free.isEmpty() ? Buffers.allocate(arena) : free.pop();
     workers.submit(
         () -> work.apply(buffers),
         result -> {

@@ -1,5 +1,6 @@
 package io.ashlar.backup;
 
+import io.ashlar.backup.internal.ReadLease;
 import static io.ashlar.model.Invariants.require;
 
 import java.nio.ByteBuffer;
@@ -23,7 +24,7 @@ import java.util.stream.Collectors;
  * safe beside any number of writers and pruners: see "Deletion" in docs/internals/backup-format.md.
  *
  * <p>Invariant: an object is removed only if its writer has a tombstone and no manifest or pin of a
- * backup without a tombstone reaches it.
+ * backup without a tombstone reaches it. A tombstone does not count while its backup has a {@link ReadLease}.
  *
  * <p>It holds the names of one {@link IndexWalk} window and of a few sections' packs.
  */
@@ -63,7 +64,7 @@ public final class Pruner {
     VolumeObjects objects = repository.of(volume);
     objects.store().put(objects.tombstones() + backup, ByteBuffer.wrap(Documents.encode(Map.of())));
     try {
-      new Pruner(objects, namesMax).collect();
+      new Pruner(objects, namesMax).collect(backup);
     } catch (BackupException failed) {
       throw failed.kind() == BackupException.Kind.DAMAGED
           ? BackupException.damaged(
@@ -74,7 +75,12 @@ public final class Pruner {
     }
   }
 
-  private void collect() {
+  private void collect(String backup) {
+Set<String> deleted = Set.copyOf(tombstones.keySet());
+// After the tombstones: a reader writes its lease, and then looks for a tombstone.
+Set<String> open = ReadLease.expire(objects.store(), Collections.max(tombstones.values()));
+if (open.contains(backup)) { throw BackupException.retryable("the backup is open, and is deleted once its readers have closed it"); }
+tombstones.keySet().removeAll(open);
     List<Tree> trees = new ArrayList<>();
     // Pins first: a writer removes its pin only after it has written its manifest.
     for (String name : survivors(objects.pins())) {
@@ -86,7 +92,7 @@ public final class Pruner {
       Manifest manifest = objects.read(objects.manifests(), name, Manifest.class);
       trees.add(new Tree(manifest.content().root(), Optional.empty()));
     }
-    if (!tombstones.keySet().containsAll(listTombstones().keySet())) {
+    if (!deleted.containsAll(listTombstones().keySet())) {
       throw BackupException.retryable("another backup of the volume was deleted at the same time");
     }
     sweep(trees);

@@ -52,12 +52,12 @@ final class SectionCheck {
             });
   }
 
-  /** Returns the index, or fails as DAMAGED if it or one of its packs is missing or corrupt. */
-  SectionIndex check(String name) {
+  /** Returns the index, or fails as DAMAGED if it or one of its packs is missing, corrupt or archived. */
+  SectionIndex check(String name) { if (isArchived(name)) { throw BackupException.damaged("%s", archived(name)); }
     SectionIndex index = objects.read(folder, name, SectionIndex.class);
     Instant indexed = modified(name);
     for (SectionIndex.Entry pack : index.packs()) {
-      if (!intact.containsKey(pack.object())
+      if (isArchived(pack.object())) { damaged.put(pack.object(), archived(pack.object())); } else if (!intact.containsKey(pack.object())
           && !damaged.containsKey(pack.object())
           && isDoubtful(pack, indexed, since)) {
         download(pack.object());
@@ -96,10 +96,13 @@ final class SectionCheck {
         || (listed.modified().isAfter(indexed) && !listed.modified().isBefore(checked));
   }
 
-  private void download(String pack) {
+  private boolean isArchived(String name) { return listing.containsKey(name) && listing.get(name).archived(); }
+
+private String archived(String name) { return "object %s is archived: remove the lifecycle rule, and move it to a readable storage class".formatted(folder + name); }
+
+private void download(String pack) {
     try {
-      objects.download(folder, pack, buffer);
-      intact.put(pack, (long) buffer.remaining());
+      intact.put(pack, (long) objects.download(folder, pack, buffer));
       meter.throttle(buffer.remaining());
     } catch (BackupException failed) {
       damaged.put(pack, failed.damage());
@@ -115,7 +118,7 @@ final class SectionCheck {
   boolean isUnchanged(String name) {
     Listed listed = listing.get(name);
     return listed != null
-        && listed.mayHaveSize(0)
+        && listed.mayHaveSize(0) && !listed.archived()
         && listed.modified().isBefore(since)
         && !objects.suspects().contains(folder + name);
   }
@@ -138,7 +141,7 @@ final class SectionCheck {
                             new SectionIndex.Entry(
                                 it.object(),
                                 it.blocks(),
-                                intact.getOrDefault(it.object(), it.bytes())))
+                                intact.getOrDefault(it.object(), it.bytes()), it.extents()))
                     .toList()));
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.backup;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
@@ -18,6 +19,8 @@ record SectionIndex(String base, int liveBlocks, List<Entry> packs) {
     @JsonProperty private final int blocks;
     @JsonProperty private long bytes;
 
+@JsonProperty @JsonInclude(JsonInclude.Include.NON_EMPTY) private int[] extents = {};
+
     @JsonCreator
     private Entry(@JsonProperty("object") String object, @JsonProperty("blocks") int blocks) {
       this.object = object;
@@ -29,7 +32,12 @@ record SectionIndex(String base, int liveBlocks, List<Entry> packs) {
       this.bytes = bytes;
     }
 
-    String object() {
+    Entry(String object, int blocks, long bytes, PackExtents extents) { this(object, blocks, bytes); this.extents = extents.steps(); }
+
+/** Unknown if a release up to 0.3.0 wrote or copied the entry. */
+PackExtents extents() { return extents == null ? PackExtents.UNKNOWN : new PackExtents(extents); }
+
+String object() {
       return object;
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.backup;
 
+import java.util.Arrays;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.model.VolumeId;
@@ -12,11 +13,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The keys of one volume's objects, and checksummed access to them.
+ * The keys of one volume's objects, and checksummed, possibly encrypted access to them.
  *
  * @param suspects collects the keys of objects that failed their checksum; thread-safe
  */
-record VolumeObjects(ObjectStore store, VolumeId volume, Set<String> suspects) {
+record VolumeObjects(ObjectStore store, VolumeId volume, Set<String> suspects, Optional<ObjectCipher> cipher) {
   static final String MANIFESTS = "manifests/";
   private static final int DOCUMENT_BYTES_MAX = 16 << 20;
 
@@ -81,10 +82,15 @@ record VolumeObjects(ObjectStore store, VolumeId volume, Set<String> suspects) {
           "volume %s holds too much data for a backup: its index exceeds %d bytes",
           volume, DOCUMENT_BYTES_MAX);
     }
-    String name = ObjectNames.of(backup, ByteBuffer.wrap(json));
-    store.put(folder + name, ByteBuffer.wrap(json));
-    return name;
-  }
+    ByteBuffer content = ByteBuffer.allocate(json.length + ObjectCipher.OVERHEAD_BYTES).put(json).flip();
+String name = seal(folder, backup, content);
+store.put(folder + name, content);
+return name; }
+
+/** Turns the content into its stored form in place, and returns its name. */
+String seal(String folder, String backup, ByteBuffer content) {
+cipher.ifPresent(it -> it.encrypt(folder + backup, content));
+return ObjectNames.of(backup, content); }
 
   <T> T read(String folder, String name, Class<T> type) {
     return tryRead(folder, name, type).orElseThrow(() -> missing(folder + name));
@@ -92,22 +98,16 @@ record VolumeObjects(ObjectStore store, VolumeId volume, Set<String> suspects) {
 
   <T> Optional<T> tryRead(String folder, String name, Class<T> type) {
     return store
-        .get(key(folder, name), in -> in.readNBytes(DOCUMENT_BYTES_MAX))
+        .get(key(folder, name), in -> in.readNBytes(DOCUMENT_BYTES_MAX + ObjectCipher.OVERHEAD_BYTES))
         .map(
-            json -> {
-              verify(folder, name, ByteBuffer.wrap(json));
-              return Documents.decode(folder + name, json, type);
+            stored -> { ByteBuffer json = ByteBuffer.wrap(stored); unseal(folder, name, json); return Documents.decode(folder + name, Arrays.copyOf(stored, json.limit()), type);
             });
   }
 
-  /** Leaves the verified content between the buffer's position and limit. */
-  void download(String folder, String name, ByteBuffer into) {
-    verify(
-        folder,
-        name,
-        store
-            .get(key(folder, name), in -> fill(into, in))
-            .orElseThrow(() -> missing(folder + name)));
+  /** Leaves the verified content between the buffer's position and limit, and returns the object's size. */
+int download(String folder, String name, ByteBuffer into) {
+int bytes = store.get(key(folder, name), in -> fill(into, in)).orElseThrow(() -> missing(folder + name)).remaining();
+unseal(folder, name, into); return bytes;
   }
 
   private static ByteBuffer fill(ByteBuffer into, InputStream in) throws IOException {
@@ -127,11 +127,14 @@ record VolumeObjects(ObjectStore store, VolumeId volume, Set<String> suspects) {
     return folder + name;
   }
 
-  private void verify(String folder, String name, ByteBuffer content) {
+  private void unseal(String folder, String name, ByteBuffer content) {
     if (!ObjectNames.of(ObjectNames.writer(name), content).equals(name)) {
       suspects.add(folder + name);
       throw BackupException.damaged("object %s is corrupt: checksum mismatch", folder + name);
     }
+if (cipher.isPresent() && !cipher.get().decrypt(folder + ObjectNames.writer(name), content)) {
+suspects.add(folder + name);
+throw BackupException.damaged("object %s fails authentication: it was forged or moved", folder + name); }
   }
 
   private static BackupException missing(String key) {

@@ -33,7 +33,10 @@ record VaultClient(URI root, Optional<String> namespace, Optional<String> author
   /** Vault's error, with status 400 or 500, for text that another key has encrypted. */
   private static final String OTHER_KEY = "message authentication failed";
 
-  static VaultClient of(String address, Optional<String> namespace, Optional<String> authorities) {
+  /** Part of its error for a version below the key's {@code min_decryption_version}. */
+private static final String RETIRED_VERSION = "too old";
+
+static VaultClient of(String address, Optional<String> namespace, Optional<String> authorities) {
     authorities.ifPresent(VaultClient::trusting);
     return new VaultClient(
         parseAddress(address),
@@ -132,7 +135,8 @@ record VaultClient(URI root, Optional<String> namespace, Optional<String> author
   private static KeyException refusal(URI target, int status, JsonNode errors) {
     StringBuilder text = new StringBuilder();
     errors.forEach(error -> text.append(' ').append(error.asText().strip()));
-    Kind kind =
+    if (text.indexOf(RETIRED_VERSION) >= 0) { text.append("; lower the key's min_decryption_version, since backups need the version that was current when they were made"); }
+Kind kind =
         switch (status) {
           case 403 -> Kind.DENIED;
           case 200, 400, 404 -> Kind.WRONG;

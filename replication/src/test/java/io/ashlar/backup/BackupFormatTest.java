@@ -93,8 +93,8 @@ final class BackupFormatTest {
 
   @Test
   void aNewerFormatIsRefused() {
-    store.objects.put("ashlar-repository.json", "{\"format\":2}".getBytes(UTF_8));
-    assertThatThrownBy(() -> Repository.openOrCreate(store)).hasMessageContaining("has format 2");
+    store.objects.put("ashlar-repository.json", "{\"format\":3}".getBytes(UTF_8));
+    assertThatThrownBy(() -> Repository.openOrCreate(store)).hasMessageContaining("has format 3");
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.ashlar.backup;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.Reader;
@@ -27,7 +29,7 @@ final class MemoryStore implements ObjectStore {
   final AtomicLong uploaded = new AtomicLong();
   final AtomicLong downloaded = new AtomicLong();
   final Queue<String> reads = new ConcurrentLinkedQueue<>();
-  Instant now = Instant.EPOCH;
+  Instant now = Instant.EPOCH; boolean refusesDeletes; final Set<String> archived = new HashSet<>(); private final Map<String, Integer> revisions = new ConcurrentHashMap<>();
 
   final Map<String, Instant> modified = new ConcurrentHashMap<>();
   private final AtomicInteger countdown = new AtomicInteger();
@@ -60,7 +62,7 @@ final class MemoryStore implements ObjectStore {
     request();
     byte[] bytes = new byte[content.remaining()];
     content.duplicate().get(bytes);
-    modified.put(key, now);
+    modified.put(key, now); revisions.merge(key, 1, Integer::sum);
     objects.put(key, bytes);
     uploaded.addAndGet(bytes.length);
   }
@@ -90,7 +92,7 @@ final class MemoryStore implements ObjectStore {
         .map(
             it ->
                 new Listed(
-                    it.getKey(), modified.getOrDefault(it.getKey(), now), it.getValue().length))
+                    it.getKey(), modified.getOrDefault(it.getKey(), now), it.getValue().length, String.valueOf(revisions.get(it.getKey())), archived.contains(it.getKey())))
         .toList()
         .forEach(visitor);
   }
@@ -98,6 +100,6 @@ final class MemoryStore implements ObjectStore {
   @Override
   public void delete(String key) {
     request();
-    objects.remove(key);
+    if (refusesDeletes) { throw BackupException.permanent("%s is under retention", key); } objects.remove(key);
   }
 }

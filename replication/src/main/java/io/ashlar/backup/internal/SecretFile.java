@@ -36,7 +36,7 @@ public final class SecretFile {
   private static final Pattern COMPUTED =
       Pattern.compile("\\$\\(.*\\)|`.*`|\\$[A-Z][A-Z_]*+(?=[\\s\";]|\\z)");
   private static final Pattern USED =
-      Pattern.compile("AWS_.*KEY.*|AWS_SESSION_TOKEN|encryption-key|vault-.*");
+      Pattern.compile("AWS_.*KEY.*|AWS_SESSION_TOKEN|AZURE_STORAGE_.*|encryption-key|vault-.*");
   private static final Pattern WRAPPING_KEY = Pattern.compile("[A-Za-z0-9+/]{43}=");
 
   /** Expansion can double a value on every line. */
