@@ -9,6 +9,8 @@
   <logger name="io.netty.bootstrap" level="ERROR"/>
   <logger name="org.eclipse.jetty" level="WARN"/>
   <logger name="io.javalin" level="WARN"/>
+  <!-- It logs every exception that it throws, such as for an absent blob. -->
+  <logger name="com.azure" level="OFF"/>
   <root level="INFO">
     <appender-ref ref="STDOUT"/>
   </root>

@@ -1,5 +1,6 @@
 package io.ashlar.node;
 
+import io.ashlar.node.frontend.fuse.FuseOptions;
 import io.ashlar.csi.server.CallInterceptor;
 import io.ashlar.csi.server.CallObserver;
 import io.ashlar.node.admin.DisksService;
@@ -57,7 +58,7 @@ final class AgentServer implements AutoCloseable {
                     cluster.controller,
                     devices.keySources,
                     mounts.local::checkFileSystem)
-                .following(node.level::current),
+                .mounting(FuseOptions.of(node.config.tag(), node.config.stateDir().resolve("open"), node.config.deviceDir().resolve(".open"))).following(node.level::current),
             node.dependencies);
     this.service =
         new AgentService(replicas, coordinators, devices.attachments::resized, node.clock::nanos);

@@ -1,5 +1,9 @@
 package io.ashlar.node.backup;
 
+import io.ashlar.backup.internal.BlockSource;
+import io.ashlar.control.v1.PointAccess;
+import io.ashlar.node.frontend.fuse.FuseOptions;
+import io.ashlar.node.mount.FileSystemKind;
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 import static io.ashlar.model.Invariants.require;
 
@@ -66,7 +70,7 @@ public final class DataMover {
   private final ControllerClient controller;
   private final KeySources keys;
   private final FileSystemChecker checker;
-  private IntSupplier featureLevel = () -> FeatureLevel.FIRST;
+  private Optional<PointDevices> devices = Optional.empty(); private IntSupplier featureLevel = () -> FeatureLevel.FIRST;
   private final Map<String, VolumeWriter> imports = new ConcurrentHashMap<>();
 
   public DataMover(
@@ -116,14 +120,10 @@ public final class DataMover {
     return this;
   }
 
-  static ObjectStore open(TargetAccess target) {
-    URI url = URI.create(target.getUrl());
-    return switch (String.valueOf(url.getScheme())) {
-      case "file" -> new DirectoryStore(Path.of(url));
-      case "s3" -> S3Store.open(target);
-      default -> throw new IllegalArgumentException("unsupported target URL '" + url + "'");
-    };
-  }
+  /** Lets it open backups and snapshots as devices. Call before the first job. */
+public DataMover mounting(FuseOptions options) { devices = Optional.of(new PointDevices(options)); devices.get().clearLeftovers(); return this; }
+
+PointDevices devices() { return devices.orElseThrow(() -> BackupException.permanent("this data mover has no devices")); }
 
   Outcome run(JobSpec job, Meter meter, Dependencies dependencies) {
     if (job.hasImportImage()) {
@@ -145,14 +145,14 @@ public final class DataMover {
             + ObservedTarget.nameOf(job.getTarget());
     try (Dependencies.Call work = dependencies.begin(DependencyProblem.Kind.JOB, name, "run");
         ObjectStore store = new ObservedTarget(job.getTarget(), dependencies, work::progress)) {
-      Repository repository = Repository.open(store).atLevel(featureLevel.getAsInt());
+      Repository repository = TargetStores.repository(store, job.getTarget()).atLevel(featureLevel.getAsInt());
       if (job.hasBackup()) {
         Manifest made = backUp(repository, job.getBackup(), meter);
         return Outcome.done(Optional.of(made), findDamaged(repository, made.volume().id(), meter));
       } else if (job.hasRestore()) {
         restore(repository, job.getRestore(), meter);
         return Outcome.done(Optional.of(Manifest.parse(job.getRestore().getManifest())), Map.of());
-      } else if (job.hasVerify()) {
+      } else if (job.hasCheckBackup()) { return checkInPlace(repository, job.getCheckBackup(), meter); } else if (job.hasVerify()) {
         return verify(repository, Manifest.parse(job.getVerify().getJson()), meter);
       }
       Pruner.delete(repository, job.getDelete().getVolumeId(), job.getDelete().getBackupId());
@@ -172,7 +172,17 @@ public final class DataMover {
     }
   }
 
-  /** If the backup is damaged, also finds the others that are. */
+  private Outcome checkInPlace(Repository repository, PointAccess point, Meter meter) {
+Manifest backup = Manifest.parse(point.getManifest());
+Outcome verified = verify(repository, backup, meter);
+Optional<FileSystemKind> kind = PointDevice.fileSystemOf(backup);
+if (verified.state() != JobStatus.State.DONE || kind.isEmpty()) { return verified; }
+try (BlockSource source = new BackupReader(repository, backup, meter).open(TargetStores.key(point.getDataKey()), devices().scratch());
+  PointDevice device = devices().open("drill-" + backup.id(), backup, source)) {
+return new Outcome(JobStatus.State.DONE, device.check(kind.get()), Optional.empty(), Map.of());
+} catch (IOException failed) { throw BackupException.permanent("cannot check the file system: %s", failed.getMessage()); } }
+
+/** If the backup is damaged, also finds the others that are. */
   private static Outcome verify(Repository repository, Manifest backup, Meter meter) {
     try {
       new BackupReader(repository, backup, meter).verify();

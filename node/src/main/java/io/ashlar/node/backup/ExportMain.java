@@ -1,5 +1,6 @@
 package io.ashlar.node.backup;
 
+import org.slf4j.LoggerFactory;
 import static io.ashlar.model.Invariants.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -40,7 +41,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The work of {@code ashlar backup export}. The CLI has no S3 client, so it runs this with the
+ * The work of {@code ashlar backup export} and {@code mount}. The CLI has no S3 client, so it runs this with the
  * options that it has parsed; an option that was not given is empty.
  */
 @Command(name = "ashlar backup-export")
@@ -48,11 +49,10 @@ final class ExportMain implements Callable<Integer> {
   private static final int EXIT_FAILED = 1;
   private static final int EXIT_USAGE = 2;
   private static final int EXIT_NOT_FOUND = 3;
-  private static final int FILE_BYTES_MAX = 64 << 10;
+  
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
 
-  @Option(names = "--url", required = true)
-  private String url;
+  @CommandLine.Mixin private OfflineTarget target;
 
   @Option(names = "--backup")
   private String backup = "";
@@ -60,49 +60,36 @@ final class ExportMain implements Callable<Integer> {
   @Option(names = "--file")
   private String file = "";
 
-  @Option(names = "--endpoint")
-  private String endpoint = "";
+@Option(names = "--mount") private String mount = "";
 
-  @Option(names = "--region")
-  private String region = "";
-
-  @Option(names = "--endpoint-ca")
-  private String ca = "";
-
-  @Option(names = "--virtual-hosted", arity = "1")
-  private boolean virtualHosted;
-
-  @Option(names = "--secret")
-  private String secret = "";
-
-  @Option(names = "--key-file")
-  private String keyFile = "";
+@Option(names = "--device", arity = "1") private boolean device;
 
   @Spec private CommandSpec spec;
 
   public static void main(String[] arguments) {
-    System.exit(new CommandLine(new ExportMain()).execute(arguments));
+    ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("io.ashlar.node.frontend")).setLevel(ch.qos.logback.classic.Level.ERROR);
+System.exit(new CommandLine(new ExportMain()).execute(arguments));
   }
 
   @Override
   public Integer call() {
-    try (ObjectStore store = DataMover.open(target())) {
-      BackupExport export = new BackupExport(Repository.open(store), it -> note("warning: " + it));
+    try (ObjectStore store = target.open()) {
+      BackupExport export = new BackupExport(target.repository(store), it -> note("warning: " + it));
       if (backup.isEmpty()) {
         list(export.list());
         return 0;
       }
       require(
-          !file.equals("-") && !Files.exists(Path.of(file), LinkOption.NOFOLLOW_LINKS),
+          !mount.isEmpty() || (!file.equals("-") && !Files.exists(Path.of(file), LinkOption.NOFOLLOW_LINKS)),
           "%s is not a new file: name one that does not exist",
           file);
       Optional<Manifest> found = export.select(backup);
       if (found.isEmpty()) {
         return fail(
             EXIT_NOT_FOUND,
-            "%s has no backup '%s'. Give only the URL to list its backups.".formatted(url, backup));
+            "%s has no backup '%s'. Give only the URL to list its backups.".formatted(target.url, backup));
       }
-      write(export, found.get());
+      if (mount.isEmpty()) { write(export, found.get()); } else { new BackupMount(store, export.repository(), found.get(), this::note).serve(found.get().volume().key().map(target::unwrap), Path.of(mount), device); }
       return 0;
     } catch (IllegalArgumentException invalid) {
       return fail(EXIT_USAGE, invalid.getMessage());
@@ -115,63 +102,8 @@ final class ExportMain implements Callable<Integer> {
     }
   }
 
-  private TargetAccess target() {
-    require(
-        url.matches("s3://[^/]+(/.*)?|file:///.*"),
-        "invalid URL '%s': use s3://BUCKET/PREFIX or file:///PATH",
-        url);
-    TargetAccess.Builder target = TargetAccess.newBuilder().setUrl(url);
-    if (url.startsWith("file:")) {
-      return target.build();
-    }
-    require(
-        !(endpoint + region).isEmpty(),
-        "an S3 URL needs --endpoint, or the --region of an AWS bucket");
-    require(endpoint.matches("(https?://[^/]+.*)?"), "invalid --endpoint: use https://HOST[:PORT]");
-    Map<String, String> credentials =
-        secret.isEmpty() ? System.getenv() : SecretFile.parse(read(secret));
-    target
-        .setEndpoint(endpoint)
-        .setRegion(region.isEmpty() ? "us-east-1" : region)
-        .setCa(ca.isEmpty() ? "" : new String(read(ca), UTF_8))
-        .setVirtualHosted(virtualHosted)
-        .setAccessKeyId(credentials.getOrDefault("AWS_ACCESS_KEY_ID", "").strip())
-        .setSecretAccessKey(credentials.getOrDefault("AWS_SECRET_ACCESS_KEY", "").strip())
-        .setSessionToken(credentials.getOrDefault("AWS_SESSION_TOKEN", "").strip());
-    require(
-        !target.getAccessKeyId().isEmpty() && !target.getSecretAccessKey().isEmpty(),
-        "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY are needed, in the environment or in the file"
-            + " that --secret names");
-    return target.build();
-  }
-
-  /** Also reads a pipe, so that a key need not be on a disk. */
-  private static byte[] read(String name) {
-    try (InputStream in = new FileInputStream(name)) {
-      byte[] content = in.readNBytes(FILE_BYTES_MAX + 1);
-      require(content.length <= FILE_BYTES_MAX, "%s is larger than 64 KiB", name);
-      return content;
-    } catch (IOException failed) {
-      throw new IllegalArgumentException("cannot read " + failed.getMessage(), failed);
-    }
-  }
-
-  private DataKey unwrap(WrappedKey wrapped) {
-    require(
-        !keyFile.isEmpty(),
-        "the backup is encrypted: give the wrapping key %s with --key-file",
-        wrapped.wrappedBy());
-    Map<String, String> entries = SecretFile.parse(read(keyFile));
-    require(
-        entries.containsKey("encryption-key")
-            || entries.keySet().stream().anyMatch(it -> it.startsWith("vault-")),
-        "%s holds no key: expected Base64 keys, one a line, or the entry encryption-key",
-        keyFile);
-    return Keyring.of(entries, Optional.empty()).unwrap(wrapped);
-  }
-
   private void write(BackupExport export, Manifest found) throws IOException {
-    Optional<DataKey> key = found.volume().key().map(this::unwrap);
+    Optional<DataKey> key = found.volume().key().map(target::unwrap);
     Meter meter = new Meter(0);
     try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
       var _ =

@@ -30,7 +30,7 @@ final class ObservedTarget implements ObjectStore {
     this.name = nameOf(target);
     this.progress = progress;
     try (Call _ = dependencies.begin(Kind.TARGET, name, "open")) {
-      this.store = DataMover.open(target);
+      this.store = TargetStores.open(target);
     }
   }
 

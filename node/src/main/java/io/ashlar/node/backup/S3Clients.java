@@ -126,7 +126,7 @@ final class S3Clients implements AutoCloseable {
             + " restart it");
   }
 
-  private static TrustManager[] trust(String pem) {
+  static TrustManager[] trust(String pem) {
     try {
       KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
       authorities.load(null, null);

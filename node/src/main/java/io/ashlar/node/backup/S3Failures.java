@@ -43,7 +43,8 @@ final class S3Failures {
   private static String advice(String code, int status) {
     return switch (code) {
       case "InvalidObjectState" -> "restore the archived object, and remove the lifecycle rule";
-      case "RequestTimeTooSkewed" -> "check the node's clock";
+      case "XMinioAdminBucketQuotaExceeded", "QuotaExceeded" -> "raise the bucket's quota, or delete backups and expire noncurrent versions";
+case "RequestTimeTooSkewed" -> "check the node's clock";
       default ->
           status == 403
               ? "check the target's credentials and their permissions"
@@ -52,7 +53,7 @@ final class S3Failures {
   }
 
   /** The server's text ends up in logs and events. */
-  private static String oneLine(String text) {
+  static String oneLine(String text) {
     return Ascii.truncate(text.replaceAll("[\\s\\p{Cc}]+", " ").strip(), SERVER_CHARS_MAX, "...");
   }
 }

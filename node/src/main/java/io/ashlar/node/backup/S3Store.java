@@ -1,5 +1,8 @@
 package io.ashlar.node.backup;
 
+import java.time.Instant;
+import java.util.Set;
+import com.google.common.base.Strings;
 import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
@@ -24,7 +27,13 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Objects below a prefix of an S3 bucket. */
 final class S3Store implements ObjectStore {
-  private final S3Clients clients;
+  /** Glacier Instant Retrieval is readable. */
+private static final Set<String> ARCHIVES = Set.of("GLACIER", "DEEP_ARCHIVE");
+
+private final TargetAccess target; private final S3Clients clients;
+/** Present if the bucket is read as of a time. */
+private final Optional<S3History> history;
+
   private final String bucket;
   private final String root;
 
@@ -32,7 +41,7 @@ final class S3Store implements ObjectStore {
     URI url = URI.create(target.getUrl());
     bucket = url.getAuthority();
     root = (url.getPath() + "/").replaceAll("/+", "/").substring(1);
-    clients = new S3Clients(target);
+    clients = new S3Clients(target); this.target = target; history = Optional.of(target.getAsOfMillis()).filter(it -> it != 0).map(it -> new S3History(clients.s3(), bucket, Instant.ofEpochMilli(it)));
   }
 
   /** The SDK is first loaded here. */
@@ -42,7 +51,7 @@ final class S3Store implements ObjectStore {
 
   @Override
   public void put(String key, ByteBuffer content) {
-    RequestBody body =
+    requirePresent(); RequestBody body =
         RequestBody.fromContentProvider(
             () -> new ByteBufferBackedInputStream(content.duplicate()),
             content.remaining(),
@@ -50,18 +59,18 @@ final class S3Store implements ObjectStore {
     try {
       clients
           .s3()
-          .putObject(it -> it.bucket(bucket).key(root + key).contentMD5(md5(content)), body);
+          .putObject(it -> it.bucket(bucket).key(root + key).contentMD5(Base64.getEncoder().encodeToString(md5(content))).serverSideEncryption(Strings.emptyToNull(target.getServerSideEncryption())).ssekmsKeyId(Strings.emptyToNull(target.getKmsKeyId())), body);
     } catch (SdkException | UncheckedIOException failed) {
       throw failure("write", key, failed);
     }
   }
 
   /** Buckets with Object Lock refuse an upload without a checksum; every server knows this one. */
-  private static String md5(ByteBuffer content) {
+  static byte[] md5(ByteBuffer content) {
     try {
       MessageDigest digest = MessageDigest.getInstance("MD5");
       digest.update(content.duplicate());
-      return Base64.getEncoder().encodeToString(digest.digest());
+      return digest.digest();
     } catch (NoSuchAlgorithmException impossible) {
       throw new IllegalStateException("OpenJDK has MD5", impossible);
     }
@@ -70,12 +79,11 @@ final class S3Store implements ObjectStore {
   @Override
   public <T> Optional<T> get(String key, Reader<T> reader) {
     try {
-      return Optional.of(
+      Optional<String> version = history.flatMap(it -> it.versionOf(root + key)); if (history.isPresent() && version.isEmpty()) { return Optional.empty(); } return Optional.of(
           clients
               .s3()
               .getObject(
-                  it -> it.bucket(bucket).key(root + key),
-                  (response, body) -> {
+                  it -> it.bucket(bucket).key(root + key).versionId(version.orElse(null)), (response, body) -> {
                     CountingInputStream counted = new CountingInputStream(body);
                     T result = reader.read(counted);
                     // A connection that ends early must not pass for a corrupt object.
@@ -95,16 +103,13 @@ final class S3Store implements ObjectStore {
   @Override
   public void list(String prefix, Consumer<Listed> visitor) {
     try {
-      for (S3Object object :
+      if (history.isPresent()) { history.get().list(root + prefix, it -> visitor.accept(listed(it.key(), it.lastModified(), it.size(), it.eTag(), it.storageClassAsString()))); return; } for (S3Object object :
           clients
               .s3()
               .listObjectsV2Paginator(it -> it.bucket(bucket).prefix(root + prefix))
               .contents()) {
         visitor.accept(
-            new Listed(
-                object.key().substring(root.length()),
-                object.lastModified(),
-                requireNonNullElse(object.size(), -1L)));
+            listed(object.key(), object.lastModified(), object.size(), object.eTag(), object.storageClassAsString()));
       }
     } catch (SdkException | UncheckedIOException failed) {
       throw failure("list", prefix, failed);
@@ -112,7 +117,7 @@ final class S3Store implements ObjectStore {
   }
 
   @Override
-  public void delete(String key) {
+  public void delete(String key) { requirePresent();
     try {
       clients.s3().deleteObject(it -> it.bucket(bucket).key(root + key));
     } catch (SdkException | UncheckedIOException failed) {
@@ -122,7 +127,12 @@ final class S3Store implements ObjectStore {
     }
   }
 
-  private BackupException failure(String verb, String key, RuntimeException cause) {
+  private Listed listed(String key, Instant modified, Long size, String etag, String storageClass) {
+return new Listed(key.substring(root.length()), modified, requireNonNullElse(size, -1L), requireNonNullElse(etag, ""), storageClass != null && ARCHIVES.contains(storageClass)); }
+
+private void requirePresent() { if (history.isPresent()) { throw BackupException.permanent("a target as of a time is read-only"); } }
+
+private BackupException failure(String verb, String key, RuntimeException cause) {
     return S3Failures.of("cannot %s s3://%s/%s%s".formatted(verb, bucket, root, key), cause);
   }
 

@@ -1,5 +1,6 @@
 package io.ashlar.node.csi;
 
+import io.ashlar.node.backup.internal.Fsck;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.DeviceInUseException;
 import io.ashlar.node.attach.VolumeAttacher;
@@ -16,14 +17,6 @@ import java.util.stream.Collectors;
 
 /** The full check of a restore drill, on a device that exists only meanwhile. */
 record FileSystemCheck(VolumeAttacher attacher, NodeMounts mounts, Mounter mounter) {
-  private static final Duration TIMEOUT = Duration.ofHours(4);
-
-  /** e2fsck(8). Below it, only what a crash leaves behind was corrected, as at a mount. */
-  private static final int E2FSCK_UNCORRECTED = 4;
-
-  /** e2fsck(8): 8 is also the code for an unreadable superblock; above 12 it did not finish. */
-  private static final int E2FSCK_VERDICT_MAX = 12;
-
   /** Returns the errors that were found, or empty. */
   String run(VolumeId volume, String fsType, Map<String, String> secrets) throws IOException {
     FileSystemKind kind =
@@ -32,56 +25,10 @@ record FileSystemCheck(VolumeAttacher attacher, NodeMounts mounts, Mounter mount
     try {
       ScratchMount.clear(mounts, mounter, volume);
       Path device = attacher.attach(volume, secrets).devicePath();
-      return switch (kind) {
-        case EXT4 -> checkExt4(device);
-        case XFS -> checkXfs(volume, device);
-      };
+      try (ScratchMount scratch = new ScratchMount(mounts, mounter, volume)) { return new Fsck(mounter, scratch.path()).run(kind, device); }
     } finally {
       detach(volume);
     }
-  }
-
-  private static String checkExt4(Path device) throws IOException {
-    List<String> command = List.of("e2fsck", "-f", "-p", device.toString());
-    ChildProcess.Result result = ChildProcess.exclusive(TIMEOUT, command);
-    if (result.exitCode() > E2FSCK_VERDICT_MAX) {
-      throw ChildProcess.failure(command, result);
-    }
-    return result.exitCode() < E2FSCK_UNCORRECTED
-        ? ""
-        : errors("e2fsck", device, result.output() + result.errors());
-  }
-
-  /** Only the kernel replays the log, and xfs_repair would report what is still in it. */
-  private String checkXfs(VolumeId volume, Path device) throws IOException {
-    try (ScratchMount scratch = new ScratchMount(mounts, mounter, volume)) {
-      mounter.mount(device, scratch.path(), FileSystemKind.XFS.type(), List.of("nouuid"));
-    } catch (CommandException failed) {
-      if (failed.timedOut() || failed.busy()) {
-        throw failed;
-      }
-      return errors("mount", device, failed.getMessage());
-    }
-    // Without prefetching and with a small cache, since it shares the daemon's memory limit.
-    List<String> command = List.of("xfs_repair", "-n", "-P", "-o", "bhash=1024", device.toString());
-    ChildProcess.Result result = ChildProcess.exclusive(TIMEOUT, command);
-    if (result.exitCode() > 1) {
-      throw ChildProcess.failure(command, result);
-    }
-    return result.isOk() ? "" : errors("xfs_repair", device, result.errors() + result.output());
-  }
-
-  private static String errors(String tool, Path device, String output) {
-    return output
-        .replace(device + ": ", "")
-        .lines()
-        .map(String::strip)
-        .filter(
-            it ->
-                !it.isEmpty()
-                    && !it.matches("Phase \\d.*|- .*|recovering journal|Clearing orphaned.*"))
-        .limit(4)
-        .collect(Collectors.joining("; ", tool + " found errors in the file system: ", ""));
   }
 
   /** Also after a cancellation, when the killed tool may still have the device open. */

@@ -1,0 +1,89 @@
+package io.ashlar.node.backup;
+
+import javax.crypto.Cipher;
+import io.ashlar.backup.internal.BlockSource;
+import java.util.HashMap;
+import java.util.stream.LongStream;
+import java.security.SecureRandom;
+import io.ashlar.backup.internal.ScratchFile;
+import io.ashlar.backup.BackupException;
+import io.ashlar.seal.DataKey;
+import io.ashlar.backup.VolumeSink;
+import java.nio.ByteBuffer;
+import javax.crypto.spec.SecretKeySpec;
+import java.security.GeneralSecurityException;
+import java.util.Map;
+import static io.ashlar.model.Blocks.BLOCK_BYTES;
+import javax.crypto.spec.IvParameterSpec;
+
+/**
+ * A writable view of a backup or snapshot, for the replay of its journal. Written blocks go to a scratch file, under a key that is only in memory. Belongs to one thread.
+ */
+final class Overlay implements AutoCloseable {
+  /** 1 GiB, the size of ext4's largest default journal. */
+  private static final int BLOCKS_MAX = 1 << 18;
+
+  private final BlockSource source;
+  private final ScratchFile file;
+  private final SecretKeySpec key;
+
+  /** By block, its place in the file. Places are never reused, so each can be a counter's start. */
+  private final Map<Long, Integer> written = new HashMap<>();
+  private int places;
+
+  Overlay(BlockSource source, ScratchFile file) {
+    this.source = source;
+    this.file = file;
+    byte[] secret = new byte[DataKey.BYTES];
+    new SecureRandom().nextBytes(secret);
+    key = new SecretKeySpec(secret, "AES");
+  }
+
+  ByteBuffer read(long offset, int bytes) {
+    int lead = (int) (offset % BLOCK_BYTES);
+    return blocks(offset / BLOCK_BYTES, Math.ceilDiv(lead + bytes, BLOCK_BYTES)).slice(lead, bytes);
+  }
+
+  private ByteBuffer blocks(long first, int count) {
+    ByteBuffer data = ByteBuffer.allocate(count * BLOCK_BYTES);
+    if (!LongStream.range(first, first + count).allMatch(written::containsKey)) { source.read(first, count, new Window(first, data)); }
+    for (int i = 0; i < count; i++) {
+      Integer place = written.get(first + i);
+      if (place != null) { data.put(i * BLOCK_BYTES, crypt(place, file.read((long) place * BLOCK_BYTES, BLOCK_BYTES))); }
+    }
+    return data;
+  }
+
+  void write(long offset, ByteBuffer data) {
+    int bytes;
+    for (int at = 0; at < data.remaining(); at += bytes) {
+      if (places == BLOCKS_MAX) { throw BackupException.permanent("more than 1 GiB was written to the open backup: restore it instead"); }
+      long block = (offset + at) / BLOCK_BYTES;
+      int lead = (int) ((offset + at) % BLOCK_BYTES);
+      bytes = Math.min(BLOCK_BYTES - lead, data.remaining() - at);
+      ByteBuffer content = bytes == BLOCK_BYTES ? ByteBuffer.allocate(BLOCK_BYTES) : blocks(block, 1);
+      content.put(lead, data, data.position() + at, bytes);
+      int place = places++;
+      file.write((long) place * BLOCK_BYTES, ByteBuffer.wrap(crypt(place, content)));
+      written.put(block, place);
+    }
+  }
+
+  private byte[] crypt(int place, ByteBuffer block) {
+    try {
+      Cipher cipher = Cipher.getInstance("AES/CTR/NoPadding");
+      cipher.init(Cipher.ENCRYPT_MODE, key, new IvParameterSpec(ByteBuffer.allocate(16).putInt(place).array()));
+      return cipher.doFinal(block.array());
+    } catch (GeneralSecurityException impossible) { throw new IllegalStateException("OpenJDK has AES-CTR", impossible); }
+  }
+
+  @Override public void close() { file.close(); }
+
+  private record Window(long first, ByteBuffer data) implements VolumeSink {
+    @Override public void write(long firstBlock, ByteBuffer blocks) { data.put((int) (firstBlock - first) * BLOCK_BYTES, blocks, blocks.position(), blocks.remaining()); }
+
+    @Override public void zero(long firstBlock, long blocks) {}
+
+    @Override public void flush() {}
+  }
+}

@@ -1,0 +1,30 @@
+package io.ashlar.node.backup;
+
+import java.nio.file.Path;
+import io.ashlar.control.v1.TargetAccess;
+import io.ashlar.backup.ObjectStore;
+import java.util.Optional;
+import io.ashlar.seal.DataKey;
+import java.net.URI;
+import io.ashlar.backup.Repository;
+import com.google.protobuf.ByteString;
+import io.ashlar.backup.DirectoryStore;
+
+/** Opens what a target's description names. */
+final class TargetStores {
+  private TargetStores() {}
+
+  static ObjectStore open(TargetAccess target) {
+    URI url = URI.create(target.getUrl());
+    return switch (String.valueOf(url.getScheme())) {
+      case "file" -> new DirectoryStore(Path.of(url));
+      case "s3" -> S3Store.open(target);
+      case "azure" -> AzureStore.open(target);
+      default -> throw new IllegalArgumentException("unsupported target URL '" + url + "'");
+    };
+  }
+
+  static Repository repository(ObjectStore store, TargetAccess target) { return Repository.open(store, key(target.getRepositoryKey())); }
+
+  static Optional<DataKey> key(ByteString bytesOrEmpty) { return Optional.of(bytesOrEmpty).filter(it -> !it.isEmpty()).map(it -> new DataKey(it.toByteArray())); }
+}
