@@ -5,7 +5,7 @@ metadata:
   name: ashlarschedules.ashlar.io
   annotations:
     # Raise with every change: the controllers apply a definition only if it is newer.
-    ashlar.io/definition-revision: "3"
+    ashlar.io/definition-revision: "4"
 spec:
   group: ashlar.io
   scope: Cluster
@@ -51,7 +51,7 @@ spec:
                 keepMonthly: {type: integer, minimum: 0, maximum: 899, description: "Also keep the newest of each of this many months."}
                 expireDeleted: {type: string, description: "Delete those of a deleted volume after this time, such as 30d."}
                 skipUnchanged: {type: boolean, description: "Keep no snapshot that equals the previous one."}
-                drill: {type: string, enum: [verify, restore], description: "verify downloads and checks a backup; restore also checks its file system, on a scratch volume."}
+                drill: {type: string, enum: [verify, mount, restore], description: "verify downloads and checks a backup; mount also checks its file system in place, and restore on a scratch volume."}
                 drillEvery: {type: integer, minimum: 1, maximum: 1000, description: "Drill every nth backup. Default: 1."}
                 drillKeySecret: {type: string, description: "Holds the wrapping key for restore drills."}
                 suspend: {type: boolean, default: false, description: "Neither create nor delete anything."}

@@ -1,6 +1,5 @@
 package io.ashlar.node;
 
-import io.ashlar.node.frontend.fuse.FuseOptions;
 import io.ashlar.csi.server.CallInterceptor;
 import io.ashlar.csi.server.CallObserver;
 import io.ashlar.node.admin.DisksService;
@@ -9,6 +8,7 @@ import io.ashlar.node.attach.internal.PowerLossService;
 import io.ashlar.node.backup.BackupAgentService;
 import io.ashlar.node.backup.DataMover;
 import io.ashlar.node.csi.StatusMapper;
+import io.ashlar.node.frontend.fuse.FuseOptions;
 import io.ashlar.node.internal.rpc.AgentService;
 import io.ashlar.node.internal.rpc.StatsService;
 import io.ashlar.node.loop.PerLoop;
@@ -58,7 +58,12 @@ final class AgentServer implements AutoCloseable {
                     cluster.controller,
                     devices.keySources,
                     mounts.local::checkFileSystem)
-                .mounting(FuseOptions.of(node.config.tag(), node.config.stateDir().resolve("open"), node.config.deviceDir().resolve(".open"))).following(node.level::current),
+                .mounting(
+                    FuseOptions.of(
+                        node.config.tag(),
+                        node.config.stateDir().resolve("open"),
+                        node.config.deviceDir().resolve(".open")))
+                .following(node.level::current),
             node.dependencies);
     this.service =
         new AgentService(replicas, coordinators, devices.attachments::resized, node.clock::nanos);

@@ -1,11 +1,10 @@
 package io.ashlar.backup;
 
 import io.ashlar.backup.internal.BlockSource;
-import java.util.concurrent.atomic.AtomicReference;
-import java.nio.file.Path;
 import io.ashlar.block.BlockRun;
 import io.ashlar.model.Blocks;
 import io.ashlar.seal.DataKey;
+import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -62,7 +62,8 @@ public final class BackupReader {
 
   /** Makes the volume equal to the backup, durably. Until it returns the volume is inconsistent. */
   public void restore(Start start, Optional<DataKey> key, VolumeSink sink) {
-    BlockDecoder decoder = decoder(key); read((root, pipeline) -> restore(root, start, pipeline, decoder, sink));
+    BlockDecoder decoder = decoder(key);
+    read((root, pipeline) -> restore(root, start, pipeline, decoder, sink));
   }
 
   private void restore(
@@ -108,19 +109,35 @@ public final class BackupReader {
   }
 
   /**
- * Opens the backup for random access.
- *
- * @param scratch a directory for the cache
- */
-public BlockSource open(Optional<DataKey> key, Path scratch) {
-AtomicReference<RootIndex> found = new AtomicReference<>();
-read((root, _) -> found.set(root));
-return new BackupImage(objects, found.get(), decoder(key), scratch); }
+   * Opens the backup for random access.
+   *
+   * @param scratch a directory for the cache
+   */
+  public BlockSource open(Optional<DataKey> key, Path scratch) {
+    AtomicReference<RootIndex> found = new AtomicReference<>();
+    read((root, _) -> found.set(root));
+    return new BackupImage(objects, found.get(), decoder(key), scratch);
+  }
 
-private BlockDecoder decoder(Optional<DataKey> key) {
-return new BlockDecoder(manifest.volume().key().map(wrapped -> manifest.volume().unlock(key.filter(it -> it.check().equals(wrapped.check())).orElseThrow(() -> BackupException.permanent("backup %s was encrypted with another data key", manifest.id()))))); }
+  private BlockDecoder decoder(Optional<DataKey> key) {
+    return new BlockDecoder(
+        manifest
+            .volume()
+            .key()
+            .map(
+                wrapped ->
+                    manifest
+                        .volume()
+                        .unlock(
+                            key.filter(it -> it.check().equals(wrapped.check()))
+                                .orElseThrow(
+                                    () ->
+                                        BackupException.permanent(
+                                            "backup %s was encrypted with another data key",
+                                            manifest.id())))));
+  }
 
-private Change change(int section, String name, Predicate<String> lacks) {
+  private Change change(int section, String name, Predicate<String> lacks) {
     SectionIndex index = index(section, name);
     return new Change(
         lacks.test(index.base()),

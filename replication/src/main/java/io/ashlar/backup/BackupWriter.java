@@ -1,7 +1,5 @@
 package io.ashlar.backup;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.ashlar.backup.SnapshotSource.Section;
 import io.ashlar.model.Snapshot;
 import java.time.Instant;
@@ -18,13 +16,15 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One attempt at a backup. Attempts may repeat and overlap; each skips the packs that are already
  * stored. It inherits only sections that pass a {@link SectionCheck}, and uploads the others again.
  */
 public final class BackupWriter {
-private static final Logger LOG = LoggerFactory.getLogger(BackupWriter.class);
+  private static final Logger LOG = LoggerFactory.getLogger(BackupWriter.class);
 
   /** Four times what a full section needs. Bounds the requests of a restore. */
   private static final int SECTION_PACKS_MAX = 1024;
@@ -66,11 +66,18 @@ private static final Logger LOG = LoggerFactory.getLogger(BackupWriter.class);
     objects.write(objects.manifests(), draft.id(), Documents.encode(manifest));
     requireNotDeleted();
     // After a failure the pin stays, because a timed-out manifest may still arrive.
-    pin.ifPresent(this::unpin); return manifest; }
+    pin.ifPresent(this::unpin);
+    return manifest;
+  }
 
-/** A bucket's retention may refuse this. The pin then goes when the backup is deleted. */
-private void unpin(String pin) { try { objects.store().delete(objects.pins() + pin); } catch (BackupException refused) {
-LOG.warn("event=pin_not_removed backup={} reason=\"{}\"", draft.id(), refused.getMessage()); } }
+  /** A bucket's retention may refuse this. The pin then goes when the backup is deleted. */
+  private void unpin(String pin) {
+    try {
+      objects.store().delete(objects.pins() + pin);
+    } catch (BackupException refused) {
+      LOG.warn("event=pin_not_removed backup={} reason=\"{}\"", draft.id(), refused.getMessage());
+    }
+  }
 
   private String pin(Manifest parent) {
     return objects.write(
@@ -254,12 +261,18 @@ LOG.warn("event=pin_not_removed backup={} reason=\"{}\"", draft.id(), refused.ge
     buffers.compress();
     String name = objects.seal(objects.section(part.number()), draft.id(), buffers.stored());
     int bytes = buffers.stored().remaining();
-    if (!stored.containsKey(name) || !stored.get(name).mayHaveSize(bytes) || stored.get(name).archived()) {
+    if (!stored.containsKey(name)
+        || !stored.get(name).mayHaveSize(bytes)
+        || stored.get(name).archived()) {
       meter.throttle(rawBytes);
       objects.store().put(objects.section(part.number()) + name, buffers.stored());
     }
     storedBytes.addAndGet(bytes);
     meter.advance(part.blocks().cardinality());
-    return new SectionIndex.Entry(name, part.blocks().cardinality(), bytes, repository.recordsExtents() ? PackExtents.of(part.blocks()) : PackExtents.UNKNOWN);
+    return new SectionIndex.Entry(
+        name,
+        part.blocks().cardinality(),
+        bytes,
+        repository.recordsExtents() ? PackExtents.of(part.blocks()) : PackExtents.UNKNOWN);
   }
 }

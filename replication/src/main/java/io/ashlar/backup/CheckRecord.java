@@ -21,8 +21,8 @@ import java.util.function.ObjIntConsumer;
  * The results of a backup's damage scan, which spare later jobs the sections that have not changed:
  * see "Check records" in docs/internals/backup-format.md. Thread-safe.
  *
- * <p>Invariant: a result counts only while the name, size, modification time and revision of every object in
- * its section are as they were. Losing a record costs only requests.
+ * <p>Invariant: a result counts only while the name, size, modification time and revision of every
+ * object in its section are as they were. Losing a record costs only requests.
  */
 final class CheckRecord {
   /** Smaller volumes are checked in full each time. */
@@ -120,7 +120,16 @@ final class CheckRecord {
 
   /** A section's fingerprint is the sum of these, because listings need not be ordered. */
   static long fingerprint(Listed object) {
-    return hash(object.key() + " " + object.bytes() + " " + object.modified().toEpochMilli() + " " + object.revision() + " " + object.archived());
+    return hash(
+        object.key()
+            + " "
+            + object.bytes()
+            + " "
+            + object.modified().toEpochMilli()
+            + " "
+            + object.revision()
+            + " "
+            + object.archived());
   }
 
   /** Moves a scan's time back to that of the listing which it relied on. */

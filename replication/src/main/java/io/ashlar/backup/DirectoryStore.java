@@ -1,7 +1,5 @@
 package io.ashlar.backup;
 
-import java.util.Map;
-import java.nio.file.attribute.FileTime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -16,7 +14,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -91,13 +90,20 @@ public final class DirectoryStore implements ObjectStore {
   private void walk(Path path, String prefix, Consumer<Listed> visitor) throws IOException {
     Map<String, Object> attributes;
     try {
-      attributes = Files.readAttributes(path, "unix:isDirectory,lastModifiedTime,size,ctime", LinkOption.NOFOLLOW_LINKS);
+      attributes =
+          Files.readAttributes(
+              path, "unix:isDirectory,lastModifiedTime,size,ctime", LinkOption.NOFOLLOW_LINKS);
     } catch (NoSuchFileException deleted) {
       return;
     }
     if (!(boolean) attributes.get("isDirectory")) {
       visitor.accept(
-          new Listed(key(path), ((FileTime) attributes.get("lastModifiedTime")).toInstant(), (long) attributes.get("size"), attributes.get("ctime").toString(), false));
+          new Listed(
+              key(path),
+              ((FileTime) attributes.get("lastModifiedTime")).toInstant(),
+              (long) attributes.get("size"),
+              attributes.get("ctime").toString(),
+              false));
       return;
     }
     try (DirectoryStream<Path> children =

@@ -43,6 +43,7 @@ final class Documents {
     if (type == Manifest.class && JSON.readTree(json) instanceof ObjectNode manifest) {
       manifest.putIfAbsent("role", manifest.textNode(""));
       manifest.putIfAbsent("sameAs", manifest.textNode(""));
+      manifest.putIfAbsent("hookFailure", manifest.textNode(""));
       manifest.putIfAbsent("lineage", manifest.nullNode());
       manifest.putIfAbsent("intervalSeconds", manifest.nullNode());
       if (manifest.path("volume") instanceof ObjectNode volume) {

@@ -27,6 +27,7 @@ import java.util.TreeMap;
  * @param sameAs a final backup of another volume that has the same content, or empty
  * @param lineage absent up to 0.3.0
  * @param intervalSeconds the longest gap between its schedule's next runs; absent up to 0.3.0
+ * @param hookFailure why a hook around its snapshot failed; absent from the JSON while empty
  */
 public record Manifest(
     @StoredAs("id") String id,
@@ -44,7 +45,9 @@ public record Manifest(
         Optional<Lineage> lineage,
     @StoredAs(value = "intervalSeconds", since = Lineage.LEVEL)
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        Optional<Long> intervalSeconds) {
+        Optional<Long> intervalSeconds,
+    @StoredAs(value = "hookFailure", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        String hookFailure) {
   /** The role of a backup whose volume was demoted, and takes no more writes. */
   public static final String FINAL = "final";
 
@@ -52,10 +55,41 @@ public record Manifest(
 
   public Manifest {
     require(isId(id), "invalid backup id");
+    hookFailure = Objects.requireNonNullElse(hookFailure, "");
     role = Objects.requireNonNullElse(role, "");
     sameAs = Objects.requireNonNullElse(sameAs, "");
     lineage = Objects.requireNonNullElse(lineage, Optional.empty());
     intervalSeconds = Objects.requireNonNullElse(intervalSeconds, Optional.empty());
+  }
+
+  /** With no failed hook. */
+  public Manifest(
+      String id,
+      String name,
+      String schedule,
+      String group,
+      int groupSize,
+      Volume volume,
+      Point snapshot,
+      Content content,
+      String role,
+      String sameAs,
+      Optional<Lineage> lineage,
+      Optional<Long> intervalSeconds) {
+    this(
+        id,
+        name,
+        schedule,
+        group,
+        groupSize,
+        volume,
+        snapshot,
+        content,
+        role,
+        sameAs,
+        lineage,
+        intervalSeconds,
+        "");
   }
 
   /** With no lineage. */
@@ -221,7 +255,8 @@ public record Manifest(
         role,
         sameAs,
         lineage,
-        intervalSeconds);
+        intervalSeconds,
+        hookFailure);
   }
 
   Manifest with(Content next) {
@@ -237,7 +272,8 @@ public record Manifest(
         role,
         sameAs,
         lineage,
-        intervalSeconds);
+        intervalSeconds,
+        hookFailure);
   }
 
   public Manifest withSwitchover(String nextRole, String nextSameAs) {
@@ -253,7 +289,8 @@ public record Manifest(
         nextRole,
         nextSameAs,
         lineage,
-        intervalSeconds);
+        intervalSeconds,
+        hookFailure);
   }
 
   public Manifest withHistory(Optional<Lineage> nextLineage, Optional<Long> nextIntervalSeconds) {
@@ -269,7 +306,25 @@ public record Manifest(
         role,
         sameAs,
         nextLineage,
-        nextIntervalSeconds);
+        nextIntervalSeconds,
+        hookFailure);
+  }
+
+  public Manifest withHookFailure(String next) {
+    return new Manifest(
+        id,
+        name,
+        schedule,
+        group,
+        groupSize,
+        volume,
+        snapshot,
+        content,
+        role,
+        sameAs,
+        lineage,
+        intervalSeconds,
+        next);
   }
 
   public String toJson() {

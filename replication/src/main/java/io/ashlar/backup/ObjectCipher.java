@@ -1,19 +1,22 @@
 package io.ashlar.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ashlar.seal.DataKey;
 import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
+import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
-import java.security.GeneralSecurityException;
-import javax.crypto.Cipher;
-import io.ashlar.seal.DataKey;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import javax.crypto.Mac;
-import javax.crypto.AEADBadTagException;
 
 /**
- * Deterministic authenticated encryption of a repository's objects: see "Encryption" in docs/internals/backup-format.md. Thread-safe.
+ * Deterministic authenticated encryption of a repository's objects: see "Encryption" in
+ * docs/internals/backup-format.md. Thread-safe.
  *
- * <p>Invariant: an object's AES key is derived from its place and content, so no key encrypts two different messages, and the nonce can be constant.
+ * <p>Invariant: an object's AES key is derived from its place and content, so no key encrypts two
+ * different messages, and the nonce can be constant.
  */
 final class ObjectCipher {
   private static final int SEED_BYTES = 32;
@@ -22,11 +25,14 @@ final class ObjectCipher {
   private static final String HMAC = "HmacSHA256";
   private static final byte FOR_SEED = 1;
   private static final byte FOR_KEY = 2;
-  private static final GCMParameterSpec NONCE = new GCMParameterSpec(TAG_BYTES * Byte.SIZE, new byte[12]);
+  private static final GCMParameterSpec NONCE =
+      new GCMParameterSpec(TAG_BYTES * Byte.SIZE, new byte[12]);
 
   private final SecretKeySpec key;
 
-  ObjectCipher(DataKey key) { this.key = new SecretKeySpec(key.secret(), HMAC); }
+  ObjectCipher(DataKey key) {
+    this.key = new SecretKeySpec(key.secret(), HMAC);
+  }
 
   /**
    * In place. The buffer needs {@link #OVERHEAD_BYTES} of capacity beyond its limit.
@@ -50,12 +56,15 @@ final class ObjectCipher {
 
   /** In place. False if the content was not encrypted with this key for this place. */
   boolean decrypt(String place, ByteBuffer content) {
-    if (content.remaining() < OVERHEAD_BYTES) { return false; }
+    if (content.remaining() < OVERHEAD_BYTES) {
+      return false;
+    }
     byte[] seed = new byte[SEED_BYTES];
     int end = content.limit() - SEED_BYTES;
     content.get(end, seed);
     try {
-      cipher(Cipher.DECRYPT_MODE, place, seed).doFinal(content.duplicate().limit(end), content.duplicate());
+      cipher(Cipher.DECRYPT_MODE, place, seed)
+          .doFinal(content.duplicate().limit(end), content.duplicate());
       content.limit(end - TAG_BYTES);
       return true;
     } catch (AEADBadTagException forged) {

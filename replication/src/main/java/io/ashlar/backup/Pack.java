@@ -1,6 +1,5 @@
 package io.ashlar.backup;
 
-import java.util.function.IntConsumer;
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 import static io.ashlar.model.Invariants.require;
 
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntConsumer;
 
 /**
  * The uncompressed content of a pack: runs of blocks as replicas store them. Big-endian.
@@ -80,16 +80,21 @@ public final class Pack {
   }
 
   /** The runs, whose payloads are views of the buffer. They must ascend within the given blocks. */
-  public static List<BlockRun> parse(ByteBuffer in, long fromBlock, long endBlock) { return parse(in, fromBlock, endBlock, _ -> {}); }
+  public static List<BlockRun> parse(ByteBuffer in, long fromBlock, long endBlock) {
+    return parse(in, fromBlock, endBlock, _ -> {});
+  }
 
-/** @param ends gets the buffer's position after each run */
-static List<BlockRun> parse(ByteBuffer in, long fromBlock, long endBlock, IntConsumer ends) {
+  /**
+   * @param ends gets the buffer's position after each run
+   */
+  static List<BlockRun> parse(ByteBuffer in, long fromBlock, long endBlock, IntConsumer ends) {
     List<BlockRun> runs = new ArrayList<>();
     int blocks = 0;
     try {
       while (in.hasRemaining()) {
         runs.add(parseRun(in, runs.isEmpty() ? fromBlock : runs.getLast().endBlock(), endBlock));
-        ends.accept(in.position()); blocks += runs.getLast().count();
+        ends.accept(in.position());
+        blocks += runs.getLast().count();
         require(blocks <= BLOCKS_MAX, "too many blocks");
       }
       return runs;

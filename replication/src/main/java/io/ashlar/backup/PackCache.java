@@ -1,16 +1,19 @@
 package io.ashlar.backup;
 
-import java.util.List;
-import java.util.stream.IntStream;
-import java.nio.ByteBuffer;
-import io.ashlar.block.BlockRun;
-import java.util.function.Consumer;
-import java.util.BitSet;
-import java.lang.foreign.Arena;
-import java.util.LinkedHashMap;
 import io.ashlar.backup.internal.ScratchFile;
+import io.ashlar.block.BlockRun;
+import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
-/** The packs that were read last, verified and decompressed, in a scratch file. The blocks of an encrypted volume stay encrypted there. Belongs to one thread. */
+/**
+ * The packs that were read last, verified and decompressed, in a scratch file. The blocks of an
+ * encrypted volume stay encrypted there. Belongs to one thread.
+ */
 final class PackCache implements AutoCloseable {
   /** About 256 MiB. One read can need a pack of every increment of its section. */
   private static final int SLOTS = 64;
@@ -25,12 +28,17 @@ final class PackCache implements AutoCloseable {
   /** Each run's first and end block within the section, and its offset within the slot. */
   private record Cached(int slot, int[] firsts, int[] ends, int[] offsets) {}
 
-  PackCache(VolumeObjects objects, ScratchFile file) { this.objects = objects; this.file = file; }
+  PackCache(VolumeObjects objects, ScratchFile file) {
+    this.objects = objects;
+    this.file = file;
+  }
 
   PackExtents extents(int section, String name) {
     Cached pack = get(section, name);
     BitSet blocks = new BitSet();
-    for (int run = 0; run < pack.firsts.length; run++) { blocks.set(pack.firsts[run], pack.ends[run]); }
+    for (int run = 0; run < pack.firsts.length; run++) {
+      blocks.set(pack.firsts[run], pack.ends[run]);
+    }
     return PackExtents.of(blocks);
   }
 
@@ -39,9 +47,13 @@ final class PackCache implements AutoCloseable {
     Cached pack = get(section, name);
     int next = wanted.nextSetBit(0);
     for (int run = 0; run < pack.firsts.length && next >= 0; run++) {
-      if (next < pack.firsts[run]) { next = wanted.nextSetBit(pack.firsts[run]); }
+      if (next < pack.firsts[run]) {
+        next = wanted.nextSetBit(pack.firsts[run]);
+      }
       if (next >= 0 && next < pack.ends[run]) {
-        ByteBuffer bytes = file.read(offset(pack.slot) + pack.offsets[run], pack.offsets[run + 1] - pack.offsets[run]);
+        ByteBuffer bytes =
+            file.read(
+                offset(pack.slot) + pack.offsets[run], pack.offsets[run + 1] - pack.offsets[run]);
         Pack.parse(bytes, 0, Long.MAX_VALUE).forEach(visitor);
       }
     }
@@ -49,7 +61,9 @@ final class PackCache implements AutoCloseable {
 
   private Cached get(int section, String name) {
     String key = objects.section(section) + name;
-    if (!cached.containsKey(key)) { cached.put(key, download(section, name)); }
+    if (!cached.containsKey(key)) {
+      cached.put(key, download(section, name));
+    }
     return cached.get(key);
   }
 
@@ -58,15 +72,28 @@ final class PackCache implements AutoCloseable {
     buffers.decompress(objects.section(section) + name);
     long base = (long) section * Pack.SECTION_BLOCKS;
     IntStream.Builder offsets = IntStream.builder().add(0);
-    List<BlockRun> runs = Pack.parse(buffers.raw().duplicate(), base, base + Pack.SECTION_BLOCKS, offsets);
-    if (cached.size() == SLOTS) { usedSlots.clear(cached.pollFirstEntry().getValue().slot); }
+    List<BlockRun> runs =
+        Pack.parse(buffers.raw().duplicate(), base, base + Pack.SECTION_BLOCKS, offsets);
+    if (cached.size() == SLOTS) {
+      usedSlots.clear(cached.pollFirstEntry().getValue().slot);
+    }
     int slot = usedSlots.nextClearBit(0);
     file.write(offset(slot), buffers.raw());
     usedSlots.set(slot);
-    return new Cached(slot, runs.stream().mapToInt(it -> (int) (it.firstBlock() - base)).toArray(), runs.stream().mapToInt(it -> (int) (it.endBlock() - base)).toArray(), offsets.build().toArray());
+    return new Cached(
+        slot,
+        runs.stream().mapToInt(it -> (int) (it.firstBlock() - base)).toArray(),
+        runs.stream().mapToInt(it -> (int) (it.endBlock() - base)).toArray(),
+        offsets.build().toArray());
   }
 
-  private static long offset(int slot) { return (long) slot * PackPipeline.PACK_BYTES_MAX; }
+  private static long offset(int slot) {
+    return (long) slot * PackPipeline.PACK_BYTES_MAX;
+  }
 
-  @Override public void close() { arena.close(); file.close(); }
+  @Override
+  public void close() {
+    arena.close();
+    file.close();
+  }
 }

@@ -25,9 +25,15 @@ final class PackPipeline implements AutoCloseable {
 
   /** One pack, before and after compression. */
   record Buffers(ByteBuffer raw, ByteBuffer stored) {
-    static Buffers allocate(Arena arena) { return new Buffers(arena.allocate(PACK_BYTES_MAX).asByteBuffer(), arena.allocate(Zstd.compressBound(PACK_BYTES_MAX) + ObjectCipher.OVERHEAD_BYTES).asByteBuffer()); }
+    static Buffers allocate(Arena arena) {
+      return new Buffers(
+          arena.allocate(PACK_BYTES_MAX).asByteBuffer(),
+          arena
+              .allocate(Zstd.compressBound(PACK_BYTES_MAX) + ObjectCipher.OVERHEAD_BYTES)
+              .asByteBuffer());
+    }
 
-void compress() {
+    void compress() {
       Zstd.compress(stored.clear(), raw, LEVEL);
       stored.flip();
     }

@@ -1,8 +1,8 @@
 package io.ashlar.backup;
 
-import io.ashlar.backup.internal.ReadLease;
 import static io.ashlar.model.Invariants.require;
 
+import io.ashlar.backup.internal.ReadLease;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
  * safe beside any number of writers and pruners: see "Deletion" in docs/internals/backup-format.md.
  *
  * <p>Invariant: an object is removed only if its writer has a tombstone and no manifest or pin of a
- * backup without a tombstone reaches it. A tombstone does not count while its backup has a {@link ReadLease}.
+ * backup without a tombstone reaches it. A tombstone does not count while its backup has a {@link
+ * ReadLease}.
  *
  * <p>It holds the names of one {@link IndexWalk} window and of a few sections' packs.
  */
@@ -76,11 +77,14 @@ public final class Pruner {
   }
 
   private void collect(String backup) {
-Set<String> deleted = Set.copyOf(tombstones.keySet());
-// After the tombstones: a reader writes its lease, and then looks for a tombstone.
-Set<String> open = ReadLease.expire(objects.store(), Collections.max(tombstones.values()));
-if (open.contains(backup)) { throw BackupException.retryable("the backup is open, and is deleted once its readers have closed it"); }
-tombstones.keySet().removeAll(open);
+    Set<String> deleted = Set.copyOf(tombstones.keySet());
+    // After the tombstones: a reader writes its lease, and then looks for a tombstone.
+    Set<String> open = ReadLease.expire(objects.store(), Collections.max(tombstones.values()));
+    if (open.contains(backup)) {
+      throw BackupException.retryable(
+          "the backup is open, and is deleted once its readers have closed it");
+    }
+    tombstones.keySet().removeAll(open);
     List<Tree> trees = new ArrayList<>();
     // Pins first: a writer removes its pin only after it has written its manifest.
     for (String name : survivors(objects.pins())) {

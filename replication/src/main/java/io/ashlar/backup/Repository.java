@@ -1,12 +1,12 @@
 package io.ashlar.backup;
 
-import io.ashlar.keys.WrappedKey;
-import io.ashlar.model.FeatureLevel;
-import io.ashlar.backup.internal.RepositoryKeys;
-import io.ashlar.seal.DataKey;
 import static io.ashlar.model.Invariants.require;
 
+import io.ashlar.backup.internal.RepositoryKeys;
+import io.ashlar.keys.WrappedKey;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.VolumeId;
+import io.ashlar.seal.DataKey;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
@@ -21,10 +21,11 @@ public final class Repository {
   private static final Logger LOG = LoggerFactory.getLogger(Repository.class);
   private static final int FORMAT = 1;
 
-/** Releases up to 0.3.0 refuse it. */
-private static final int ENCRYPTED_FORMAT = 2;
+  /** Releases up to 0.3.0 refuse it. */
+  private static final int ENCRYPTED_FORMAT = 2;
 
-  private static final int CHECKS_LEVEL = 4; private static final int EXTENTS_LEVEL = 4;
+  private static final int CHECKS_LEVEL = 4;
+  private static final int EXTENTS_LEVEL = 4;
   private static final String MARKER = "ashlar-repository.json";
   private static final int MARKER_BYTES_MAX = 64 << 10;
 
@@ -34,7 +35,8 @@ private static final int ENCRYPTED_FORMAT = 2;
   /** By volume, what a writer hands to the scan that follows it. */
   private final Map<String, Written> written = new ConcurrentHashMap<>();
 
-  private final Optional<ObjectCipher> cipher; private final int featureLevel;
+  private final Optional<ObjectCipher> cipher;
+  private final int featureLevel;
 
   private record Written(String backup, CheckRecord checks) {}
 
@@ -42,55 +44,100 @@ private static final int ENCRYPTED_FORMAT = 2;
 
   record EncryptedMarker(int format, String key) {}
 
-private Repository(ObjectStore store, Optional<ObjectCipher> cipher, int featureLevel) { this.store = store; this.cipher = cipher; this.featureLevel = featureLevel; }
-
-/** The same repository, for writers that may store what this feature level allows. */
-public Repository atLevel(int featureLevel) { return new Repository(store, cipher, featureLevel); }
-
-/** The marker tells a repository from an unmounted directory or a mistyped prefix. */
-public static Repository open(ObjectStore store) { return open(store, Optional.empty()); }
-
-/** A wrong key fails here, so that it is never taken for damage. */
-public static Repository open(ObjectStore store, Optional<DataKey> key) {
-  String needed = keyId(store).orElseThrow(() -> BackupException.permanent("there is no backup repository at the target (%s is missing): check its URL, and that a directory is shared by all nodes", MARKER));
-  String given = key.map(DataKey::check).orElse("");
-  if (needed.equals(given)) { return new Repository(store, key.map(ObjectCipher::new), FeatureLevel.FIRST); }
-  if (needed.isEmpty()) { throw RepositoryKeys.notEncrypted(); }
-  throw given.isEmpty() ? keyNeeded() : BackupException.permanent("wrong key: the repository is encrypted with key %s, not %s", needed, given);
-}
-
-private static BackupException keyNeeded() { return BackupException.permanent("the repository is encrypted: set the target with --encrypted, or with the --key-secret that holds its key"); }
-
-public static Repository openOrCreate(ObjectStore store) {
-  if (keyId(store).isEmpty()) {
-    if (!new RepositoryKeys(store).copies().isEmpty()) { throw keyNeeded(); }
-    store.put(MARKER, ByteBuffer.wrap(Documents.encode(new Marker(FORMAT))));
+  private Repository(ObjectStore store, Optional<ObjectCipher> cipher, int featureLevel) {
+    this.store = store;
+    this.cipher = cipher;
+    this.featureLevel = featureLevel;
   }
-  return open(store);
-}
 
-/** Creates a repository with this key unless there is one, which may have another key. */
-public static void createEncrypted(ObjectStore store, String keyId, WrappedKey wrapped) {
-  if (keyId(store).isPresent()) { return; }
-  RepositoryKeys keys = new RepositoryKeys(store);
-  if (keys.copies().isEmpty()) {
-    store.list(VolumeObjects.MANIFESTS, _ -> { throw BackupException.permanent("the target holds backups, but neither %s nor a key: put them back, or use another prefix", MARKER); });
-    keys.add(new RepositoryKeys.Copy(keyId, wrapped));
+  /** The same repository, for writers that may store what this feature level allows. */
+  public Repository atLevel(int featureLevel) {
+    return new Repository(store, cipher, featureLevel);
   }
-  store.put(MARKER, ByteBuffer.wrap(Documents.encode(new EncryptedMarker(ENCRYPTED_FORMAT, keys.elect()))));
-}
 
-/** Empty if there is no repository; the empty text if it is not encrypted. */
-public static Optional<String> keyId(ObjectStore store) { return store.get(MARKER, in -> in.readNBytes(MARKER_BYTES_MAX)).map(Repository::keyIdIn); }
+  /** The marker tells a repository from an unmounted directory or a mistyped prefix. */
+  public static Repository open(ObjectStore store) {
+    return open(store, Optional.empty());
+  }
 
-private static String keyIdIn(byte[] marker) {
-  int format = Documents.decode(MARKER, marker, Marker.class).format();
-  return switch (format) {
-    case FORMAT -> "";
-    case ENCRYPTED_FORMAT -> Documents.decode(MARKER, marker, EncryptedMarker.class).key();
-    default -> throw BackupException.permanent("the repository has format %d and this release supports formats up to %d: upgrade Ashlar", format, ENCRYPTED_FORMAT);
-  };
-}
+  /** A wrong key fails here, so that it is never taken for damage. */
+  public static Repository open(ObjectStore store, Optional<DataKey> key) {
+    String needed =
+        keyId(store)
+            .orElseThrow(
+                () ->
+                    BackupException.permanent(
+                        "there is no backup repository at the target (%s is missing): check its"
+                            + " URL, and that a directory is shared by all nodes",
+                        MARKER));
+    String given = key.map(DataKey::check).orElse("");
+    if (needed.equals(given)) {
+      return new Repository(store, key.map(ObjectCipher::new), FeatureLevel.FIRST);
+    }
+    if (needed.isEmpty()) {
+      throw RepositoryKeys.notEncrypted();
+    }
+    throw given.isEmpty()
+        ? keyNeeded()
+        : BackupException.permanent(
+            "wrong key: the repository is encrypted with key %s, not %s", needed, given);
+  }
+
+  private static BackupException keyNeeded() {
+    return BackupException.permanent(
+        "the repository is encrypted: set the target with --encrypted, or with the --key-secret"
+            + " that holds its key");
+  }
+
+  public static Repository openOrCreate(ObjectStore store) {
+    if (keyId(store).isEmpty()) {
+      if (!new RepositoryKeys(store).copies().isEmpty()) {
+        throw keyNeeded();
+      }
+      store.put(MARKER, ByteBuffer.wrap(Documents.encode(new Marker(FORMAT))));
+    }
+    return open(store);
+  }
+
+  /** Creates a repository with this key unless there is one, which may have another key. */
+  public static void createEncrypted(ObjectStore store, String keyId, WrappedKey wrapped) {
+    if (keyId(store).isPresent()) {
+      return;
+    }
+    RepositoryKeys keys = new RepositoryKeys(store);
+    if (keys.copies().isEmpty()) {
+      store.list(
+          VolumeObjects.MANIFESTS,
+          _ -> {
+            throw BackupException.permanent(
+                "the target holds backups, but neither %s nor a key: put them back, or use another"
+                    + " prefix",
+                MARKER);
+          });
+      keys.add(new RepositoryKeys.Copy(keyId, wrapped));
+    }
+    store.put(
+        MARKER,
+        ByteBuffer.wrap(Documents.encode(new EncryptedMarker(ENCRYPTED_FORMAT, keys.elect()))));
+  }
+
+  /** Empty if there is no repository; the empty text if it is not encrypted. */
+  public static Optional<String> keyId(ObjectStore store) {
+    return store.get(MARKER, in -> in.readNBytes(MARKER_BYTES_MAX)).map(Repository::keyIdIn);
+  }
+
+  private static String keyIdIn(byte[] marker) {
+    int format = Documents.decode(MARKER, marker, Marker.class).format();
+    return switch (format) {
+      case FORMAT -> "";
+      case ENCRYPTED_FORMAT -> Documents.decode(MARKER, marker, EncryptedMarker.class).key();
+      default ->
+          throw BackupException.permanent(
+              "the repository has format %d and this release supports formats up to %d: upgrade"
+                  + " Ashlar",
+              format, ENCRYPTED_FORMAT);
+    };
+  }
 
   /** Visits the volume id and backup id of every manifest, including those being deleted. */
   public void list(BiConsumer<String, String> visitor) {
@@ -151,9 +198,11 @@ private static String keyIdIn(byte[] marker) {
     return featureLevel >= CHECKS_LEVEL && sections >= CheckRecord.SECTIONS_MIN;
   }
 
-  boolean recordsExtents() { return featureLevel >= EXTENTS_LEVEL; }
+  boolean recordsExtents() {
+    return featureLevel >= EXTENTS_LEVEL;
+  }
 
-VolumeObjects of(String volume) {
+  VolumeObjects of(String volume) {
     return new VolumeObjects(store, new VolumeId(volume), suspects, cipher);
   }
 }

@@ -52,12 +52,20 @@ final class SectionCheck {
             });
   }
 
-  /** Returns the index, or fails as DAMAGED if it or one of its packs is missing, corrupt or archived. */
-  SectionIndex check(String name) { if (isArchived(name)) { throw BackupException.damaged("%s", archived(name)); }
+  /**
+   * Returns the index, or fails as DAMAGED if it or one of its packs is missing, corrupt or
+   * archived.
+   */
+  SectionIndex check(String name) {
+    if (isArchived(name)) {
+      throw BackupException.damaged("%s", archived(name));
+    }
     SectionIndex index = objects.read(folder, name, SectionIndex.class);
     Instant indexed = modified(name);
     for (SectionIndex.Entry pack : index.packs()) {
-      if (isArchived(pack.object())) { damaged.put(pack.object(), archived(pack.object())); } else if (!intact.containsKey(pack.object())
+      if (isArchived(pack.object())) {
+        damaged.put(pack.object(), archived(pack.object()));
+      } else if (!intact.containsKey(pack.object())
           && !damaged.containsKey(pack.object())
           && isDoubtful(pack, indexed, since)) {
         download(pack.object());
@@ -96,11 +104,16 @@ final class SectionCheck {
         || (listed.modified().isAfter(indexed) && !listed.modified().isBefore(checked));
   }
 
-  private boolean isArchived(String name) { return listing.containsKey(name) && listing.get(name).archived(); }
+  private boolean isArchived(String name) {
+    return listing.containsKey(name) && listing.get(name).archived();
+  }
 
-private String archived(String name) { return "object %s is archived: remove the lifecycle rule, and move it to a readable storage class".formatted(folder + name); }
+  private String archived(String name) {
+    return "object %s is archived: remove the lifecycle rule, and move it to a readable storage class"
+        .formatted(folder + name);
+  }
 
-private void download(String pack) {
+  private void download(String pack) {
     try {
       intact.put(pack, (long) objects.download(folder, pack, buffer));
       meter.throttle(buffer.remaining());
@@ -118,7 +131,8 @@ private void download(String pack) {
   boolean isUnchanged(String name) {
     Listed listed = listing.get(name);
     return listed != null
-        && listed.mayHaveSize(0) && !listed.archived()
+        && listed.mayHaveSize(0)
+        && !listed.archived()
         && listed.modified().isBefore(since)
         && !objects.suspects().contains(folder + name);
   }
@@ -141,7 +155,8 @@ private void download(String pack) {
                             new SectionIndex.Entry(
                                 it.object(),
                                 it.blocks(),
-                                intact.getOrDefault(it.object(), it.bytes()), it.extents()))
+                                intact.getOrDefault(it.object(), it.bytes()),
+                                it.extents()))
                     .toList()));
   }
 }

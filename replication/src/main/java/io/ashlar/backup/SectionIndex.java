@@ -1,7 +1,7 @@
 package io.ashlar.backup;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
@@ -19,7 +19,9 @@ record SectionIndex(String base, int liveBlocks, List<Entry> packs) {
     @JsonProperty private final int blocks;
     @JsonProperty private long bytes;
 
-@JsonProperty @JsonInclude(JsonInclude.Include.NON_EMPTY) private int[] extents = {};
+    @JsonProperty
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    private int[] extents = {};
 
     @JsonCreator
     private Entry(@JsonProperty("object") String object, @JsonProperty("blocks") int blocks) {
@@ -32,12 +34,17 @@ record SectionIndex(String base, int liveBlocks, List<Entry> packs) {
       this.bytes = bytes;
     }
 
-    Entry(String object, int blocks, long bytes, PackExtents extents) { this(object, blocks, bytes); this.extents = extents.steps(); }
+    Entry(String object, int blocks, long bytes, PackExtents extents) {
+      this(object, blocks, bytes);
+      this.extents = extents.steps();
+    }
 
-/** Unknown if a release up to 0.3.0 wrote or copied the entry. */
-PackExtents extents() { return extents == null ? PackExtents.UNKNOWN : new PackExtents(extents); }
+    /** Unknown if a release up to 0.3.0 wrote or copied the entry. */
+    PackExtents extents() {
+      return extents == null ? PackExtents.UNKNOWN : new PackExtents(extents);
+    }
 
-String object() {
+    String object() {
       return object;
     }
 

@@ -1,10 +1,10 @@
 package io.ashlar.backup;
 
-import java.util.List;
-import java.util.ArrayList;
 import io.ashlar.model.Snapshot;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
 
 /** The snapshot that is being backed up. Thread-safe. */
@@ -12,16 +12,22 @@ public interface SnapshotSource {
   /** Some blocks of a section, numbered from its start. */
   record Section(int number, BitSet blocks) {
     /** A range of the volume, cut at the section boundaries. */
-public static List<Section> covering(long firstBlock, int count) {
-List<Section> parts = new ArrayList<>();
-long end = firstBlock + count;
-for (long from = firstBlock; from < end; from = parts.getLast().firstBlock() + Pack.SECTION_BLOCKS) {
-Section part = new Section((int) (from / Pack.SECTION_BLOCKS), new BitSet());
-part.blocks.set((int) (from - part.firstBlock()), (int) Math.min(end - part.firstBlock(), Pack.SECTION_BLOCKS));
-parts.add(part); }
-return parts; }
+    public static List<Section> covering(long firstBlock, int count) {
+      List<Section> parts = new ArrayList<>();
+      long end = firstBlock + count;
+      for (long from = firstBlock;
+          from < end;
+          from = parts.getLast().firstBlock() + Pack.SECTION_BLOCKS) {
+        Section part = new Section((int) (from / Pack.SECTION_BLOCKS), new BitSet());
+        part.blocks.set(
+            (int) (from - part.firstBlock()),
+            (int) Math.min(end - part.firstBlock(), Pack.SECTION_BLOCKS));
+        parts.add(part);
+      }
+      return parts;
+    }
 
-public long firstBlock() {
+    public long firstBlock() {
       return (long) number * Pack.SECTION_BLOCKS;
     }
   }

@@ -1,12 +1,12 @@
 package io.ashlar.backup;
 
-import java.util.Arrays;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.model.VolumeId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -17,7 +17,8 @@ import java.util.TreeMap;
  *
  * @param suspects collects the keys of objects that failed their checksum; thread-safe
  */
-record VolumeObjects(ObjectStore store, VolumeId volume, Set<String> suspects, Optional<ObjectCipher> cipher) {
+record VolumeObjects(
+    ObjectStore store, VolumeId volume, Set<String> suspects, Optional<ObjectCipher> cipher) {
   static final String MANIFESTS = "manifests/";
   private static final int DOCUMENT_BYTES_MAX = 16 << 20;
 
@@ -82,15 +83,18 @@ record VolumeObjects(ObjectStore store, VolumeId volume, Set<String> suspects, O
           "volume %s holds too much data for a backup: its index exceeds %d bytes",
           volume, DOCUMENT_BYTES_MAX);
     }
-    ByteBuffer content = ByteBuffer.allocate(json.length + ObjectCipher.OVERHEAD_BYTES).put(json).flip();
-String name = seal(folder, backup, content);
-store.put(folder + name, content);
-return name; }
+    ByteBuffer content =
+        ByteBuffer.allocate(json.length + ObjectCipher.OVERHEAD_BYTES).put(json).flip();
+    String name = seal(folder, backup, content);
+    store.put(folder + name, content);
+    return name;
+  }
 
-/** Turns the content into its stored form in place, and returns its name. */
-String seal(String folder, String backup, ByteBuffer content) {
-cipher.ifPresent(it -> it.encrypt(folder + backup, content));
-return ObjectNames.of(backup, content); }
+  /** Turns the content into its stored form in place, and returns its name. */
+  String seal(String folder, String backup, ByteBuffer content) {
+    cipher.ifPresent(it -> it.encrypt(folder + backup, content));
+    return ObjectNames.of(backup, content);
+  }
 
   <T> T read(String folder, String name, Class<T> type) {
     return tryRead(folder, name, type).orElseThrow(() -> missing(folder + name));
@@ -98,16 +102,29 @@ return ObjectNames.of(backup, content); }
 
   <T> Optional<T> tryRead(String folder, String name, Class<T> type) {
     return store
-        .get(key(folder, name), in -> in.readNBytes(DOCUMENT_BYTES_MAX + ObjectCipher.OVERHEAD_BYTES))
+        .get(
+            key(folder, name),
+            in -> in.readNBytes(DOCUMENT_BYTES_MAX + ObjectCipher.OVERHEAD_BYTES))
         .map(
-            stored -> { ByteBuffer json = ByteBuffer.wrap(stored); unseal(folder, name, json); return Documents.decode(folder + name, Arrays.copyOf(stored, json.limit()), type);
+            stored -> {
+              ByteBuffer json = ByteBuffer.wrap(stored);
+              unseal(folder, name, json);
+              return Documents.decode(folder + name, Arrays.copyOf(stored, json.limit()), type);
             });
   }
 
-  /** Leaves the verified content between the buffer's position and limit, and returns the object's size. */
-int download(String folder, String name, ByteBuffer into) {
-int bytes = store.get(key(folder, name), in -> fill(into, in)).orElseThrow(() -> missing(folder + name)).remaining();
-unseal(folder, name, into); return bytes;
+  /**
+   * Leaves the verified content between the buffer's position and limit, and returns the object's
+   * size.
+   */
+  int download(String folder, String name, ByteBuffer into) {
+    int bytes =
+        store
+            .get(key(folder, name), in -> fill(into, in))
+            .orElseThrow(() -> missing(folder + name))
+            .remaining();
+    unseal(folder, name, into);
+    return bytes;
   }
 
   private static ByteBuffer fill(ByteBuffer into, InputStream in) throws IOException {
@@ -132,9 +149,11 @@ unseal(folder, name, into); return bytes;
       suspects.add(folder + name);
       throw BackupException.damaged("object %s is corrupt: checksum mismatch", folder + name);
     }
-if (cipher.isPresent() && !cipher.get().decrypt(folder + ObjectNames.writer(name), content)) {
-suspects.add(folder + name);
-throw BackupException.damaged("object %s fails authentication: it was forged or moved", folder + name); }
+    if (cipher.isPresent() && !cipher.get().decrypt(folder + ObjectNames.writer(name), content)) {
+      suspects.add(folder + name);
+      throw BackupException.damaged(
+          "object %s fails authentication: it was forged or moved", folder + name);
+    }
   }
 
   private static BackupException missing(String key) {

@@ -34,9 +34,9 @@ record VaultClient(URI root, Optional<String> namespace, Optional<String> author
   private static final String OTHER_KEY = "message authentication failed";
 
   /** Part of its error for a version below the key's {@code min_decryption_version}. */
-private static final String RETIRED_VERSION = "too old";
+  private static final String RETIRED_VERSION = "too old";
 
-static VaultClient of(String address, Optional<String> namespace, Optional<String> authorities) {
+  static VaultClient of(String address, Optional<String> namespace, Optional<String> authorities) {
     authorities.ifPresent(VaultClient::trusting);
     return new VaultClient(
         parseAddress(address),
@@ -135,8 +135,12 @@ static VaultClient of(String address, Optional<String> namespace, Optional<Strin
   private static KeyException refusal(URI target, int status, JsonNode errors) {
     StringBuilder text = new StringBuilder();
     errors.forEach(error -> text.append(' ').append(error.asText().strip()));
-    if (text.indexOf(RETIRED_VERSION) >= 0) { text.append("; lower the key's min_decryption_version, since backups need the version that was current when they were made"); }
-Kind kind =
+    if (text.indexOf(RETIRED_VERSION) >= 0) {
+      text.append(
+          "; lower the key's min_decryption_version, since backups need the version that was"
+              + " current when they were made");
+    }
+    Kind kind =
         switch (status) {
           case 403 -> Kind.DENIED;
           case 200, 400, 404 -> Kind.WRONG;

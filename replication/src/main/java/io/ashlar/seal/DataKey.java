@@ -25,7 +25,7 @@ public final class DataKey {
   private static final String OF_CHECK = "ashlar check 1";
   private static final String OF_LINKS = "ashlar links 1";
   private static final String OF_STORE = "ashlar store 1";
-private static final int CHECK_BYTES = 8;
+  private static final int CHECK_BYTES = 8;
 
   private final byte[] secret;
 
@@ -79,9 +79,11 @@ private static final int CHECK_BYTES = 8;
   }
 
   /** The key of a backup repository. It reveals nothing of this one. */
-public DataKey ofRepository() { return new DataKey(derived(new byte[0], info(OF_STORE, 0, ""), BYTES)); }
+  public DataKey ofRepository() {
+    return new DataKey(derived(new byte[0], info(OF_STORE, 0, ""), BYTES));
+  }
 
-private byte[] derived(byte[] salt, byte[] info, int lengthBytes) {
+  private byte[] derived(byte[] salt, byte[] info, int lengthBytes) {
     try {
       return kdf()
           .deriveData(

@@ -1,18 +1,19 @@
 package io.ashlar.backup;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import io.ashlar.backup.internal.ReadLease;
-import io.ashlar.backup.internal.BlockSource;
-import java.util.Random;
-import org.junit.jupiter.api.Test;
-import java.util.Optional;
-import io.ashlar.model.Compression;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.backup.internal.BlockSource;
+import io.ashlar.backup.internal.ReadLease;
+import io.ashlar.model.Compression;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class BackupImageTest {
   @TempDir Path scratch;
@@ -20,9 +21,14 @@ final class BackupImageTest {
   private final Repository repository = Repository.openOrCreate(store);
   private ModelVolume volume = new ModelVolume();
 
-  private Manifest backUp(int level, Manifest parent) { return volume.backUp(repository.atLevel(level), volume.snapshot(), parent); }
+  private Manifest backUp(int level, Manifest parent) {
+    return volume.backUp(repository.atLevel(level), volume.snapshot(), parent);
+  }
 
-  private BlockSource open(Manifest backup) { return new BackupReader(repository, backup, new Meter(0)).open(Optional.of(ModelVolume.KEY), scratch); }
+  private BlockSource open(Manifest backup) {
+    return new BackupReader(repository, backup, new Meter(0))
+        .open(Optional.of(ModelVolume.KEY), scratch);
+  }
 
   private void assertReads(BlockSource image, long first, int count) {
     ModelVolume read = new ModelVolume();
@@ -31,7 +37,8 @@ final class BackupImageTest {
   }
 
   /** More packs than the cache holds, with and without extents, around a section boundary. */
-  @ParameterizedTest @ValueSource(longs = {1, 2})
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
   void readsMatchTheVolumeAfterRandomIncrements(long seed) {
     Random random = new Random(seed);
     long from = Pack.SECTION_BLOCKS - 2200;
@@ -44,12 +51,15 @@ final class BackupImageTest {
     }
     try (BlockSource image = open(last)) {
       assertReads(image, from - 100, 3200);
-      random.ints(20, -100, 3100).forEach(it -> assertReads(image, from + it, random.nextInt(1, 100)));
+      random
+          .ints(20, -100, 3100)
+          .forEach(it -> assertReads(image, from + it, random.nextInt(1, 100)));
       assertReads(image, 3L * Pack.SECTION_BLOCKS, 8);
     }
   }
 
-  @ParameterizedTest @CsvSource({"4, 1", "3, 4"})
+  @ParameterizedTest
+  @CsvSource({"4, 1", "3, 4"})
   void aReadDownloadsFewPacks(int level, int packs) {
     volume.fill(0, 7 * Pack.BLOCKS_MAX);
     Manifest full = backUp(level, null);
@@ -62,26 +72,31 @@ final class BackupImageTest {
     }
   }
 
-  @Test void anUnavailableObjectIsAnErrorAndNeverZeros() {
+  @Test
+  void anUnavailableObjectIsAnErrorAndNeverZeros() {
     volume.fill(0, 4);
     Manifest backup = backUp(4, null);
     for (String key : store.keys("data/" + ModelVolume.ID + "/0/")) {
       try (BlockSource image = open(backup)) {
         byte[] content = store.objects.remove(key);
-        assertThatThrownBy(() -> image.read(0, 4, new ModelVolume())).hasMessageContaining("is missing");
+        assertThatThrownBy(() -> image.read(0, 4, new ModelVolume()))
+            .hasMessageContaining("is missing");
         store.objects.put(key, content);
         assertReads(image, 0, 4);
       }
     }
   }
 
-  @Test void aLeaseDelaysPruningUntilItExpires() {
+  @Test
+  void aLeaseDelaysPruningUntilItExpires() {
     volume.fill(0, 8);
     Manifest parent = backUp(4, null);
     volume.fill(0, 1);
     Manifest backup = backUp(4, parent);
-    try (var _ = new ReadLease(store, backup.id()); BlockSource image = open(backup)) {
-      assertThatThrownBy(() -> Pruner.delete(repository, ModelVolume.ID, backup.id())).hasMessageContaining("is open");
+    try (var _ = new ReadLease(store, backup.id());
+        BlockSource image = open(backup)) {
+      assertThatThrownBy(() -> Pruner.delete(repository, ModelVolume.ID, backup.id()))
+          .hasMessageContaining("is open");
       Pruner.delete(repository, ModelVolume.ID, parent.id());
       assertReads(image, 0, 8);
       assertThatThrownBy(() -> open(backup)).hasMessageContaining("was deleted");

@@ -1,9 +1,9 @@
 package io.ashlar.backup;
 
-import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -109,29 +109,37 @@ final class CheckRecordTest {
     volume.assertRestores(repository(), live.getLast());
   }
 
+  @Test
+  void anIndexThatIsOverwrittenWithItsSizeAndTimeIsReplacedAtOnce() {
+    backUp();
+    for (String key : store.keys("data/" + ModelVolume.ID + "/15/")) {
+      Instant written = store.modified.get(key);
+      store.put(key, ByteBuffer.allocate(store.objects.get(key).length));
+      store.modified.put(key, written);
+    }
+    assertThat(backUp()).containsExactly(live.getFirst().id());
+    volume.assertRestores(repository(), live.getLast());
+  }
 
-@Test void anIndexThatIsOverwrittenWithItsSizeAndTimeIsReplacedAtOnce() {
-backUp();
-for (String key : store.keys("data/" + ModelVolume.ID + "/15/")) {
-Instant written = store.modified.get(key);
-store.put(key, ByteBuffer.allocate(store.objects.get(key).length));
-store.modified.put(key, written); }
-assertThat(backUp()).containsExactly(live.getFirst().id());
-volume.assertRestores(repository(), live.getLast()); }
+  @Test
+  void anArchivedPackIsReportedAndNotInherited() {
+    backUp();
+    store.keys("data/" + ModelVolume.ID + "/15/").stream()
+        .filter(key -> store.objects.get(key)[0] != '{')
+        .forEach(store.archived::add);
+    assertThat(backUp()).containsExactly(live.getFirst().id());
+    volume.assertRestores(repository(), live.getLast());
+    assertThat(store.reads).doesNotContainAnyElementsOf(store.archived);
+  }
 
-@Test void anArchivedPackIsReportedAndNotInherited() {
-backUp();
-store.keys("data/" + ModelVolume.ID + "/15/").stream().filter(key -> store.objects.get(key)[0] != '{').forEach(store.archived::add);
-assertThat(backUp()).containsExactly(live.getFirst().id());
-volume.assertRestores(repository(), live.getLast());
-assertThat(store.reads).doesNotContainAnyElementsOf(store.archived); }
-
-@Test void aBucketThatRefusesDeletesStillTakesIncrements() {
-store.refusesDeletes = true;
-backUp();
-assertThat(backUp()).isEmpty();
-assertThat(live.getLast().content().parent()).isEqualTo(live.getFirst().id());
-store.refusesDeletes = false;
-delete(List.copyOf(live));
-assertThat(store.keys("pins/")).isEmpty(); }
+  @Test
+  void aBucketThatRefusesDeletesStillTakesIncrements() {
+    store.refusesDeletes = true;
+    backUp();
+    assertThat(backUp()).isEmpty();
+    assertThat(live.getLast().content().parent()).isEqualTo(live.getFirst().id());
+    store.refusesDeletes = false;
+    delete(List.copyOf(live));
+    assertThat(store.keys("pins/")).isEmpty();
+  }
 }

@@ -1,22 +1,23 @@
 package io.ashlar.backup;
 
-import java.util.List;
-import io.ashlar.keys.WrappedKey;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
-import java.util.Random;
-import org.junit.jupiter.api.Test;
-import java.util.Optional;
-import java.util.Base64;
-import java.util.ArrayList;
-import java.util.HexFormat;
-import io.ashlar.keys.Keyring;
-import io.ashlar.backup.internal.RepositoryKeys;
-import io.ashlar.seal.DataKey;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.backup.internal.RepositoryKeys;
+import io.ashlar.keys.Keyring;
+import io.ashlar.keys.WrappedKey;
+import io.ashlar.seal.DataKey;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
 
 final class EncryptedRepositoryTest {
   private final MemoryStore store = new MemoryStore();
@@ -37,23 +38,35 @@ final class EncryptedRepositoryTest {
 
   private static Repository open(ObjectStore store, Keyring keyring) {
     String id = Repository.keyId(store).orElseThrow();
-    return Repository.open(store, Optional.of(RepositoryKeys.unlock(id, new RepositoryKeys(store).copiesOf(id), keyring).key())).atLevel(4);
+    return Repository.open(
+            store,
+            Optional.of(
+                RepositoryKeys.unlock(id, new RepositoryKeys(store).copiesOf(id), keyring).key()))
+        .atLevel(4);
   }
 
-  private Manifest backUp(Manifest parent) { return volume.backUp(repository, volume.fill(2, parent == null ? 9 : 1).snapshot(), parent); }
+  private Manifest backUp(Manifest parent) {
+    return volume.backUp(repository, volume.fill(2, parent == null ? 9 : 1).snapshot(), parent);
+  }
 
-  @Test void pruningAndScansWorkAndNothingIsReadable() {
+  @Test
+  void pruningAndScansWorkAndNothingIsReadable() {
     Manifest first = backUp(null);
     Manifest second = backUp(first);
     Pruner.delete(repository, ModelVolume.ID, first.id());
     volume.assertRestores(open(store, keyring(1)), second);
     assertThat(repository.findDamaged(ModelVolume.ID, new Meter(0))).isEmpty();
-    assertThat(store.objects.values()).noneMatch(it -> new String(it, UTF_8).contains("bak-") || HexFormat.of().formatHex(it).startsWith("28b52ffd"));
+    assertThat(store.objects.values())
+        .noneMatch(
+            it ->
+                new String(it, UTF_8).contains("bak-")
+                    || HexFormat.of().formatHex(it).startsWith("28b52ffd"));
     store.delete(store.keys("data/" + ModelVolume.ID + "/0/" + first.id()).getFirst());
     assertThat(repository.findDamaged(ModelVolume.ID, new Meter(0))).containsOnlyKeys(second.id());
   }
 
-  @Test void aRepeatedAttemptUploadsNoPackAgain() {
+  @Test
+  void aRepeatedAttemptUploadsNoPackAgain() {
     Manifest draft = volume.fill(0, 100).snapshot();
     volume.backUp(repository, draft, null);
     store.keys("manifests/").forEach(store::delete);
@@ -62,29 +75,40 @@ final class EncryptedRepositoryTest {
     assertThat(store.uploaded.get()).isLessThan(BLOCK_BYTES);
   }
 
-  @Test void aSwappedOrForgedManifestFailsDespiteItsChecksum() {
+  @Test
+  void aSwappedOrForgedManifestFailsDespiteItsChecksum() {
     Manifest first = backUp(null);
     Manifest second = backUp(first);
     String folder = repository.of(ModelVolume.ID).manifests();
-    for (byte[] content : List.of(store.objects.get(store.keys(folder).getFirst()), Documents.encode(second.with(first.content())))) {
+    for (byte[] content :
+        List.of(
+            store.objects.get(store.keys(folder).getFirst()),
+            Documents.encode(second.with(first.content())))) {
       store.keys(folder + second.id()).forEach(store::delete);
       store.objects.put(folder + ObjectNames.of(second.id(), ByteBuffer.wrap(content)), content);
-      assertThatThrownBy(() -> repository.find(ModelVolume.ID, second.id())).hasMessageContaining("fails authentication");
+      assertThatThrownBy(() -> repository.find(ModelVolume.ID, second.id()))
+          .hasMessageContaining("fails authentication");
     }
   }
 
-  @Test void everyChangeOfAnObjectFailsAuthentication() {
+  @Test
+  void everyChangeOfAnObjectFailsAuthentication() {
     ObjectCipher cipher = new ObjectCipher(ModelVolume.KEY);
     Random random = new Random(1);
     for (int round = 0; round < 300; round++) {
       byte[] plain = new byte[random.nextInt(100)];
       random.nextBytes(plain);
-      ByteBuffer stored = ByteBuffer.allocate(plain.length + ObjectCipher.OVERHEAD_BYTES).put(plain).flip();
+      ByteBuffer stored =
+          ByteBuffer.allocate(plain.length + ObjectCipher.OVERHEAD_BYTES).put(plain).flip();
       cipher.encrypt("here", stored);
       byte[] changed = stored.array().clone();
       changed[random.nextInt(changed.length)] ^= 1;
       assertThat(cipher.decrypt("here", ByteBuffer.wrap(changed))).isFalse();
-      assertThat(cipher.decrypt("here", ByteBuffer.wrap(Arrays.copyOf(stored.array(), random.nextInt(changed.length))))).isFalse();
+      assertThat(
+              cipher.decrypt(
+                  "here",
+                  ByteBuffer.wrap(Arrays.copyOf(stored.array(), random.nextInt(changed.length)))))
+          .isFalse();
       assertThat(cipher.decrypt("there", ByteBuffer.wrap(stored.array().clone()))).isFalse();
       assertThat(cipher.decrypt("here", stored)).isTrue();
       assertThat(stored).isEqualTo(ByteBuffer.wrap(plain));
@@ -92,13 +116,18 @@ final class EncryptedRepositoryTest {
   }
 
   /** The vector was computed from the format's description, with Node.js. */
-  @Test void theFormatIsFrozen() {
-    ByteBuffer stored = ByteBuffer.allocate(2 + ObjectCipher.OVERHEAD_BYTES).put("{}".getBytes(UTF_8)).flip();
+  @Test
+  void theFormatIsFrozen() {
+    ByteBuffer stored =
+        ByteBuffer.allocate(2 + ObjectCipher.OVERHEAD_BYTES).put("{}".getBytes(UTF_8)).flip();
     new ObjectCipher(ModelVolume.KEY.ofRepository()).encrypt("place", stored);
-    assertThat(stored.array()).asBase64Encoded().isEqualTo("nlPCkv+0h4SadGmZ6Mhjsw1xyUpApHk8kYvGz/WKN+nHFKGtIl1J4YQrycvb7vaoj8o=");
+    assertThat(stored.array())
+        .asBase64Encoded()
+        .isEqualTo("nlPCkv+0h4SadGmZ6Mhjsw1xyUpApHk8kYvGz/WKN+nHFKGtIl1J4YQrycvb7vaoj8o=");
   }
 
-  @Test void aWrongKeyIsNoDamage() {
+  @Test
+  void aWrongKeyIsNoDamage() {
     assertRefused(() -> open(store, keyring(2)), "wrong key");
     assertRefused(() -> Repository.open(store, Optional.of(ModelVolume.KEY)), "wrong key");
     assertRefused(() -> Repository.openOrCreate(store), "is encrypted");
@@ -106,7 +135,8 @@ final class EncryptedRepositoryTest {
     assertRefused(() -> Repository.open(store, Optional.of(ModelVolume.KEY)), "is not encrypted");
   }
 
-  @Test void aLostMarkerNeverBringsAnotherKey() {
+  @Test
+  void aLostMarkerNeverBringsAnotherKey() {
     Manifest backup = backUp(null);
     store.delete("ashlar-repository.json");
     assertRefused(() -> Repository.openOrCreate(store), "is encrypted");
@@ -117,11 +147,16 @@ final class EncryptedRepositoryTest {
     assertRefused(() -> create(store, keyring(1)), "holds backups");
   }
 
-  @Test void concurrentCreatorsAgreeOnOneKey() {
+  @Test
+  void concurrentCreatorsAgreeOnOneKey() {
     for (int request = 1; request <= 11; request++) {
       MemoryStore shared = new MemoryStore();
       List<String> ids = new ArrayList<>();
-      Runnable creator = () -> { create(shared, keyring(1)); ids.add(Repository.keyId(shared).orElseThrow()); };
+      Runnable creator =
+          () -> {
+            create(shared, keyring(1));
+            ids.add(Repository.keyId(shared).orElseThrow());
+          };
       shared.before(request, creator);
       creator.run();
       assertThat(ids).hasSize(2).containsOnly(ids.getFirst());
@@ -129,6 +164,8 @@ final class EncryptedRepositoryTest {
   }
 
   private static void assertRefused(Runnable work, String reason) {
-    assertThatThrownBy(work::run).hasMessageContaining(reason).hasFieldOrPropertyWithValue("kind", BackupException.Kind.PERMANENT);
+    assertThatThrownBy(work::run)
+        .hasMessageContaining(reason)
+        .hasFieldOrPropertyWithValue("kind", BackupException.Kind.PERMANENT);
   }
 }

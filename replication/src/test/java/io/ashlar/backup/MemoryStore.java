@@ -1,17 +1,17 @@
 package io.ashlar.backup;
 
-import java.util.HashSet;
-import java.util.Set;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -29,7 +29,10 @@ final class MemoryStore implements ObjectStore {
   final AtomicLong uploaded = new AtomicLong();
   final AtomicLong downloaded = new AtomicLong();
   final Queue<String> reads = new ConcurrentLinkedQueue<>();
-  Instant now = Instant.EPOCH; boolean refusesDeletes; final Set<String> archived = new HashSet<>(); private final Map<String, Integer> revisions = new ConcurrentHashMap<>();
+  Instant now = Instant.EPOCH;
+  boolean refusesDeletes;
+  final Set<String> archived = new HashSet<>();
+  private final Map<String, Integer> revisions = new ConcurrentHashMap<>();
 
   final Map<String, Instant> modified = new ConcurrentHashMap<>();
   private final AtomicInteger countdown = new AtomicInteger();
@@ -62,7 +65,8 @@ final class MemoryStore implements ObjectStore {
     request();
     byte[] bytes = new byte[content.remaining()];
     content.duplicate().get(bytes);
-    modified.put(key, now); revisions.merge(key, 1, Integer::sum);
+    modified.put(key, now);
+    revisions.merge(key, 1, Integer::sum);
     objects.put(key, bytes);
     uploaded.addAndGet(bytes.length);
   }
@@ -92,7 +96,11 @@ final class MemoryStore implements ObjectStore {
         .map(
             it ->
                 new Listed(
-                    it.getKey(), modified.getOrDefault(it.getKey(), now), it.getValue().length, String.valueOf(revisions.get(it.getKey())), archived.contains(it.getKey())))
+                    it.getKey(),
+                    modified.getOrDefault(it.getKey(), now),
+                    it.getValue().length,
+                    String.valueOf(revisions.get(it.getKey())),
+                    archived.contains(it.getKey())))
         .toList()
         .forEach(visitor);
   }
@@ -100,6 +108,9 @@ final class MemoryStore implements ObjectStore {
   @Override
   public void delete(String key) {
     request();
-    if (refusesDeletes) { throw BackupException.permanent("%s is under retention", key); } objects.remove(key);
+    if (refusesDeletes) {
+      throw BackupException.permanent("%s is under retention", key);
+    }
+    objects.remove(key);
   }
 }

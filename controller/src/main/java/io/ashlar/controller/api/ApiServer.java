@@ -4,6 +4,7 @@ import io.ashlar.controller.access.Authenticator;
 import io.ashlar.controller.api.internal.ApiServices;
 import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.backup.BackupsResource;
+import io.ashlar.controller.api.internal.backup.FilesResource;
 import io.ashlar.controller.api.internal.backup.HistoryResource;
 import io.ashlar.controller.api.internal.backup.ImagesResource;
 import io.ashlar.controller.api.internal.backup.RestorePlansResource;
@@ -182,6 +183,7 @@ public final class ApiServer implements AutoCloseable {
         new SchedulesResource(new Schedules(backups)),
         new RestoresResource(context, new Restores(backups)),
         new RestorePlansResource(context, new Restores(backups)),
+        new FilesResource(new Backups(backups).files()),
         new ImagesResource(context, new Images(backups)));
   }
 

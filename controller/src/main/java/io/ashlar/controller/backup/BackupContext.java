@@ -67,7 +67,7 @@ public record BackupContext(
   }
 
   TargetCredentials credentials() {
-    return new TargetCredentials(catalog, environment);
+    return new TargetCredentials(catalog, environment, services.ports().keys());
   }
 
   BackupWiring wiring() {

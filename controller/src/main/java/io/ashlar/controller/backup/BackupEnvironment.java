@@ -1,10 +1,12 @@
 package io.ashlar.controller.backup;
 
 import io.ashlar.controller.backup.internal.ClaimClass;
+import io.ashlar.controller.backup.internal.HookPods;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.model.VolumeId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** What backups need from the orchestrator, or from this machine without one. Blocks. */
 public interface BackupEnvironment {
@@ -21,5 +23,10 @@ public interface BackupEnvironment {
     throw new RefusedException(
         RefusedException.Kind.INVALID,
         "there are no claims without Kubernetes: name a volume instead");
+  }
+
+  /** Empty without pods. */
+  default Optional<HookPods> hookPods() {
+    return Optional.empty();
   }
 }

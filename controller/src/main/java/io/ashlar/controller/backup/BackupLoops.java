@@ -36,6 +36,8 @@ public final class BackupLoops implements AutoCloseable {
   private final ReconcileLoop volumeLoop;
   private final ReconcileLoop targetLoop;
   private final ReconcileLoop scheduleLoop;
+  private final Hooks hooks;
+  private final ReconcileLoop hookLoop;
   private final DrillRunner drills;
   private final RollbackRunner rollbacks;
   private final FinalBackups finalBackups;
@@ -58,7 +60,9 @@ public final class BackupLoops implements AutoCloseable {
     backupLoop = loop("backup", backups::step);
     volumeLoop = loop("restore", this::stepVolume);
     targetLoop = loop("backup-target", targets::step);
-    scheduleLoop = loop("schedule", wiring.scheduleRunner(snapshots)::step);
+    hooks = wiring.hooks();
+    hookLoop = loop("hook", _ -> hooks.sweep());
+    scheduleLoop = loop("schedule", wiring.scheduleRunner(snapshots, hooks)::step);
     drills = wiring.drillRunner();
     drillLoop = loop("drill", _ -> drills.step());
     rollbackLoop = loop("rollback", rollbacks::step);
@@ -118,6 +122,9 @@ public final class BackupLoops implements AutoCloseable {
         .forEach(it -> volumeLoop.kick(it.key()));
     rollbacks.active().forEach(rollbackLoop::kick);
     finalBackups.outdated().forEach(withdrawalLoop::kick);
+    if (hooks.wantsSweep()) {
+      hookLoop.kick("all");
+    }
     if (drills.wanted()) {
       drillLoop.kick("all");
     }
@@ -155,6 +162,7 @@ public final class BackupLoops implements AutoCloseable {
             targetLoop,
             scheduleLoop,
             drillLoop,
+            hookLoop,
             rollbackLoop,
             withdrawalLoop)
         .forEach(ReconcileLoop::close);

@@ -39,6 +39,7 @@ final class BackupReconciler {
   private final Events events;
   private final VolumeRecords records;
   private final DamageMarks marks;
+  private final Drills drills;
   private final Targets targets;
   private final BackupSnapshots snapshots;
 
@@ -51,7 +52,9 @@ final class BackupReconciler {
       VolumeRecords records,
       DamageMarks marks,
       Targets targets,
+      Drills drills,
       BackupSnapshots snapshots) {
+    this.drills = drills;
     this.cluster = cluster;
     this.catalog = catalog;
     this.movers = movers;
@@ -200,6 +203,10 @@ final class BackupReconciler {
                         it.value().withSnapshots(it.value().snapshots().withDeletionUntold(true))));
   }
 
+  private static boolean isMountDrill(BackupRecord backup) {
+    return backup.drill().filter(it -> it.running() && it.mounts()).isPresent();
+  }
+
   private static String jobPrefix(BackupRecord backup) {
     return backup.id() + "/" + backup.phase() + "/";
   }
@@ -218,6 +225,9 @@ final class BackupReconciler {
 
   private JobSpec.Builder job(BackupRecord backup) {
     JobSpec.Builder job = JobSpec.newBuilder().setTarget(credentials.access(backup.target()));
+    if (isMountDrill(backup)) {
+      return job.setCheckBackup(credentials.point(backup.manifest(), drills.keySecretOf(backup)));
+    }
     if (backup.phase() == Phase.READY) {
       return job.setVerify(ManifestText.newBuilder().setJson(backup.manifest().toJson()));
     }
@@ -256,6 +266,10 @@ final class BackupReconciler {
     if (backup.phase() == Phase.DELETING) {
       catalog.backups.delete(stored);
       return Step.DONE;
+    }
+    if (isMountDrill(backup) && !status.getMessage().isEmpty()) {
+      drills.end(backup.id(), status.getMessage()); // before the verification passes
+      return Step.AGAIN;
     }
     return save(
         stored,

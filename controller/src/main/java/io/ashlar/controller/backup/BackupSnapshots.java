@@ -23,8 +23,10 @@ import io.ashlar.controller.store.Records.Versioned;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -41,6 +43,9 @@ final class BackupSnapshots {
   private final SnapshotService snapshotService;
   private final GroupSnapshotService groupSnapshots;
   private final Supplier<Deadline> deadlines;
+
+  /** The names of the snapshots whose backups are about to be recorded, and since when. */
+  private final Map<String, Long> reservedNanos = new ConcurrentHashMap<>();
 
   /** Bounds the syncs and store writes when many schedules fall due together. */
   private final Semaphore taking = new Semaphore(4, true);
@@ -94,6 +99,21 @@ final class BackupSnapshots {
     }
   }
 
+  /** Keeps the snapshots of this name although no backup has them yet. It lapses by itself. */
+  void reserve(String name) {
+    reservedNanos.keySet().removeIf(it -> !isReserved(it));
+    reservedNanos.put(name, cluster.platform().nanos());
+  }
+
+  void unreserve(String name) {
+    reservedNanos.remove(name);
+  }
+
+  private boolean isReserved(String name) {
+    Long since = reservedNanos.get(name);
+    return since != null && cluster.platform().nanos() - since < Hooks.RUN_LIFE.toNanos();
+  }
+
   private Optional<Manifest.Point> find(BackupRecord backup) {
     return records
         .find(backup.volumeId())
@@ -108,6 +128,7 @@ final class BackupSnapshots {
     List<VolumeSnapshot> ours =
         volume.snapshots().all().stream()
             .filter(it -> !it.hidden() && OURS.matcher(originalName(volume, it)).matches())
+            .filter(it -> !isReserved(it.name().split("@")[0]))
             .toList();
     if (ours.isEmpty()) {
       return ours;

@@ -22,6 +22,7 @@ record BackupWiring(BackupContext context) {
         context.services().records(),
         damageMarks(),
         new Targets(context),
+        drills(),
         snapshots);
   }
 
@@ -82,6 +83,14 @@ record BackupWiring(BackupContext context) {
         context.cluster(), context.catalog(), new Backups(context), succession(), switchovers());
   }
 
+  Hooks hooks() {
+    return new Hooks(context.cluster(), context.environment().hookPods(), context.events());
+  }
+
+  Browser browser() {
+    return new Browser(context.catalog(), context.movers(), context.credentials());
+  }
+
   PointHolds pointHolds() {
     return new PointHolds(
         context.cluster(),
@@ -138,15 +147,20 @@ record BackupWiring(BackupContext context) {
         new Backups(context));
   }
 
-  ScheduleRunner scheduleRunner(BackupSnapshots snapshots) {
+  ScheduleRunner scheduleRunner(BackupSnapshots snapshots, Hooks hooks) {
     return new ScheduleRunner(
         context.cluster(),
         context.catalog(),
         repeatedSnapshots(/* asksReplicas= */ true),
-        new Backups(context),
         scheduleExpiry(),
         new Schedules(context),
-        snapshots);
+        new HookedRuns(
+            context.catalog(),
+            context.services().records(),
+            hooks,
+            snapshots,
+            new Backups(context),
+            new Targets(context)));
   }
 
   SnapshotBackups snapshotBackups() {

@@ -4,11 +4,13 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.backup.internal.Lineage;
+import io.ashlar.controller.backup.internal.PointFiles;
 import io.ashlar.controller.backup.internal.Standby;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
@@ -26,6 +28,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Requests about backups. They return once recorded; {@link BackupReconciler} does the work. */
@@ -43,8 +46,32 @@ public record Backups(BackupContext context) {
 
   /** Idempotent by name. In a group, each backup's name ends with part of its volume's id. */
   public List<BackupRecord> create(Request request) {
+
     request.volumes().forEach(it -> Exclusion.require(it, Exclusion.Request.BACKUP));
     return create(request, "");
+}
+
+/**
+   * Backs up snapshots that were requested between hooks. Only a backup that says that its hooks
+   * failed may get a later snapshot.
+   *
+   * @param group the name under which they were requested
+   */
+  void createTaken(Request request, String group, Function<VolumeRecord, String> hookFailure) {
+    request.volumes().forEach(it -> Exclusion.require(it, Exclusion.Request.BACKUP));
+    for (VolumeRecord volume : request.volumes()) {
+      Manifest draft = draft(request, volume, group, "").withHookFailure(hookFailure.apply(volume));
+      BackupRecord wanted = BackupRecord.wanted(request.target(), draft, request.options());
+      BackupRecord backup =
+          SnapshotChanges.taken(volume, wanted.snapshotName(), false)
+              .map(it -> wanted.in(Phase.RUNNING, draft.with(Manifests.point(volume, it))))
+              .orElse(wanted);
+      if (backup.phase() == Phase.PENDING && draft.hookFailure().isEmpty()) {
+        throw new RefusedException(Kind.WRONG_STATE, "its snapshot was deleted");
+      }
+      var _ = context.catalog().backups.create(VolumeKeys.ofName(draft.name()), backup);
+    }
+
   }
 
   /**
@@ -108,23 +135,27 @@ public record Backups(BackupContext context) {
     return name + "-" + volume.id().value().split("-")[2];
   }
 
-  private BackupRecord create(Request request, VolumeRecord volume, String group, String role) {
+  private Manifest draft(Request request, VolumeRecord volume, String group, String role) {
     String name = request.volumes().size() == 1 ? request.name() : nameFor(request.name(), volume);
+    return new Manifest(
+        newId(VolumeKeys.ofName(name)),
+        name,
+        request.schedule(),
+        group,
+        request.volumes().size(),
+        Manifests.volume(volume),
+        Manifests.untaken(volume, context.epochMillis()),
+        Manifest.Content.NONE,
+        role,
+        "",
+        lineage(volume),
+        intervalSeconds(request.schedule()));
+  }
+
+  private BackupRecord create(Request request, VolumeRecord volume, String group, String role) {
+    Manifest draft = draft(request, volume, group, role);
+    String name = draft.name();
     String key = VolumeKeys.ofName(name);
-    Manifest draft =
-        new Manifest(
-            newId(key),
-            name,
-            request.schedule(),
-            group,
-            request.volumes().size(),
-            Manifests.volume(volume),
-            Manifests.untaken(volume, context.epochMillis()),
-            Manifest.Content.NONE,
-            role,
-            "",
-            lineage(volume),
-            intervalSeconds(request.schedule()));
     Records<BackupRecord> records = context.catalog().backups;
     BackupRecord backup =
         records
@@ -204,6 +235,10 @@ public record Backups(BackupContext context) {
           backup.volumeId(),
           backup.target());
     }
+  }
+
+  public PointFiles files() {
+    return context.wiring().browser();
   }
 
   /** In the order of their ids. */

@@ -169,13 +169,7 @@ final class DrillRunner {
 
   private void createScratch(BackupRecord backup) {
     Manifest.Volume source = backup.manifest().volume();
-    String keySecret =
-        source
-            .key()
-            .filter(it -> !it.needsClusterKey())
-            .flatMap(_ -> catalog.schedules.cached().get(backup.manifest().schedule()))
-            .flatMap(it -> it.value().spec().drillKeySecret())
-            .orElse("");
+    String keySecret = drills.keySecretOf(backup);
     VolumeRequest request =
         VolumeRequest.of(
             "drill-" + backup.id(),
@@ -223,10 +217,10 @@ final class DrillRunner {
             .filter(it -> it.due().isPresent())
             .sorted(Comparator.comparing(it -> it.last().map(Drill::finishedMillis).orElse(0L)))
             .toList();
-    for (String mode : List.of(Drill.VERIFY, Drill.RESTORE)) {
+    for (String mode : List.of(Drill.VERIFY, Drill.MOUNT, Drill.RESTORE)) {
       due.stream()
           .filter(it -> it.spec().drill().equals(Optional.of(mode)))
-          .limit(mode.equals(Drill.VERIFY) ? due.size() : mayRestore ? 1 : 0)
+          .limit(!mode.equals(Drill.RESTORE) ? due.size() : mayRestore ? 1 : 0)
           .forEach(it -> drills.begin(it.due().orElseThrow(), mode));
     }
   }

@@ -109,7 +109,22 @@ record Drills(Cluster cluster, Catalog catalog, Events events) {
                     .contains(it));
   }
 
+  /** The Secret with the wrapping key of the backup's volume; empty if it needs none. */
+  String keySecretOf(BackupRecord backup) {
+    return backup
+        .manifest()
+        .volume()
+        .key()
+        .filter(it -> !it.needsClusterKey())
+        .flatMap(_ -> catalog.schedules.cached().get(backup.manifest().schedule()))
+        .flatMap(it -> it.value().spec().drillKeySecret())
+        .orElse("");
+  }
+
   void begin(BackupRecord backup, String mode) {
+    if (mode.equals(Drill.MOUNT) && !catalog.backups.allowsLevel(Browser.LEVEL)) {
+      return;
+    }
     catalog.update(
         backup.id(),
         now -> {
@@ -117,7 +132,7 @@ record Drills(Cluster cluster, Catalog catalog, Events events) {
             return now;
           }
           BackupRecord begun = now.withDrill(Drill.begun(mode, cluster.platform().epochMillis()));
-          return mode.equals(Drill.VERIFY)
+          return !mode.equals(Drill.RESTORE)
               ? begun.with(BackupRecord.Verification.RUNNING).withProgress(0, 0)
               : begun;
         });

@@ -110,6 +110,11 @@ final class RetentionPlan {
             holds
                 .computeIfAbsent(point.id(), _ -> new EnumMap<>(Hold.Kind.class))
                 .putIfAbsent(it.kind(), it);
+    List<String> open =
+        catalog.targets.cached().get(spec.target()).map(it -> it.value().open()).orElse(List.of());
+    points.stream()
+        .filter(it -> open.contains(it.id()))
+        .forEach(it -> hold.accept(it, new Hold(Hold.Kind.OPEN, "")));
     if (spec.suspend()) {
       points.forEach(it -> hold.accept(it, new Hold(Hold.Kind.SUSPENDED, name)));
     } else if (isDeleted(volume)) {

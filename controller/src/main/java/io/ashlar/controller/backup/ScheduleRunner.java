@@ -39,10 +39,10 @@ final class ScheduleRunner {
   private final Cluster cluster;
   private final Catalog catalog;
   private final RepeatedSnapshots repeats;
-  private final Backups backups;
+
   private final ScheduleExpiry scheduleExpiry;
   private final Schedules schedules;
-  private final BackupSnapshots snapshots;
+  private final HookedRuns runs;
   private final Map<String, Long> expiredMillis = new ConcurrentHashMap<>();
 
   /** By schedule and volume. Losing an entry costs one more snapshot. */
@@ -53,17 +53,16 @@ final class ScheduleRunner {
       Cluster cluster,
       Catalog catalog,
       RepeatedSnapshots repeats,
-      Backups backups,
       ScheduleExpiry scheduleExpiry,
       Schedules schedules,
-      BackupSnapshots snapshots) {
+      HookedRuns runs) {
     this.cluster = cluster;
     this.catalog = catalog;
     this.repeats = repeats;
-    this.backups = backups;
+
     this.scheduleExpiry = scheduleExpiry;
     this.schedules = schedules;
-    this.snapshots = snapshots;
+    this.runs = runs;
   }
 
   Step step(String name) {
@@ -133,7 +132,9 @@ final class ScheduleRunner {
     for (List<VolumeRecord> group :
         spec.group() ? List.of(volumes) : volumes.stream().map(List::of).toList()) {
       try {
-        take(name, spec, RunNames.of(name, due), group);
+        if (!take(name, spec, RunNames.of(name, due), group)) {
+          return schedule;
+        }
       } catch (RefusedException refused) {
         problems.add(group.getFirst().spec().name() + ": " + refused.getMessage());
         retry |= Movers.isTransient(refused);
@@ -156,21 +157,22 @@ final class ScheduleRunner {
         .isPresent();
   }
 
-  private void take(String schedule, ScheduleSpec spec, String run, List<VolumeRecord> volumes) {
+  /** False while pods are between their hooks. */
+  private boolean take(String schedule, ScheduleSpec spec, String run, List<VolumeRecord> volumes) {
     String name = volumes.size() == 1 ? Backups.nameFor(run, volumes.getFirst()) : run;
     if (spec.target().isEmpty()) {
-      if (volumes.size() == 1) {
+      if (volumes.size() == 1 && !runs.hasBegun(name)) {
         VolumeRecord volume = volumes.getFirst();
         requireNoPendingSnapshot(volume, schedule, name);
         if (spec.skipUnchanged().isPresent()) {
           if (isUnchanged(schedule, volume)) {
-            return;
+            return true;
           }
           Detached.of(volume, name)
               .ifPresent(it -> detached.put(List.of(schedule, volume.id().value()), it));
         }
       }
-      snapshots.take(name, volumes.stream().map(it -> it.id().value()).toList());
+      return runs.snapshot(name, volumes);
     } else if (volumes.stream()
         .flatMap(it -> catalog.ofVolume(it.id().value(), spec.target()))
         .filter(it -> it.manifest().schedule().equals(schedule))
@@ -178,7 +180,7 @@ final class ScheduleRunner {
       throw new RefusedException(
           Kind.WRONG_STATE, "skipped, because the previous backup is still running");
     } else {
-      backups.create(
+      return runs.backUp(
           new Backups.Request(
               name, spec.target(), volumes, schedule, BackupRecord.Options.DEFAULT));
     }

@@ -13,6 +13,7 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.BackupRecord.Phase;
 import io.ashlar.controller.state.backup.TargetRecord;
+import io.ashlar.controller.state.backup.TargetSpec;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
 import java.time.Duration;
@@ -101,25 +102,30 @@ final class TargetSync {
           Movers.pick(movers.all(), turns.getOrDefault(name, 0))
               .orElseThrow(
                   () -> new RefusedException(Kind.UNREACHABLE, "no storage node is reachable"));
-      return target.listed(
+      TargetKeys.Synced keyed = new TargetKeys(movers, credentials).sync(target, node.value());
+      Listing listing =
           sync(
               name,
               target,
               node.value(),
               ListManifestsRequest.newBuilder()
-                  .setTarget(credentials.access(name))
-                  .setCreate(
-                      !target.spec().readOnly()
-                          && !target.initialized().equals(target.spec().location()))
-                  .build()));
+                  .setTarget(credentials.access(keyed.target()))
+                  .setCreate(target.mayCreate())
+                  .build());
+      return keyed
+          .target()
+          .withOpen(listing.open)
+          .listed(listing.warning.isEmpty() ? keyed.warning() : listing.warning);
     } catch (RefusedException | IllegalArgumentException failed) {
       turns.merge(name, 1, Integer::sum);
       return target.failed(failed.getMessage());
     }
   }
 
-  /** Returns a warning, or empty. */
-  private String sync(String name, TargetRecord target, String node, ListManifestsRequest request) {
+  private record Listing(List<String> open, String warning) {}
+
+  private Listing sync(
+      String name, TargetRecord target, String node, ListManifestsRequest request) {
     // Read first: a backup that finishes during the listing may be missing from it.
     List<Versioned<BackupRecord>> known = catalog.backups.cached().all();
     Map<String, ManifestRef> found =
@@ -131,6 +137,11 @@ final class TargetSync {
               stub.listManifests(request).forEachRemaining(it -> all.put(it.getBackupId(), it));
               return all;
             });
+    List<String> open =
+        found.values().stream()
+            .filter(it -> it.getOpen() && catalog.targets.allowsLevel(TargetSpec.LEVEL))
+            .map(ManifestRef::getBackupId)
+            .toList();
     Map<String, String> lost = new TreeMap<>();
     for (Versioned<BackupRecord> stored : known) {
       BackupRecord backup = stored.value();
@@ -162,7 +173,7 @@ final class TargetSync {
       } else if (!text.getJson().isEmpty() && catalog.byId(ref.getBackupId()).isEmpty()) {
         Manifest manifest = Manifest.parse(text.getJson());
         if (!catalog.backups.allowsLevel(Lineage.LEVEL)) {
-          manifest = manifest.withHistory(Optional.empty(), Optional.empty());
+          manifest = manifest.withHistory(Optional.empty(), Optional.empty()).withHookFailure("");
         }
         catalog.backups.create(
             ref.getBackupId(),
@@ -173,7 +184,7 @@ final class TargetSync {
                     : manifest.withSwitchover("", "")));
       }
     }
-    return warning;
+    return new Listing(open, warning);
   }
 
   private ManifestText read(String node, ListManifestsRequest listing, ManifestRef ref) {

@@ -3,10 +3,13 @@ package io.ashlar.controller.backup;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
+import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.TargetRecord;
 import io.ashlar.controller.state.backup.TargetSpec;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.keys.WrappedKey;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +23,17 @@ public record Targets(BackupContext context) {
 
   public Versioned<TargetRecord> get(String name) {
     return context.catalog().target(name);
+  }
+
+  /** The wrapping keys that its backups of encrypted volumes need, by their oldest backup. */
+  public List<String> volumeKeys(String name) {
+    return context.catalog().backups.cached().values().stream()
+        .filter(it -> it.target().equals(name))
+        .sorted(Comparator.comparingLong(BackupRecord::createdMillis))
+        .flatMap(it -> it.manifest().volume().key().stream())
+        .map(WrappedKey::wrappedBy)
+        .distinct()
+        .toList();
   }
 
   /** Creates or replaces it. */

@@ -62,6 +62,10 @@ public final class ClusterKey {
     return use(keys, keyring -> new Unwrapped(keyring.unwrap(key), keyring.renewed(key)));
   }
 
+  Keyring keyring() {
+    return use(store.read().orElseGet(this::generate), keyring -> keyring);
+  }
+
   /** Whether any line of these keys is one of the cluster's. */
   boolean isAmong(String keys) {
     List<String> own = store.read().orElse("").lines().map(String::strip).toList();

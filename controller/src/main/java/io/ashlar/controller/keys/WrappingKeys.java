@@ -20,6 +20,13 @@ public record WrappingKeys(KeySources supplied, Optional<ClusterKey> cluster) {
         : cluster.get().newKey();
   }
 
+  /** For keys that are unwrapped only on the controllers. */
+  public Keyring keyring(Map<String, String> secrets) {
+    return cluster.isEmpty() || supplied.suppliesKey(secrets)
+        ? supplied.keyring(secrets)
+        : cluster.get().keyring();
+  }
+
   /**
    * For a clone, which shares its source's data key and so must be able to unwrap it. A user's
    * wrapping key is never exchanged for the cluster key.

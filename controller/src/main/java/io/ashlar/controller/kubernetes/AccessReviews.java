@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 
 /** Asks Kubernetes what a user may do, with SubjectAccessReviews. Thread-safe; blocks. */
 final class AccessReviews {
+  private static final String CLAIMS = "persistentvolumeclaims";
   private static final Duration GRANT_CACHE_TIME = Duration.ofSeconds(10);
 
   /** Longer, because a tenant's listing is denied once for every other namespace. */
@@ -30,7 +31,7 @@ final class AccessReviews {
   /** Separate from sign-ins, so that tenants cannot lock an administrator out. */
   private final Semaphore inFlight = new Semaphore(2, true);
 
-  private record Question(UserInfo user, String namespace, String verb) {}
+  private record Question(UserInfo user, String namespace, String resource, String verb) {}
 
   AccessReviews(KubernetesClient client) {
     this.client = client;
@@ -52,18 +53,23 @@ final class AccessReviews {
     return new ClaimRights() {
       @Override
       public boolean mayView(String namespace) {
-        return isAllowedOnClaims(new Question(user, namespace, "list"));
+        return isGranted(new Question(user, namespace, CLAIMS, "list"));
       }
 
       @Override
       public boolean mayChange(String namespace) {
         return Stream.of("create", "update")
-            .allMatch(verb -> isAllowedOnClaims(new Question(user, namespace, verb)));
+            .allMatch(verb -> isGranted(new Question(user, namespace, CLAIMS, verb)));
+      }
+
+      @Override
+      public boolean mayReadData(String namespace) {
+        return mayChange(namespace) && isGranted(new Question(user, namespace, "pods", "create"));
       }
     };
   }
 
-  private boolean isAllowedOnClaims(Question question) {
+  private boolean isGranted(Question question) {
     if (granted.getIfPresent(question) != null) {
       return true;
     }
@@ -77,7 +83,7 @@ final class AccessReviews {
                 isAllowed(
                     question.user(),
                     "",
-                    "persistentvolumeclaims",
+                    question.resource(),
                     question.namespace(),
                     question.verb()));
     (allowed ? granted : denied).put(question, allowed);

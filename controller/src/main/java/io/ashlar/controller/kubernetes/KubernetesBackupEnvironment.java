@@ -4,6 +4,7 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.backup.internal.ClaimClass;
+import io.ashlar.controller.backup.internal.HookPods;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.model.VolumeId;
@@ -88,5 +89,10 @@ record KubernetesBackupEnvironment(
       throw new RefusedException(
           Kind.UNREACHABLE, "cannot list storage classes: %s", failed.getMessage());
     }
+  }
+
+  @Override
+  public Optional<HookPods> hookPods() {
+    return Optional.of(new KubernetesHookPods(client));
   }
 }

@@ -58,6 +58,8 @@ components:
         spec: {$ref: "#/components/schemas/BackupTargetSpec"}
         state: {type: string, enum: [pending, available, unavailable]}
         message: {type: string}
+        wrappedBy: {type: string, description: "The wrapping key of an encrypted target's own key."}
+        volumeKeys: {type: array, items: {type: string}, description: "The wrapping keys that its backups of encrypted volumes need, oldest first."}
     BackupTargetPage:
       type: object
       additionalProperties: false
@@ -70,14 +72,19 @@ components:
       additionalProperties: false
       required: [url]
       properties:
-        url: {type: string, description: "s3://BUCKET/PREFIX, or file:///PATH on every node."}
-        endpoint: {type: string, description: "URL of an S3 server other than AWS."}
+        url: {type: string, description: "s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, or file:///PATH on every node."}
+        endpoint: {type: string, description: "URL of an S3 server other than AWS, or of an Azure storage account."}
         region: {type: string, description: "Required without an endpoint."}
         ca: {type: string, description: "Certificates to trust, in PEM."}
-        secret: {type: string, description: "Holds AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY."}
+        secret: {type: string, description: "Holds AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the AZURE_STORAGE_ entries."}
         rate: {type: string, description: "Bytes a second for each transfer, 200Mi by default. 0 is no limit."}
         workloadIdentity: {type: boolean, description: "Use the identity of the node daemons instead of a secret."}
         virtualHosted: {type: boolean, description: "Put the bucket in the host name of the endpoint."}
         readOnly: {type: boolean, description: "Only restore from it."}
         allowCrossNamespaceRestore: {type: boolean, description: "Let claims restore backups of other namespaces."}
         pollSeconds: {type: integer, format: int64, description: "How often it is listed."}
+        encrypted: {type: boolean, description: "Encrypt every object. The key is the cluster key, unless keySecret is set."}
+        keySecret: {type: string, description: "Holds the wrapping key, or the entries for Vault. Implies encrypted."}
+        serverSideEncryption: {type: string, description: "For S3: AES256, aws:kms or aws:kms:dsse."}
+        kmsKeyId: {type: string, description: "The key for aws:kms."}
+        asOf: {type: string, description: "Read a versioned S3 bucket as it was at this RFC 3339 time. Needs readOnly."}

@@ -81,10 +81,12 @@ components:
         encrypted: {type: boolean}
         verification: {type: string, enum: [none, running, passed, damaged, failed]}
         drill: {type: string, enum: [none, running, passed, failed], description: "Its restore drill."}
-        drillMode: {type: string, description: "verify or restore; empty without a drill."}
+        drillMode: {type: string, description: "verify, mount or restore; empty without a drill."}
         drillAt: {type: [string, "null"], description: "When the drill ended, or began if it is running."}
         drillMessage: {type: string, description: "Why the drill failed."}
         finalBackup: {type: boolean, description: "Made by the demotion of its volume."}
+        wrappedBy: {type: string, description: "The wrapping key that a restore needs, if its volume is encrypted."}
+        hookFailure: {type: string, description: "Why a hook around its snapshot failed, or empty."}
     BackupPage:
       type: object
       additionalProperties: false

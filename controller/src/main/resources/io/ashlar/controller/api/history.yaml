@@ -72,6 +72,6 @@ components:
         reason:
           type: string
           description: "A schedule's keep, hourly, daily, weekly, monthly, drill, grace, suspended or expire-deleted; a clone, rollback, restore,
-            standby or backup that reads it; trash; newest-copy of a claim; other-cluster; or manual if only a user deletes it."
+            standby or backup that reads it; open for file access; trash; newest-copy of a claim; other-cluster; or manual if only a user deletes it."
         by: {type: string, description: "The schedule, volume, claim or cluster. Not shown to tenants."}
         until: {type: string, format: date-time, description: "The earliest end, if a time ends it."}

@@ -107,7 +107,7 @@ components:
         expireDeleted: {type: string, description: "Delete those of a deleted volume after this time, such as 30d."}
         skipUnchanged: {type: boolean, description: "Keep no snapshot that equals the previous one."}
         suspend: {type: boolean, description: "Neither create nor delete anything."}
-        drill: {type: string, description: "verify downloads and checks a backup; restore also checks its file system, on a scratch volume."}
+        drill: {type: string, description: "verify downloads and checks a backup; mount also checks its file system in place, and restore on a scratch volume."}
         drillEvery: {type: integer, format: int64, description: "Drill every nth backup. Default: 1."}
         drillKeySecret: {type: string, description: "Holds the wrapping key for restore drills."}
     Drill:
@@ -121,7 +121,7 @@ components:
         claim: {type: string}
         schedule: {type: string}
         target: {type: string}
-        mode: {type: string, description: "verify or restore."}
+        mode: {type: string, description: "verify, mount or restore."}
         state: {type: string, enum: [none, running, passed, failed]}
         overdue: {type: boolean, description: "Two drills were due since the last one that passed."}
         provenAt: {type: [string, "null"], description: "When a backup last passed a drill."}

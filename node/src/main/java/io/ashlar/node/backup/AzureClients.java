@@ -1,19 +1,5 @@
 package io.ashlar.node.backup;
 
-import java.time.Duration;
-import java.util.Locale;
-import java.net.URI;
-import io.ashlar.backup.BackupException;
-import javax.net.ssl.SSLContext;
-import java.util.List;
-import com.google.common.cache.CacheBuilder;
-import io.ashlar.control.v1.TargetAccess;
-import java.net.InetSocketAddress;
-import java.security.GeneralSecurityException;
-import java.util.Map;
-import java.net.ProxySelector;
-import com.google.common.io.BaseEncoding;
-import com.google.common.cache.Cache;
 import com.azure.core.http.HttpClient;
 import com.azure.core.http.jdk.httpclient.JdkHttpClientBuilder;
 import com.azure.core.util.ConfigurationBuilder;
@@ -23,8 +9,25 @@ import com.azure.storage.blob.BlobServiceVersion;
 import com.azure.storage.common.StorageSharedKeyCredential;
 import com.azure.storage.common.policy.RequestRetryOptions;
 import com.azure.storage.common.policy.RetryPolicyType;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.io.BaseEncoding;
+import io.ashlar.backup.BackupException;
+import io.ashlar.control.v1.TargetAccess;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import javax.net.ssl.SSLContext;
 
-/** Configures Microsoft's SDK for a target. It uses only the target's credentials, and no credential chain. */
+/**
+ * Configures Microsoft's SDK for a target. It uses only the target's credentials, and no credential
+ * chain.
+ */
 final class AzureClients {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
@@ -32,32 +35,63 @@ final class AzureClients {
   /** Includes the upload of a pack. */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(5);
 
-  private static final RequestRetryOptions RETRIES = new RequestRetryOptions(RetryPolicyType.EXPONENTIAL, 3, (Duration) null, Duration.ofMillis(300), Duration.ofSeconds(5), null);
+  private static final RequestRetryOptions RETRIES =
+      new RequestRetryOptions(
+          RetryPolicyType.EXPONENTIAL,
+          3,
+          (Duration) null,
+          Duration.ofMillis(300),
+          Duration.ofSeconds(5),
+          null);
 
   /** Shared, because each has threads and the SDK cannot close it. */
-  private static final Cache<List<String>, HttpClient> HTTP = CacheBuilder.newBuilder().maximumSize(16).build();
+  private static final Cache<List<String>, HttpClient> HTTP =
+      CacheBuilder.newBuilder().maximumSize(16).build();
 
   private AzureClients() {}
 
   static BlobServiceClientBuilder builder(TargetAccess target) {
-    BlobServiceClientBuilder builder = new BlobServiceClientBuilder().endpoint(target.getEndpoint())
-      // The SDK's default is too new for Azurite, and can be for a region.
-      .serviceVersion(BlobServiceVersion.V2021_12_02).retryOptions(RETRIES)
-      .httpClient(HTTP.asMap().computeIfAbsent(List.of(target.getEndpoint(), target.getCa()), _ -> http(target)));
-    if (target.getAzureKey().isEmpty()) { return builder.sasToken(target.getAzureSasToken()); }
-    if (!BaseEncoding.base64().canDecode(target.getAzureKey())) { throw BackupException.permanent("AZURE_STORAGE_KEY is not Base64: use one of the account's access keys"); }
-    return builder.credential(new StorageSharedKeyCredential(target.getAzureAccount(), target.getAzureKey()));
+    BlobServiceClientBuilder builder =
+        new BlobServiceClientBuilder()
+            .endpoint(target.getEndpoint())
+            // The SDK's default is too new for Azurite, and can be for a region.
+            .serviceVersion(BlobServiceVersion.V2021_12_02)
+            .retryOptions(RETRIES)
+            .httpClient(
+                HTTP.asMap()
+                    .computeIfAbsent(
+                        List.of(target.getEndpoint(), target.getCa()), _ -> http(target)));
+    if (target.getAzureKey().isEmpty()) {
+      return builder.sasToken(target.getAzureSasToken());
+    }
+    if (!BaseEncoding.base64().canDecode(target.getAzureKey())) {
+      throw BackupException.permanent(
+          "AZURE_STORAGE_KEY is not Base64: use one of the account's access keys");
+    }
+    return builder.credential(
+        new StorageSharedKeyCredential(target.getAzureAccount(), target.getAzureKey()));
   }
 
   private static HttpClient http(TargetAccess target) {
-    var jdk = java.net.http.HttpClient.newBuilder().version(java.net.http.HttpClient.Version.HTTP_1_1);
-    if (!target.getCa().isEmpty()) { jdk.sslContext(trusting(target.getCa())); }
+    var jdk =
+        java.net.http.HttpClient.newBuilder().version(java.net.http.HttpClient.Version.HTTP_1_1);
+    if (!target.getCa().isEmpty()) {
+      jdk.sslContext(trusting(target.getCa()));
+    }
     var proxy = S3Proxy.of(target.getEndpoint(), System.getenv());
-    String host = String.valueOf(URI.create(target.getEndpoint()).getHost()).toLowerCase(Locale.ROOT);
-    if (proxy.host() != null && proxy.nonProxyHosts().stream().noneMatch(host::matches)) { jdk.proxy(ProxySelector.of(InetSocketAddress.createUnresolved(proxy.host(), proxy.port()))); }
+    String host =
+        String.valueOf(URI.create(target.getEndpoint()).getHost()).toLowerCase(Locale.ROOT);
+    if (proxy.host() != null && proxy.nonProxyHosts().stream().noneMatch(host::matches)) {
+      jdk.proxy(ProxySelector.of(InetSocketAddress.createUnresolved(proxy.host(), proxy.port())));
+    }
     // Without the SDK's own lookup of the proxy, so that every target follows the same rules.
     ConfigurationSource none = _ -> Map.of();
-    return new JdkHttpClientBuilder(jdk).configuration(new ConfigurationBuilder(none, none, none).build()).connectionTimeout(CONNECT_TIMEOUT).readTimeout(READ_TIMEOUT).responseTimeout(RESPONSE_TIMEOUT).build();
+    return new JdkHttpClientBuilder(jdk)
+        .configuration(new ConfigurationBuilder(none, none, none).build())
+        .connectionTimeout(CONNECT_TIMEOUT)
+        .readTimeout(READ_TIMEOUT)
+        .responseTimeout(RESPONSE_TIMEOUT)
+        .build();
   }
 
   private static SSLContext trusting(String pem) {
@@ -65,6 +99,8 @@ final class AzureClients {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, S3Clients.trust(pem), null);
       return context;
-    } catch (GeneralSecurityException impossible) { throw new IllegalStateException("every JDK has TLS", impossible); }
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("every JDK has TLS", impossible);
+    }
   }
 }

@@ -1,33 +1,37 @@
 package io.ashlar.node.backup;
 
-import java.time.Duration;
-import java.util.Optional;
-import java.net.URI;
-import java.util.stream.Stream;
-import java.util.Iterator;
+import static java.util.Objects.requireNonNullElse;
+
+import com.azure.storage.blob.BlobContainerAsyncClient;
+import com.azure.storage.blob.BlobContainerClient;
+import com.azure.storage.blob.models.AccessTier;
+import com.azure.storage.blob.models.BlobErrorCode;
+import com.azure.storage.blob.models.BlobStorageException;
+import com.azure.storage.blob.models.ListBlobsOptions;
+import com.azure.storage.blob.options.BlockBlobSimpleUploadOptions;
 import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
-import java.io.InputStream;
+import com.google.common.collect.Iterators;
 import io.ashlar.backup.BackupException;
 import io.ashlar.backup.ObjectStore;
-import java.io.IOException;
-import java.util.Objects;
-import java.nio.ByteBuffer;
-import java.util.function.Consumer;
 import io.ashlar.control.v1.TargetAccess;
-import static java.util.Objects.requireNonNullElse;
-import reactor.core.publisher.Flux;
-import reactor.core.Exceptions;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.SequenceInputStream;
-import com.google.common.collect.Iterators;
-import com.azure.storage.blob.BlobContainerClient;
-import com.azure.storage.blob.BlobContainerAsyncClient;
-import com.azure.storage.blob.options.BlockBlobSimpleUploadOptions;
-import com.azure.storage.blob.models.ListBlobsOptions;
-import com.azure.storage.blob.models.AccessTier;
-import com.azure.storage.blob.models.BlobStorageException;
-import com.azure.storage.blob.models.BlobErrorCode;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import reactor.core.Exceptions;
+import reactor.core.publisher.Flux;
 
-/** Block blobs below a prefix of an Azure container. Data is streamed through the asynchronous client, because the other one holds whole blobs on the heap. */
+/**
+ * Block blobs below a prefix of an Azure container. Data is streamed through the asynchronous
+ * client, because the other one holds whole blobs on the heap.
+ */
 final class AzureStore implements ObjectStore {
   private static final int CHUNK_BYTES = 64 << 10;
   private static final int CHUNKS_AHEAD = 16;
@@ -47,68 +51,118 @@ final class AzureStore implements ObjectStore {
   }
 
   /** The SDK is first loaded here. */
-  static ObjectStore open(TargetAccess target) { return new AzureStore(target); }
-
-  @Override public void put(String key, ByteBuffer content) {
-    ByteBuffer data = content.slice();
-    // Copies, because the caller may free its buffer while a cancelled request still holds them.
-    Flux<ByteBuffer> chunks = Flux.range(0, Math.ceilDiv(data.limit(), CHUNK_BYTES)).map(number -> {
-      byte[] chunk = new byte[Math.min(CHUNK_BYTES, data.limit() - number * CHUNK_BYTES)];
-      data.get(number * CHUNK_BYTES, chunk);
-      return ByteBuffer.wrap(chunk);
-    });
-    var upload = new BlockBlobSimpleUploadOptions(chunks, data.limit()).setContentMd5(S3Store.md5(data));
-    try {
-      streaming.getBlobAsyncClient(root + key).getBlockBlobAsyncClient().uploadWithResponse(upload).block();
-    } catch (RuntimeException failed) { throw failure("write", key, failed); }
+  static ObjectStore open(TargetAccess target) {
+    return new AzureStore(target);
   }
 
-  @Override public <T> Optional<T> get(String key, Reader<T> reader) {
-    try (Stream<ByteBuffer> chunks = streaming.getBlobAsyncClient(root + key).downloadStream().timeout(TIMEOUT).toStream(CHUNKS_AHEAD)) {
-      Iterator<InputStream> parts = Iterators.transform(chunks.iterator(), ByteBufferBackedInputStream::new);
+  @Override
+  public void put(String key, ByteBuffer content) {
+    ByteBuffer data = content.slice();
+    // Copies, because the caller may free its buffer while a cancelled request still holds them.
+    Flux<ByteBuffer> chunks =
+        Flux.range(0, Math.ceilDiv(data.limit(), CHUNK_BYTES))
+            .map(
+                number -> {
+                  byte[] chunk =
+                      new byte[Math.min(CHUNK_BYTES, data.limit() - number * CHUNK_BYTES)];
+                  data.get(number * CHUNK_BYTES, chunk);
+                  return ByteBuffer.wrap(chunk);
+                });
+    var upload =
+        new BlockBlobSimpleUploadOptions(chunks, data.limit()).setContentMd5(S3Store.md5(data));
+    try {
+      streaming
+          .getBlobAsyncClient(root + key)
+          .getBlockBlobAsyncClient()
+          .uploadWithResponse(upload)
+          .block();
+    } catch (RuntimeException failed) {
+      throw failure("write", key, failed);
+    }
+  }
+
+  @Override
+  public <T> Optional<T> get(String key, Reader<T> reader) {
+    try (Stream<ByteBuffer> chunks =
+        streaming
+            .getBlobAsyncClient(root + key)
+            .downloadStream()
+            .timeout(TIMEOUT)
+            .toStream(CHUNKS_AHEAD)) {
+      Iterator<InputStream> parts =
+          Iterators.transform(chunks.iterator(), ByteBufferBackedInputStream::new);
       return Optional.of(reader.read(new SequenceInputStream(Iterators.asEnumeration(parts))));
     } catch (IOException | RuntimeException failed) {
-      if (isMissing(failed)) { return Optional.empty(); }
+      if (isMissing(failed)) {
+        return Optional.empty();
+      }
       throw failure("read", key, failed);
     }
   }
 
-  @Override public void list(String prefix, Consumer<Listed> visitor) {
+  @Override
+  public void list(String prefix, Consumer<Listed> visitor) {
     var options = new ListBlobsOptions().setPrefix(root + prefix).setMaxResultsPerPage(PAGE_BLOBS);
     try {
       for (var blob : container.listBlobs(options, TIMEOUT)) {
         var properties = blob.getProperties();
-        visitor.accept(new Listed(blob.getName().substring(root.length()), properties.getLastModified().toInstant(), requireNonNullElse(properties.getContentLength(), -1L), requireNonNullElse(properties.getETag(), ""), AccessTier.ARCHIVE.equals(properties.getAccessTier())));
+        visitor.accept(
+            new Listed(
+                blob.getName().substring(root.length()),
+                properties.getLastModified().toInstant(),
+                requireNonNullElse(properties.getContentLength(), -1L),
+                requireNonNullElse(properties.getETag(), ""),
+                AccessTier.ARCHIVE.equals(properties.getAccessTier())));
       }
-    } catch (RuntimeException failed) { throw failure("list", prefix, failed); }
+    } catch (RuntimeException failed) {
+      throw failure("list", prefix, failed);
+    }
   }
 
-  @Override public void delete(String key) {
-    try { streaming.getBlobAsyncClient(root + key).delete().block(TIMEOUT); } catch (RuntimeException failed) {
-      if (!isMissing(failed)) { throw failure("delete", key, failed); }
+  @Override
+  public void delete(String key) {
+    try {
+      streaming.getBlobAsyncClient(root + key).delete().block(TIMEOUT);
+    } catch (RuntimeException failed) {
+      if (!isMissing(failed)) {
+        throw failure("delete", key, failed);
+      }
     }
   }
 
   /** A missing container is an error. */
-  private static boolean isMissing(Exception failure) { return failure instanceof BlobStorageException refused && BlobErrorCode.BLOB_NOT_FOUND.equals(refused.getErrorCode()); }
+  private static boolean isMissing(Exception failure) {
+    return failure instanceof BlobStorageException refused
+        && BlobErrorCode.BLOB_NOT_FOUND.equals(refused.getErrorCode());
+  }
 
   private BackupException failure(String verb, String key, Exception cause) {
-    if (cause instanceof BackupException ofConsumer) { return ofConsumer; }
-    String what = "cannot %s azure://%s/%s%s".formatted(verb, container.getBlobContainerName(), root, key);
-    if (!(cause instanceof BlobStorageException refused)) { return BackupException.retryable("%s: %s", what, S3Failures.oneLine(Exceptions.unwrap(cause).toString())); }
+    if (cause instanceof BackupException ofConsumer) {
+      return ofConsumer;
+    }
+    String what =
+        "cannot %s azure://%s/%s%s".formatted(verb, container.getBlobContainerName(), root, key);
+    if (!(cause instanceof BlobStorageException refused)) {
+      return BackupException.retryable(
+          "%s: %s", what, S3Failures.oneLine(Exceptions.unwrap(cause).toString()));
+    }
     // Without the server's message, which can quote the signature.
     int status = refused.getStatusCode();
     String code = S3Failures.oneLine(Objects.toString(refused.getErrorCode(), "refused"));
     return status >= 500 || status == 408 || status == 429 || code.equals("Md5Mismatch")
-      ? BackupException.retryable("%s: %s (HTTP %d)", what, code, status)
-      : BackupException.permanent("%s: %s (HTTP %d); %s", what, code, status, advice(code, status));
+        ? BackupException.retryable("%s: %s (HTTP %d)", what, code, status)
+        : BackupException.permanent(
+            "%s: %s (HTTP %d); %s", what, code, status, advice(code, status));
   }
 
   private static String advice(String code, int status) {
     return switch (code) {
       case "BlobArchived" -> "rehydrate the blob, and remove the lifecycle rule";
       case "BlobImmutableDueToPolicy" -> "wait until the container's retention has passed";
-      default -> status == 401 || status == 403 ? "check the target's credentials and their permissions" : "check the target's container and endpoint";
+      default ->
+          status == 401 || status == 403
+              ? "check the target's credentials and their permissions"
+              : "check the target's container and endpoint";
     };
   }
 }

@@ -1,20 +1,13 @@
 package io.ashlar.node.backup;
 
-import io.ashlar.control.v1.SyncKeysRequest;
-import java.time.Instant;
-import java.util.Set;
-import io.ashlar.control.v1.ReadFilesReply;
-import io.ashlar.backup.internal.ReadLease;
-import io.ashlar.control.v1.SyncKeysReply;
-import io.ashlar.backup.internal.RepositoryKeys;
-import io.ashlar.control.v1.ReadFilesRequest;
-import io.ashlar.keys.WrappedKey;
 import io.ashlar.backup.BackupException;
 import io.ashlar.backup.Manifest;
 import io.ashlar.backup.Meter;
 import io.ashlar.backup.ObjectStore;
 import io.ashlar.backup.Repository;
 import io.ashlar.backup.internal.Decisions;
+import io.ashlar.backup.internal.ReadLease;
+import io.ashlar.backup.internal.RepositoryKeys;
 import io.ashlar.control.v1.BackupAgentGrpc;
 import io.ashlar.control.v1.DecideReply;
 import io.ashlar.control.v1.DecideRequest;
@@ -25,15 +18,22 @@ import io.ashlar.control.v1.JobStatus;
 import io.ashlar.control.v1.ListManifestsRequest;
 import io.ashlar.control.v1.ManifestRef;
 import io.ashlar.control.v1.ManifestText;
+import io.ashlar.control.v1.ReadFilesReply;
+import io.ashlar.control.v1.ReadFilesRequest;
 import io.ashlar.control.v1.ReadImageReply;
 import io.ashlar.control.v1.ReadImageRequest;
 import io.ashlar.control.v1.ReadManifestRequest;
+import io.ashlar.control.v1.SyncKeysReply;
+import io.ashlar.control.v1.SyncKeysRequest;
 import io.ashlar.control.v1.TargetAccess;
 import io.ashlar.internal.progress.Dependencies;
 import io.ashlar.internal.progress.DependencyProblem;
+import io.ashlar.keys.WrappedKey;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The gRPC face of the data mover. */
@@ -41,7 +41,8 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
     implements AutoCloseable {
   private final DataMover mover;
   private final Dependencies dependencies;
-  private final Jobs jobs; private final FileSessions files;
+  private final Jobs jobs;
+  private final FileSessions files;
 
   public BackupAgentService(DataMover mover) {
     this(mover, new Dependencies(System::nanoTime));
@@ -50,7 +51,8 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
   public BackupAgentService(DataMover mover, Dependencies dependencies) {
     this.dependencies = dependencies;
     this.jobs = new Jobs(this::isStalled);
-    this.mover = mover; this.files = new FileSessions(mover, dependencies);
+    this.mover = mover;
+    this.files = new FileSessions(mover, dependencies);
   }
 
   @Override
@@ -83,11 +85,18 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
         observer,
         store -> {
           Repository repository =
-              request.getCreate() && request.getTarget().getRepositoryKey().isEmpty() ? Repository.openOrCreate(store) : TargetStores.repository(store, request.getTarget());
-          Set<String> open = ReadLease.holders(store, Instant.now()); repository.list(
+              request.getCreate() && request.getTarget().getRepositoryKey().isEmpty()
+                  ? Repository.openOrCreate(store)
+                  : TargetStores.repository(store, request.getTarget());
+          Set<String> open = ReadLease.holders(store, Instant.now());
+          repository.list(
               (volume, backup) ->
                   observer.onNext(
-                      ManifestRef.newBuilder().setVolumeId(volume).setBackupId(backup).setOpen(open.contains(backup)).build()));
+                      ManifestRef.newBuilder()
+                          .setVolumeId(volume)
+                          .setBackupId(backup)
+                          .setOpen(open.contains(backup))
+                          .build()));
         });
   }
 
@@ -96,7 +105,9 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
     withStore(
         request.getTarget(),
         observer,
-        store -> observer.onNext(read(TargetStores.repository(store, request.getTarget()), request.getManifest())));
+        store ->
+            observer.onNext(
+                read(TargetStores.repository(store, request.getTarget()), request.getManifest())));
   }
 
   private static ManifestText read(Repository repository, ManifestRef ref) {
@@ -121,7 +132,7 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
         observer,
         store -> {
           // An unmounted directory would accept any proposal.
-var _ = TargetStores.repository(store, request.getTarget());
+          var _ = TargetStores.repository(store, request.getTarget());
           Optional<String> decision =
               new Decisions(store).decide(request.getSubject(), request.getProposal());
           observer.onNext(DecideReply.newBuilder().setDecision(decision.orElse("")).build());
@@ -149,23 +160,41 @@ var _ = TargetStores.repository(store, request.getTarget());
                     .readImage(request.getFromBlock())));
   }
 
-  @Override public void syncKeys(SyncKeysRequest request, StreamObserver<SyncKeysReply> observer) { withStore(request.getTarget(), observer, store -> observer.onNext(keys(store, request))); }
+  @Override
+  public void syncKeys(SyncKeysRequest request, StreamObserver<SyncKeysReply> observer) {
+    withStore(request.getTarget(), observer, store -> observer.onNext(keys(store, request)));
+  }
 
-private static SyncKeysReply keys(ObjectStore store, SyncKeysRequest request) {
-Optional<RepositoryKeys.Copy> add = Optional.of(request.getAdd()).filter(_ -> request.hasAdd()).map(it -> new RepositoryKeys.Copy(it.getId(), new WrappedKey(it.getText(), it.getCheck())));
-if (request.getCreate()) { add.ifPresent(it -> Repository.createEncrypted(store, it.id(), it.wrapped())); }
-Optional<String> found = Repository.keyId(store);
-if (found.isEmpty()) { return SyncKeysReply.getDefaultInstance(); }
-String id = found.filter(it -> !it.isEmpty()).orElseThrow(RepositoryKeys::notEncrypted);
-RepositoryKeys keys = new RepositoryKeys(store);
-add.filter(it -> !request.getCreate() && it.id().equals(id)).ifPresent(keys::add);
-SyncKeysReply.Builder reply = SyncKeysReply.newBuilder().setId(id);
-keys.copiesOf(id).forEach(it -> reply.addCopiesBuilder().setId(id).setText(it.text()).setCheck(it.check()));
-return reply.build(); }
+  private static SyncKeysReply keys(ObjectStore store, SyncKeysRequest request) {
+    Optional<RepositoryKeys.Copy> add =
+        Optional.of(request.getAdd())
+            .filter(_ -> request.hasAdd())
+            .map(
+                it ->
+                    new RepositoryKeys.Copy(
+                        it.getId(), new WrappedKey(it.getText(), it.getCheck())));
+    if (request.getCreate()) {
+      add.ifPresent(it -> Repository.createEncrypted(store, it.id(), it.wrapped()));
+    }
+    Optional<String> found = Repository.keyId(store);
+    if (found.isEmpty()) {
+      return SyncKeysReply.getDefaultInstance();
+    }
+    String id = found.filter(it -> !it.isEmpty()).orElseThrow(RepositoryKeys::notEncrypted);
+    RepositoryKeys keys = new RepositoryKeys(store);
+    add.filter(it -> !request.getCreate() && it.id().equals(id)).ifPresent(keys::add);
+    SyncKeysReply.Builder reply = SyncKeysReply.newBuilder().setId(id);
+    keys.copiesOf(id)
+        .forEach(it -> reply.addCopiesBuilder().setId(id).setText(it.text()).setCheck(it.check()));
+    return reply.build();
+  }
 
-@Override public void readFiles(ReadFilesRequest request, StreamObserver<ReadFilesReply> observer) { respond(observer, () -> observer.onNext(files.read(request))); }
+  @Override
+  public void readFiles(ReadFilesRequest request, StreamObserver<ReadFilesReply> observer) {
+    respond(observer, () -> observer.onNext(files.read(request)));
+  }
 
-private boolean isStalled(String target) {
+  private boolean isStalled(String target) {
     return dependencies.isStalled(DependencyProblem.Kind.TARGET, target);
   }
 
@@ -203,6 +232,7 @@ private boolean isStalled(String target) {
 
   @Override
   public void close() {
-    jobs.close(); files.close();
+    jobs.close();
+    files.close();
   }
 }

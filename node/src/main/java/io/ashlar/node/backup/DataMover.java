@@ -1,29 +1,25 @@
 package io.ashlar.node.backup;
 
-import io.ashlar.backup.internal.BlockSource;
-import io.ashlar.control.v1.PointAccess;
-import io.ashlar.node.frontend.fuse.FuseOptions;
-import io.ashlar.node.mount.FileSystemKind;
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.backup.BackupException;
 import io.ashlar.backup.BackupReader;
 import io.ashlar.backup.BackupWriter;
-import io.ashlar.backup.DirectoryStore;
 import io.ashlar.backup.Manifest;
 import io.ashlar.backup.Meter;
 import io.ashlar.backup.ObjectStore;
 import io.ashlar.backup.Pruner;
 import io.ashlar.backup.Repository;
+import io.ashlar.backup.internal.BlockSource;
 import io.ashlar.control.v1.BackupJob;
 import io.ashlar.control.v1.FileSystemJob;
 import io.ashlar.control.v1.GetDataKeyRequest;
 import io.ashlar.control.v1.ImageChunk;
 import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.JobStatus;
+import io.ashlar.control.v1.PointAccess;
 import io.ashlar.control.v1.RestoreJob;
-import io.ashlar.control.v1.TargetAccess;
 import io.ashlar.control.v1.VolumeAccess;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.internal.progress.Dependencies;
@@ -39,16 +35,16 @@ import io.ashlar.node.attach.AttachmentKeys;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.backup.Job.Outcome;
 import io.ashlar.node.backup.internal.FileSystemChecker;
+import io.ashlar.node.frontend.fuse.FuseOptions;
 import io.ashlar.node.loop.PerLoop;
 import io.ashlar.node.loop.internal.LocalReplicas;
+import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.runtime.ReplicaHost;
 import io.ashlar.seal.DataKey;
 import io.ashlar.seal.VolumeKey;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.net.URI;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -70,7 +66,8 @@ public final class DataMover {
   private final ControllerClient controller;
   private final KeySources keys;
   private final FileSystemChecker checker;
-  private Optional<PointDevices> devices = Optional.empty(); private IntSupplier featureLevel = () -> FeatureLevel.FIRST;
+  private Optional<PointDevices> devices = Optional.empty();
+  private IntSupplier featureLevel = () -> FeatureLevel.FIRST;
   private final Map<String, VolumeWriter> imports = new ConcurrentHashMap<>();
 
   public DataMover(
@@ -121,9 +118,15 @@ public final class DataMover {
   }
 
   /** Lets it open backups and snapshots as devices. Call before the first job. */
-public DataMover mounting(FuseOptions options) { devices = Optional.of(new PointDevices(options)); devices.get().clearLeftovers(); return this; }
+  public DataMover mounting(FuseOptions options) {
+    devices = Optional.of(new PointDevices(options));
+    devices.get().clearLeftovers();
+    return this;
+  }
 
-PointDevices devices() { return devices.orElseThrow(() -> BackupException.permanent("this data mover has no devices")); }
+  PointDevices devices() {
+    return devices.orElseThrow(() -> BackupException.permanent("this data mover has no devices"));
+  }
 
   Outcome run(JobSpec job, Meter meter, Dependencies dependencies) {
     if (job.hasImportImage()) {
@@ -145,14 +148,17 @@ PointDevices devices() { return devices.orElseThrow(() -> BackupException.perman
             + ObservedTarget.nameOf(job.getTarget());
     try (Dependencies.Call work = dependencies.begin(DependencyProblem.Kind.JOB, name, "run");
         ObjectStore store = new ObservedTarget(job.getTarget(), dependencies, work::progress)) {
-      Repository repository = TargetStores.repository(store, job.getTarget()).atLevel(featureLevel.getAsInt());
+      Repository repository =
+          TargetStores.repository(store, job.getTarget()).atLevel(featureLevel.getAsInt());
       if (job.hasBackup()) {
         Manifest made = backUp(repository, job.getBackup(), meter);
         return Outcome.done(Optional.of(made), findDamaged(repository, made.volume().id(), meter));
       } else if (job.hasRestore()) {
         restore(repository, job.getRestore(), meter);
         return Outcome.done(Optional.of(Manifest.parse(job.getRestore().getManifest())), Map.of());
-      } else if (job.hasCheckBackup()) { return checkInPlace(repository, job.getCheckBackup(), meter); } else if (job.hasVerify()) {
+      } else if (job.hasCheckBackup()) {
+        return checkInPlace(repository, job.getCheckBackup(), meter);
+      } else if (job.hasVerify()) {
         return verify(repository, Manifest.parse(job.getVerify().getJson()), meter);
       }
       Pruner.delete(repository, job.getDelete().getVolumeId(), job.getDelete().getBackupId());
@@ -173,16 +179,24 @@ PointDevices devices() { return devices.orElseThrow(() -> BackupException.perman
   }
 
   private Outcome checkInPlace(Repository repository, PointAccess point, Meter meter) {
-Manifest backup = Manifest.parse(point.getManifest());
-Outcome verified = verify(repository, backup, meter);
-Optional<FileSystemKind> kind = PointDevice.fileSystemOf(backup);
-if (verified.state() != JobStatus.State.DONE || kind.isEmpty()) { return verified; }
-try (BlockSource source = new BackupReader(repository, backup, meter).open(TargetStores.key(point.getDataKey()), devices().scratch());
-  PointDevice device = devices().open("drill-" + backup.id(), backup, source)) {
-return new Outcome(JobStatus.State.DONE, device.check(kind.get()), Optional.empty(), Map.of());
-} catch (IOException failed) { throw BackupException.permanent("cannot check the file system: %s", failed.getMessage()); } }
+    Manifest backup = Manifest.parse(point.getManifest());
+    Outcome verified = verify(repository, backup, meter);
+    Optional<FileSystemKind> kind = PointDevice.fileSystemOf(backup);
+    if (verified.state() != JobStatus.State.DONE || kind.isEmpty()) {
+      return verified;
+    }
+    try (BlockSource source =
+            new BackupReader(repository, backup, meter)
+                .open(TargetStores.key(point.getDataKey()), devices().scratch());
+        PointDevice device = devices().open("drill-" + backup.id(), backup, source)) {
+      return new Outcome(
+          JobStatus.State.DONE, device.check(kind.get()), Optional.empty(), Map.of());
+    } catch (IOException failed) {
+      throw BackupException.permanent("cannot check the file system: %s", failed.getMessage());
+    }
+  }
 
-/** If the backup is damaged, also finds the others that are. */
+  /** If the backup is damaged, also finds the others that are. */
   private static Outcome verify(Repository repository, Manifest backup, Meter meter) {
     try {
       new BackupReader(repository, backup, meter).verify();

@@ -1,23 +1,14 @@
 package io.ashlar.node.backup;
 
-import org.slf4j.LoggerFactory;
 import static io.ashlar.model.Invariants.require;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.backup.BackupException;
 import io.ashlar.backup.Manifest;
 import io.ashlar.backup.Meter;
 import io.ashlar.backup.ObjectStore;
-import io.ashlar.backup.Repository;
-import io.ashlar.backup.internal.SecretFile;
-import io.ashlar.control.v1.TargetAccess;
 import io.ashlar.keys.KeyException;
-import io.ashlar.keys.Keyring;
-import io.ashlar.keys.WrappedKey;
 import io.ashlar.seal.DataKey;
-import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -26,7 +17,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -34,6 +24,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,15 +32,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The work of {@code ashlar backup export} and {@code mount}. The CLI has no S3 client, so it runs this with the
- * options that it has parsed; an option that was not given is empty.
+ * The work of {@code ashlar backup export} and {@code mount}. The CLI has no S3 client, so it runs
+ * this with the options that it has parsed; an option that was not given is empty.
  */
 @Command(name = "ashlar backup-export")
 final class ExportMain implements Callable<Integer> {
   private static final int EXIT_FAILED = 1;
   private static final int EXIT_USAGE = 2;
   private static final int EXIT_NOT_FOUND = 3;
-  
+
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
 
   @CommandLine.Mixin private OfflineTarget target;
@@ -60,36 +51,47 @@ final class ExportMain implements Callable<Integer> {
   @Option(names = "--file")
   private String file = "";
 
-@Option(names = "--mount") private String mount = "";
+  @Option(names = "--mount")
+  private String mount = "";
 
-@Option(names = "--device", arity = "1") private boolean device;
+  @Option(names = "--device", arity = "1")
+  private boolean device;
 
   @Spec private CommandSpec spec;
 
   public static void main(String[] arguments) {
-    ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("io.ashlar.node.frontend")).setLevel(ch.qos.logback.classic.Level.ERROR);
-System.exit(new CommandLine(new ExportMain()).execute(arguments));
+    ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("io.ashlar.node.frontend"))
+        .setLevel(ch.qos.logback.classic.Level.ERROR);
+    System.exit(new CommandLine(new ExportMain()).execute(arguments));
   }
 
   @Override
   public Integer call() {
     try (ObjectStore store = target.open()) {
-      BackupExport export = new BackupExport(target.repository(store), it -> note("warning: " + it));
+      BackupExport export =
+          new BackupExport(target.repository(store), it -> note("warning: " + it));
       if (backup.isEmpty()) {
         list(export.list());
         return 0;
       }
       require(
-          !mount.isEmpty() || (!file.equals("-") && !Files.exists(Path.of(file), LinkOption.NOFOLLOW_LINKS)),
+          !mount.isEmpty()
+              || (!file.equals("-") && !Files.exists(Path.of(file), LinkOption.NOFOLLOW_LINKS)),
           "%s is not a new file: name one that does not exist",
           file);
       Optional<Manifest> found = export.select(backup);
       if (found.isEmpty()) {
         return fail(
             EXIT_NOT_FOUND,
-            "%s has no backup '%s'. Give only the URL to list its backups.".formatted(target.url, backup));
+            "%s has no backup '%s'. Give only the URL to list its backups."
+                .formatted(target.url, backup));
       }
-      if (mount.isEmpty()) { write(export, found.get()); } else { new BackupMount(store, export.repository(), found.get(), this::note).serve(found.get().volume().key().map(target::unwrap), Path.of(mount), device); }
+      if (mount.isEmpty()) {
+        write(export, found.get());
+      } else {
+        new BackupMount(store, export.repository(), found.get(), this::note)
+            .serve(found.get().volume().key().map(target::unwrap), Path.of(mount), device);
+      }
       return 0;
     } catch (IllegalArgumentException invalid) {
       return fail(EXIT_USAGE, invalid.getMessage());

@@ -1,28 +1,32 @@
 package io.ashlar.node.backup;
 
-import io.ashlar.node.mount.ShareLayout;
-import java.nio.file.attribute.FileTime;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.attribute.BasicFileAttributes;
-import io.ashlar.control.v1.ReadFilesReply;
-import java.nio.file.Files;
-import com.google.protobuf.ByteString;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.LinkOption;
-import io.ashlar.control.v1.FileQuery;
-import java.util.Map;
-import io.ashlar.control.v1.FileEntry;
-import java.nio.file.DirectoryStream;
-import java.util.TreeSet;
-import java.nio.channels.FileChannel;
-import io.ashlar.backup.internal.RawPaths;
 import static io.ashlar.model.Invariants.require;
-import io.ashlar.control.v1.ReadFilesReply.State;
-import java.nio.channels.Channels;
 
-/** Responds to queries about a read-only directory, and never leaves it. Runs as a child of the node daemon, which must not read its own {@link PointDevice}. */
+import com.google.protobuf.ByteString;
+import io.ashlar.control.v1.FileEntry;
+import io.ashlar.control.v1.FileQuery;
+import io.ashlar.control.v1.ReadFilesReply;
+import io.ashlar.control.v1.ReadFilesReply.State;
+import io.ashlar.internal.text.RawPaths;
+import io.ashlar.node.mount.ShareLayout;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.Map;
+import java.util.TreeSet;
+
+/**
+ * Responds to queries about a read-only directory, and never leaves it. Runs as a child of the node
+ * daemon, which must not read its own {@link PointDevice}.
+ */
 record FileTree(Path root) {
   private static final int DATA_BYTES_MAX = 1 << 20;
   private static final int ENTRIES_MAX = 1000;
@@ -39,46 +43,70 @@ record FileTree(Path root) {
   }
 
   /** What its pods see, which for a shared volume is a subdirectory. */
-static FileTree ofVolume(Path mountPoint) { Path export = ShareLayout.export(mountPoint);
-return new FileTree(Files.isDirectory(export.getParent(), LinkOption.NOFOLLOW_LINKS) && Files.isDirectory(export, LinkOption.NOFOLLOW_LINKS) ? export : mountPoint); }
+  static FileTree ofVolume(Path mountPoint) {
+    Path export = ShareLayout.export(mountPoint);
+    return new FileTree(
+        Files.isDirectory(export.getParent(), LinkOption.NOFOLLOW_LINKS)
+                && Files.isDirectory(export, LinkOption.NOFOLLOW_LINKS)
+            ? export
+            : mountPoint);
+  }
 
-ReadFilesReply read(FileQuery query) {
+  ReadFilesReply read(FileQuery query) {
     ReadFilesReply.Builder reply = ReadFilesReply.newBuilder().setState(State.DONE);
     try {
       Path path = resolve(query.getPath());
       reply.setFile(entry(path, path.equals(root) ? "" : RawPaths.of(path.getFileName())));
-      if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) { list(path, query.getAfter(), reply); }
-      else if (query.hasOffset() && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
-        try (FileChannel file = FileChannel.open(path)) { reply.setData(ByteString.copyFrom(Channels.newInputStream(file.position(query.getOffset())).readNBytes(DATA_BYTES_MAX))); }
+      if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+        list(path, query.getAfter(), reply);
+      } else if (query.hasOffset() && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+        try (FileChannel file = FileChannel.open(path)) {
+          reply.setData(
+              ByteString.copyFrom(
+                  Channels.newInputStream(file.position(query.getOffset()))
+                      .readNBytes(DATA_BYTES_MAX)));
+        }
       }
       return reply.build();
     } catch (NoSuchFileException missing) {
-      return refusal(State.NOT_FOUND, "there is no file '%s'".formatted(RawPaths.decode(query.getPath())));
+      return refusal(
+          State.NOT_FOUND, "there is no file '%s'".formatted(RawPaths.decode(query.getPath())));
     } catch (IllegalArgumentException invalid) {
       return refusal(State.INVALID, invalid.getMessage());
     } catch (IOException | DirectoryIteratorException failed) {
-      return refusal(State.FAILED, String.valueOf(failed.getMessage()).replace(root.toString(), ""));
+      return refusal(
+          State.FAILED, String.valueOf(failed.getMessage()).replace(root.toString(), ""));
     }
   }
 
-  static ReadFilesReply refusal(State state, String message) { return ReadFilesReply.newBuilder().setState(state).setMessage(message).build(); }
+  static ReadFilesReply refusal(State state, String message) {
+    return ReadFilesReply.newBuilder().setState(state).setMessage(message).build();
+  }
 
   private Path resolve(String encoded) throws IOException {
     Path path = root;
     for (Path name : RawPaths.parse("/" + encoded).normalize()) {
-      require(Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS).isDirectory(), "'/%s' is not a directory, and symbolic links are not followed", root.relativize(path));
+      require(
+          Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+              .isDirectory(),
+          "'/%s' is not a directory, and symbolic links are not followed",
+          root.relativize(path));
       path = path.resolve(name);
     }
     return path;
   }
 
-  private static void list(Path directory, String after, ReadFilesReply.Builder reply) throws IOException {
+  private static void list(Path directory, String after, ReadFilesReply.Builder reply)
+      throws IOException {
     Path last = RawPaths.parse(after);
     TreeSet<Path> names = new TreeSet<>();
-    try (DirectoryStream<Path> children = Files.newDirectoryStream(directory, it -> it.getFileName().compareTo(last) > 0)) {
+    try (DirectoryStream<Path> children =
+        Files.newDirectoryStream(directory, it -> it.getFileName().compareTo(last) > 0)) {
       for (Path child : children) {
         names.add(child.getFileName());
-        if (names.size() > ENTRIES_MAX + 1) { names.pollLast(); }
+        if (names.size() > ENTRIES_MAX + 1) {
+          names.pollLast();
+        }
       }
     }
     int bytes = 0;
@@ -92,8 +120,20 @@ ReadFilesReply read(FileQuery query) {
   }
 
   private static FileEntry entry(Path path, String name) throws IOException {
-    Map<String, Object> stat = Files.readAttributes(path, "unix:mode,uid,gid,size,lastModifiedTime,isSymbolicLink", LinkOption.NOFOLLOW_LINKS);
-    return FileEntry.newBuilder().setName(name).setMode((int) stat.get("mode")).setUid((int) stat.get("uid")).setGid((int) stat.get("gid")).setSizeBytes((long) stat.get("size"))
-      .setModifiedMillis(((FileTime) stat.get("lastModifiedTime")).toMillis()).setLinkTarget((boolean) stat.get("isSymbolicLink") ? RawPaths.of(Files.readSymbolicLink(path)) : "").build();
+    Map<String, Object> stat =
+        Files.readAttributes(
+            path,
+            "unix:mode,uid,gid,size,lastModifiedTime,isSymbolicLink",
+            LinkOption.NOFOLLOW_LINKS);
+    return FileEntry.newBuilder()
+        .setName(name)
+        .setMode((int) stat.get("mode"))
+        .setUid((int) stat.get("uid"))
+        .setGid((int) stat.get("gid"))
+        .setSizeBytes((long) stat.get("size"))
+        .setModifiedMillis(((FileTime) stat.get("lastModifiedTime")).toMillis())
+        .setLinkTarget(
+            (boolean) stat.get("isSymbolicLink") ? RawPaths.of(Files.readSymbolicLink(path)) : "")
+        .build();
   }
 }

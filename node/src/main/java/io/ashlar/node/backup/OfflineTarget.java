@@ -1,35 +1,39 @@
 package io.ashlar.node.backup;
 
-import io.ashlar.keys.Keyring;
-import java.util.Optional;
-import java.time.DateTimeException;
-import java.time.Instant;
-import io.ashlar.backup.Repository;
-import java.util.HashMap;
-import java.io.InputStream;
-import io.ashlar.backup.ObjectStore;
-import io.ashlar.seal.DataKey;
-import io.ashlar.backup.internal.SecretFile;
-import java.util.List;
-import java.io.FileInputStream;
-import io.ashlar.backup.internal.RepositoryKeys;
-import io.ashlar.keys.WrappedKey;
-import io.ashlar.control.v1.TargetAccess;
-import java.util.Map;
-import java.io.IOException;
 import static io.ashlar.model.Invariants.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ashlar.backup.ObjectStore;
+import io.ashlar.backup.Repository;
+import io.ashlar.backup.internal.RepositoryKeys;
+import io.ashlar.backup.internal.SecretFile;
+import io.ashlar.control.v1.TargetAccess;
+import io.ashlar.keys.Keyring;
+import io.ashlar.keys.WrappedKey;
+import io.ashlar.seal.DataKey;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** A target and its keys from a command line, for the tools that need no cluster. */
 final class OfflineTarget {
-private static final int FILE_BYTES_MAX = 64 << 10;
+  private static final int FILE_BYTES_MAX = 64 << 10;
 
-@Option(names = "--url", required = true) String url;
+  @Option(names = "--url", required = true)
+  String url;
 
-@Option(names = "--as-of") private String asOf = "";
+  @Option(names = "--as-of")
+  private String asOf = "";
 
-@Option(names = "--volume-key-file") private String volumeKeyFile = "";
+  @Option(names = "--volume-key-file")
+  private String volumeKeyFile = "";
 
   @Option(names = "--endpoint")
   private String endpoint = "";
@@ -40,6 +44,9 @@ private static final int FILE_BYTES_MAX = 64 << 10;
   @Option(names = "--endpoint-ca")
   private String ca = "";
 
+  @Option(names = "--endpoint-ca-text")
+  private String caText = "";
+
   @Option(names = "--virtual-hosted", arity = "1")
   private boolean virtualHosted;
 
@@ -49,15 +56,31 @@ private static final int FILE_BYTES_MAX = 64 << 10;
   @Option(names = "--key-file")
   private String keyFile = "";
 
-/** A pipe can be read only once. */
-private final Map<String, Keyring> keyrings = new HashMap<>();
+  /** A pipe can be read only once. */
+  private final Map<String, Keyring> keyrings = new HashMap<>();
 
-ObjectStore open() { return TargetStores.open(target()); }
+  ObjectStore open() {
+    return TargetStores.open(target());
+  }
 
-Repository repository(ObjectStore store) { return Repository.open(store, Repository.keyId(store).filter(id -> !id.isEmpty()).map(id -> {
-List<WrappedKey> copies = new RepositoryKeys(store).copiesOf(id);
-require(!keyFile.isEmpty(), "the repository is encrypted: give one of the wrapping keys %s with --key-file", copies.stream().map(WrappedKey::wrappedBy).toList());
-return RepositoryKeys.unlock(id, copies, keyrings.computeIfAbsent(keyFile, OfflineTarget::keyring)).key(); })); }
+  Repository repository(ObjectStore store) {
+    return Repository.open(
+        store,
+        Repository.keyId(store)
+            .filter(id -> !id.isEmpty())
+            .map(
+                id -> {
+                  List<WrappedKey> copies = new RepositoryKeys(store).copiesOf(id);
+                  require(
+                      !keyFile.isEmpty(),
+                      "the repository is encrypted: give one of the wrapping keys %s with"
+                          + " --key-file",
+                      copies.stream().map(WrappedKey::wrappedBy).toList());
+                  return RepositoryKeys.unlock(
+                          id, copies, keyrings.computeIfAbsent(keyFile, OfflineTarget::keyring))
+                      .key();
+                }));
+  }
 
   private TargetAccess target() {
     require(
@@ -65,9 +88,11 @@ return RepositoryKeys.unlock(id, copies, keyrings.computeIfAbsent(keyFile, Offli
         "invalid URL '%s': use s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX or file:///PATH",
         url);
     TargetAccess.Builder target = TargetAccess.newBuilder().setUrl(url).setAsOfMillis(asOfMillis());
-require(asOf.isEmpty() || url.startsWith("s3:"), "--as-of needs a versioned S3 bucket");
-boolean azure = url.startsWith("azure:");
-require(!azure || !endpoint.isEmpty(), "an Azure URL needs --endpoint https://ACCOUNT.blob.core.windows.net");
+    require(asOf.isEmpty() || url.startsWith("s3:"), "--as-of needs a versioned S3 bucket");
+    boolean azure = url.startsWith("azure:");
+    require(
+        !azure || !endpoint.isEmpty(),
+        "an Azure URL needs --endpoint https://ACCOUNT.blob.core.windows.net");
     if (url.startsWith("file:")) {
       return target.build();
     }
@@ -80,13 +105,21 @@ require(!azure || !endpoint.isEmpty(), "an Azure URL needs --endpoint https://AC
     target
         .setEndpoint(endpoint)
         .setRegion(region.isEmpty() ? "us-east-1" : region)
-        .setCa(ca.isEmpty() ? "" : new String(read(ca), UTF_8))
+        .setCa(ca.isEmpty() ? caText : new String(read(ca), UTF_8))
         .setVirtualHosted(virtualHosted);
-if (azure) {
-target.setAzureAccount(credentials.getOrDefault("AZURE_STORAGE_ACCOUNT", "").strip()).setAzureKey(credentials.getOrDefault("AZURE_STORAGE_KEY", "").strip()).setAzureSasToken(credentials.getOrDefault("AZURE_STORAGE_SAS_TOKEN", "").strip());
-require(!(target.getAzureKey().isEmpty() ? target.getAzureSasToken() : target.getAzureAccount()).isEmpty(), "AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY, or AZURE_STORAGE_SAS_TOKEN, are needed, in the environment or in the file that --secret names");
-return target.build(); }
-target
+    if (azure) {
+      target
+          .setAzureAccount(credentials.getOrDefault("AZURE_STORAGE_ACCOUNT", "").strip())
+          .setAzureKey(credentials.getOrDefault("AZURE_STORAGE_KEY", "").strip())
+          .setAzureSasToken(credentials.getOrDefault("AZURE_STORAGE_SAS_TOKEN", "").strip());
+      require(
+          !(target.getAzureKey().isEmpty() ? target.getAzureSasToken() : target.getAzureAccount())
+              .isEmpty(),
+          "AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY, or AZURE_STORAGE_SAS_TOKEN, are needed, in"
+              + " the environment or in the file that --secret names");
+      return target.build();
+    }
+    target
         .setAccessKeyId(credentials.getOrDefault("AWS_ACCESS_KEY_ID", "").strip())
         .setSecretAccessKey(credentials.getOrDefault("AWS_SECRET_ACCESS_KEY", "").strip())
         .setSessionToken(credentials.getOrDefault("AWS_SESSION_TOKEN", "").strip());
@@ -108,12 +141,17 @@ target
     }
   }
 
-  DataKey unwrap(WrappedKey wrapped) { String file = volumeKeyFile.isEmpty() ? keyFile : volumeKeyFile; require(!file.isEmpty(),
+  DataKey unwrap(WrappedKey wrapped) {
+    String file = volumeKeyFile.isEmpty() ? keyFile : volumeKeyFile;
+    require(
+        !file.isEmpty(),
         "the backup is encrypted: give the wrapping key %s with --key-file",
         wrapped.wrappedBy());
-    return keyrings.computeIfAbsent(file, OfflineTarget::keyring).unwrap(wrapped); }
+    return keyrings.computeIfAbsent(file, OfflineTarget::keyring).unwrap(wrapped);
+  }
 
-private static Keyring keyring(String keyFile) { Map<String, String> entries = SecretFile.parse(read(keyFile));
+  private static Keyring keyring(String keyFile) {
+    Map<String, String> entries = SecretFile.parse(read(keyFile));
     require(
         entries.containsKey("encryption-key")
             || entries.keySet().stream().anyMatch(it -> it.startsWith("vault-")),
@@ -122,6 +160,12 @@ private static Keyring keyring(String keyFile) { Map<String, String> entries = S
     return Keyring.of(entries, Optional.empty());
   }
 
-
-private long asOfMillis() { try { return asOf.isEmpty() ? 0 : Instant.parse(asOf).toEpochMilli(); } catch (DateTimeException invalid) { throw new IllegalArgumentException("invalid --as-of: use a time such as 2026-03-01T12:00:00Z", invalid); } }
+  private long asOfMillis() {
+    try {
+      return asOf.isEmpty() ? 0 : Instant.parse(asOf).toEpochMilli();
+    } catch (DateTimeException invalid) {
+      throw new IllegalArgumentException(
+          "invalid --as-of: use a time such as 2026-03-01T12:00:00Z", invalid);
+    }
+  }
 }

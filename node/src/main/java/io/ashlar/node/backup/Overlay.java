@@ -1,23 +1,25 @@
 package io.ashlar.node.backup;
 
-import javax.crypto.Cipher;
-import io.ashlar.backup.internal.BlockSource;
-import java.util.HashMap;
-import java.util.stream.LongStream;
-import java.security.SecureRandom;
-import io.ashlar.backup.internal.ScratchFile;
-import io.ashlar.backup.BackupException;
-import io.ashlar.seal.DataKey;
-import io.ashlar.backup.VolumeSink;
-import java.nio.ByteBuffer;
-import javax.crypto.spec.SecretKeySpec;
-import java.security.GeneralSecurityException;
-import java.util.Map;
 import static io.ashlar.model.Blocks.BLOCK_BYTES;
+
+import io.ashlar.backup.BackupException;
+import io.ashlar.backup.VolumeSink;
+import io.ashlar.backup.internal.BlockSource;
+import io.ashlar.backup.internal.ScratchFile;
+import io.ashlar.seal.DataKey;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.LongStream;
+import javax.crypto.Cipher;
 import javax.crypto.spec.IvParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A writable view of a backup or snapshot, for the replay of its journal. Written blocks go to a scratch file, under a key that is only in memory. Belongs to one thread.
+ * A writable view of a backup or snapshot, for the replay of its journal. Written blocks go to a
+ * scratch file, under a key that is only in memory. Belongs to one thread.
  */
 final class Overlay implements AutoCloseable {
   /** 1 GiB, the size of ext4's largest default journal. */
@@ -29,6 +31,7 @@ final class Overlay implements AutoCloseable {
 
   /** By block, its place in the file. Places are never reused, so each can be a counter's start. */
   private final Map<Long, Integer> written = new HashMap<>();
+
   private int places;
 
   Overlay(BlockSource source, ScratchFile file) {
@@ -46,10 +49,14 @@ final class Overlay implements AutoCloseable {
 
   private ByteBuffer blocks(long first, int count) {
     ByteBuffer data = ByteBuffer.allocate(count * BLOCK_BYTES);
-    if (!LongStream.range(first, first + count).allMatch(written::containsKey)) { source.read(first, count, new Window(first, data)); }
+    if (!LongStream.range(first, first + count).allMatch(written::containsKey)) {
+      source.read(first, count, new Window(first, data));
+    }
     for (int i = 0; i < count; i++) {
       Integer place = written.get(first + i);
-      if (place != null) { data.put(i * BLOCK_BYTES, crypt(place, file.read((long) place * BLOCK_BYTES, BLOCK_BYTES))); }
+      if (place != null) {
+        data.put(i * BLOCK_BYTES, crypt(place, file.read((long) place * BLOCK_BYTES, BLOCK_BYTES)));
+      }
     }
     return data;
   }
@@ -57,11 +64,15 @@ final class Overlay implements AutoCloseable {
   void write(long offset, ByteBuffer data) {
     int bytes;
     for (int at = 0; at < data.remaining(); at += bytes) {
-      if (places == BLOCKS_MAX) { throw BackupException.permanent("more than 1 GiB was written to the open backup: restore it instead"); }
+      if (places == BLOCKS_MAX) {
+        throw BackupException.permanent(
+            "more than 1 GiB was written to the open backup: restore it instead");
+      }
       long block = (offset + at) / BLOCK_BYTES;
       int lead = (int) ((offset + at) % BLOCK_BYTES);
       bytes = Math.min(BLOCK_BYTES - lead, data.remaining() - at);
-      ByteBuffer content = bytes == BLOCK_BYTES ? ByteBuffer.allocate(BLOCK_BYTES) : blocks(block, 1);
+      ByteBuffer content =
+          bytes == BLOCK_BYTES ? ByteBuffer.allocate(BLOCK_BYTES) : blocks(block, 1);
       content.put(lead, data, data.position() + at, bytes);
       int place = places++;
       file.write((long) place * BLOCK_BYTES, ByteBuffer.wrap(crypt(place, content)));
@@ -72,18 +83,34 @@ final class Overlay implements AutoCloseable {
   private byte[] crypt(int place, ByteBuffer block) {
     try {
       Cipher cipher = Cipher.getInstance("AES/CTR/NoPadding");
-      cipher.init(Cipher.ENCRYPT_MODE, key, new IvParameterSpec(ByteBuffer.allocate(16).putInt(place).array()));
-      return cipher.doFinal(block.array());
-    } catch (GeneralSecurityException impossible) { throw new IllegalStateException("OpenJDK has AES-CTR", impossible); }
+      cipher.init(
+          Cipher.ENCRYPT_MODE,
+          key,
+          new IvParameterSpec(ByteBuffer.allocate(16).putInt(place).array()));
+      byte[] result = new byte[BLOCK_BYTES];
+      cipher.doFinal(block, ByteBuffer.wrap(result));
+      return result;
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("OpenJDK has AES-CTR", impossible);
+    }
   }
 
-  @Override public void close() { file.close(); }
+  @Override
+  public void close() {
+    file.close();
+  }
 
   private record Window(long first, ByteBuffer data) implements VolumeSink {
-    @Override public void write(long firstBlock, ByteBuffer blocks) { data.put((int) (firstBlock - first) * BLOCK_BYTES, blocks, blocks.position(), blocks.remaining()); }
+    @Override
+    public void write(long firstBlock, ByteBuffer blocks) {
+      data.put(
+          (int) (firstBlock - first) * BLOCK_BYTES, blocks, blocks.position(), blocks.remaining());
+    }
 
-    @Override public void zero(long firstBlock, long blocks) {}
+    @Override
+    public void zero(long firstBlock, long blocks) {}
 
-    @Override public void flush() {}
+    @Override
+    public void flush() {}
   }
 }

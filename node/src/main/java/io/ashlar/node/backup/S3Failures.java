@@ -43,8 +43,9 @@ final class S3Failures {
   private static String advice(String code, int status) {
     return switch (code) {
       case "InvalidObjectState" -> "restore the archived object, and remove the lifecycle rule";
-      case "XMinioAdminBucketQuotaExceeded", "QuotaExceeded" -> "raise the bucket's quota, or delete backups and expire noncurrent versions";
-case "RequestTimeTooSkewed" -> "check the node's clock";
+      case "XMinioAdminBucketQuotaExceeded", "QuotaExceeded" ->
+          "raise the bucket's quota, or delete backups and expire noncurrent versions";
+      case "RequestTimeTooSkewed" -> "check the node's clock";
       default ->
           status == 403
               ? "check the target's credentials and their permissions"

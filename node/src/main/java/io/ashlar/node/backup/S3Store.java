@@ -1,11 +1,9 @@
 package io.ashlar.node.backup;
 
-import java.time.Instant;
-import java.util.Set;
-import com.google.common.base.Strings;
 import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
+import com.google.common.base.Strings;
 import com.google.common.io.CountingInputStream;
 import io.ashlar.backup.BackupException;
 import io.ashlar.backup.ObjectStore;
@@ -17,8 +15,10 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -28,11 +28,13 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 /** Objects below a prefix of an S3 bucket. */
 final class S3Store implements ObjectStore {
   /** Glacier Instant Retrieval is readable. */
-private static final Set<String> ARCHIVES = Set.of("GLACIER", "DEEP_ARCHIVE");
+  private static final Set<String> ARCHIVES = Set.of("GLACIER", "DEEP_ARCHIVE");
 
-private final TargetAccess target; private final S3Clients clients;
-/** Present if the bucket is read as of a time. */
-private final Optional<S3History> history;
+  private final TargetAccess target;
+  private final S3Clients clients;
+
+  /** Present if the bucket is read as of a time. */
+  private final Optional<S3History> history;
 
   private final String bucket;
   private final String root;
@@ -41,7 +43,12 @@ private final Optional<S3History> history;
     URI url = URI.create(target.getUrl());
     bucket = url.getAuthority();
     root = (url.getPath() + "/").replaceAll("/+", "/").substring(1);
-    clients = new S3Clients(target); this.target = target; history = Optional.of(target.getAsOfMillis()).filter(it -> it != 0).map(it -> new S3History(clients.s3(), bucket, Instant.ofEpochMilli(it)));
+    clients = new S3Clients(target);
+    this.target = target;
+    history =
+        Optional.of(target.getAsOfMillis())
+            .filter(it -> it != 0)
+            .map(it -> new S3History(clients.s3(), bucket, Instant.ofEpochMilli(it)));
   }
 
   /** The SDK is first loaded here. */
@@ -51,7 +58,8 @@ private final Optional<S3History> history;
 
   @Override
   public void put(String key, ByteBuffer content) {
-    requirePresent(); RequestBody body =
+    requirePresent();
+    RequestBody body =
         RequestBody.fromContentProvider(
             () -> new ByteBufferBackedInputStream(content.duplicate()),
             content.remaining(),
@@ -59,7 +67,14 @@ private final Optional<S3History> history;
     try {
       clients
           .s3()
-          .putObject(it -> it.bucket(bucket).key(root + key).contentMD5(Base64.getEncoder().encodeToString(md5(content))).serverSideEncryption(Strings.emptyToNull(target.getServerSideEncryption())).ssekmsKeyId(Strings.emptyToNull(target.getKmsKeyId())), body);
+          .putObject(
+              it ->
+                  it.bucket(bucket)
+                      .key(root + key)
+                      .contentMD5(Base64.getEncoder().encodeToString(md5(content)))
+                      .serverSideEncryption(Strings.emptyToNull(target.getServerSideEncryption()))
+                      .ssekmsKeyId(Strings.emptyToNull(target.getKmsKeyId())),
+              body);
     } catch (SdkException | UncheckedIOException failed) {
       throw failure("write", key, failed);
     }
@@ -79,11 +94,16 @@ private final Optional<S3History> history;
   @Override
   public <T> Optional<T> get(String key, Reader<T> reader) {
     try {
-      Optional<String> version = history.flatMap(it -> it.versionOf(root + key)); if (history.isPresent() && version.isEmpty()) { return Optional.empty(); } return Optional.of(
+      Optional<String> version = history.flatMap(it -> it.versionOf(root + key));
+      if (history.isPresent() && version.isEmpty()) {
+        return Optional.empty();
+      }
+      return Optional.of(
           clients
               .s3()
               .getObject(
-                  it -> it.bucket(bucket).key(root + key).versionId(version.orElse(null)), (response, body) -> {
+                  it -> it.bucket(bucket).key(root + key).versionId(version.orElse(null)),
+                  (response, body) -> {
                     CountingInputStream counted = new CountingInputStream(body);
                     T result = reader.read(counted);
                     // A connection that ends early must not pass for a corrupt object.
@@ -103,13 +123,33 @@ private final Optional<S3History> history;
   @Override
   public void list(String prefix, Consumer<Listed> visitor) {
     try {
-      if (history.isPresent()) { history.get().list(root + prefix, it -> visitor.accept(listed(it.key(), it.lastModified(), it.size(), it.eTag(), it.storageClassAsString()))); return; } for (S3Object object :
+      if (history.isPresent()) {
+        history
+            .get()
+            .list(
+                root + prefix,
+                it ->
+                    visitor.accept(
+                        listed(
+                            it.key(),
+                            it.lastModified(),
+                            it.size(),
+                            it.eTag(),
+                            it.storageClassAsString())));
+        return;
+      }
+      for (S3Object object :
           clients
               .s3()
               .listObjectsV2Paginator(it -> it.bucket(bucket).prefix(root + prefix))
               .contents()) {
         visitor.accept(
-            listed(object.key(), object.lastModified(), object.size(), object.eTag(), object.storageClassAsString()));
+            listed(
+                object.key(),
+                object.lastModified(),
+                object.size(),
+                object.eTag(),
+                object.storageClassAsString()));
       }
     } catch (SdkException | UncheckedIOException failed) {
       throw failure("list", prefix, failed);
@@ -117,7 +157,8 @@ private final Optional<S3History> history;
   }
 
   @Override
-  public void delete(String key) { requirePresent();
+  public void delete(String key) {
+    requirePresent();
     try {
       clients.s3().deleteObject(it -> it.bucket(bucket).key(root + key));
     } catch (SdkException | UncheckedIOException failed) {
@@ -128,11 +169,21 @@ private final Optional<S3History> history;
   }
 
   private Listed listed(String key, Instant modified, Long size, String etag, String storageClass) {
-return new Listed(key.substring(root.length()), modified, requireNonNullElse(size, -1L), requireNonNullElse(etag, ""), storageClass != null && ARCHIVES.contains(storageClass)); }
+    return new Listed(
+        key.substring(root.length()),
+        modified,
+        requireNonNullElse(size, -1L),
+        requireNonNullElse(etag, ""),
+        storageClass != null && ARCHIVES.contains(storageClass));
+  }
 
-private void requirePresent() { if (history.isPresent()) { throw BackupException.permanent("a target as of a time is read-only"); } }
+  private void requirePresent() {
+    if (history.isPresent()) {
+      throw BackupException.permanent("a target as of a time is read-only");
+    }
+  }
 
-private BackupException failure(String verb, String key, RuntimeException cause) {
+  private BackupException failure(String verb, String key, RuntimeException cause) {
     return S3Failures.of("cannot %s s3://%s/%s%s".formatted(verb, bucket, root, key), cause);
   }
 

@@ -1,14 +1,14 @@
 package io.ashlar.node.backup;
 
-import java.nio.file.Path;
-import io.ashlar.control.v1.TargetAccess;
-import io.ashlar.backup.ObjectStore;
-import java.util.Optional;
-import io.ashlar.seal.DataKey;
-import java.net.URI;
-import io.ashlar.backup.Repository;
 import com.google.protobuf.ByteString;
 import io.ashlar.backup.DirectoryStore;
+import io.ashlar.backup.ObjectStore;
+import io.ashlar.backup.Repository;
+import io.ashlar.control.v1.TargetAccess;
+import io.ashlar.seal.DataKey;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Optional;
 
 /** Opens what a target's description names. */
 final class TargetStores {
@@ -24,7 +24,13 @@ final class TargetStores {
     };
   }
 
-  static Repository repository(ObjectStore store, TargetAccess target) { return Repository.open(store, key(target.getRepositoryKey())); }
+  static Repository repository(ObjectStore store, TargetAccess target) {
+    return Repository.open(store, key(target.getRepositoryKey()));
+  }
 
-  static Optional<DataKey> key(ByteString bytesOrEmpty) { return Optional.of(bytesOrEmpty).filter(it -> !it.isEmpty()).map(it -> new DataKey(it.toByteArray())); }
+  static Optional<DataKey> key(ByteString bytesOrEmpty) {
+    return Optional.of(bytesOrEmpty)
+        .filter(it -> !it.isEmpty())
+        .map(it -> new DataKey(it.toByteArray()));
+  }
 }

@@ -1,19 +1,14 @@
 package io.ashlar.node.csi;
 
-import io.ashlar.node.backup.internal.Fsck;
 import io.ashlar.model.VolumeId;
 import io.ashlar.node.attach.DeviceInUseException;
 import io.ashlar.node.attach.VolumeAttacher;
-import io.ashlar.node.mount.ChildProcess;
-import io.ashlar.node.mount.CommandException;
+import io.ashlar.node.backup.internal.Fsck;
 import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.node.mount.Mounter;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** The full check of a restore drill, on a device that exists only meanwhile. */
 record FileSystemCheck(VolumeAttacher attacher, NodeMounts mounts, Mounter mounter) {
@@ -25,7 +20,9 @@ record FileSystemCheck(VolumeAttacher attacher, NodeMounts mounts, Mounter mount
     try {
       ScratchMount.clear(mounts, mounter, volume);
       Path device = attacher.attach(volume, secrets).devicePath();
-      try (ScratchMount scratch = new ScratchMount(mounts, mounter, volume)) { return new Fsck(mounter, scratch.path()).run(kind, device); }
+      try (ScratchMount scratch = new ScratchMount(mounts, mounter, volume)) {
+        return new Fsck(mounter, scratch.path()).run(kind, device);
+      }
     } finally {
       detach(volume);
     }

@@ -1,24 +1,25 @@
 package io.ashlar.backup.internal;
 
-import java.util.Deque;
-import java.nio.ByteBuffer;
-import java.util.function.Consumer;
-import java.util.concurrent.ScheduledExecutorService;
-import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.UUID;
-import io.ashlar.backup.ObjectStore;
-import java.util.concurrent.TimeUnit;
 import io.ashlar.backup.BackupException;
-import org.slf4j.LoggerFactory;
+import io.ashlar.backup.ObjectStore;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
-import org.slf4j.Logger;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Keeps an open backup from being pruned: see "Open backups" in docs/internals/backup-format.md. Take it before checking that the backup exists. Thread-safe.
+ * Keeps an open backup from being pruned: see "Open backups" in docs/internals/backup-format.md.
+ * Take it before checking that the backup exists. Thread-safe.
  */
 public final class ReadLease implements AutoCloseable {
   public static final Duration LIFE = Duration.ofMinutes(15);
@@ -29,29 +30,43 @@ public final class ReadLease implements AutoCloseable {
   private final ObjectStore store;
   private final String backup;
   private final ScheduledExecutorService timer;
-  
-/** The newest two: a listing that overlaps a renewal then cannot miss both. */
-private final Deque<String> keys = new ConcurrentLinkedDeque<>();
+
+  /** The newest two: a listing that overlaps a renewal then cannot miss both. */
+  private final Deque<String> keys = new ConcurrentLinkedDeque<>();
 
   public ReadLease(ObjectStore store, String backup) {
     this.store = store;
     this.backup = backup;
     keys.add(write());
-    timer = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().name("backup-lease").daemon().factory());
-    var _ = timer.scheduleWithFixedDelay(this::renew, RENEWAL.toSeconds(), RENEWAL.toSeconds(), TimeUnit.SECONDS);
+    timer =
+        Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("backup-lease").daemon().factory());
+    var _ =
+        timer.scheduleWithFixedDelay(
+            this::renew, RENEWAL.toSeconds(), RENEWAL.toSeconds(), TimeUnit.SECONDS);
   }
 
   /** The ids of the backups with a lease at this time. */
-  public static Set<String> holders(ObjectStore store, Instant now) { return scan(store, now, _ -> {}); }
+  public static Set<String> holders(ObjectStore store, Instant now) {
+    return scan(store, now, _ -> {});
+  }
 
   /** As {@link #holders}, and deletes the leases that have expired. */
-  public static Set<String> expire(ObjectStore store, Instant now) { return scan(store, now, key -> remove(store, key)); }
+  public static Set<String> expire(ObjectStore store, Instant now) {
+    return scan(store, now, key -> remove(store, key));
+  }
 
   private static Set<String> scan(ObjectStore store, Instant now, Consumer<String> expired) {
     Set<String> held = new HashSet<>();
-    store.list(FOLDER, lease -> {
-      if (lease.modified().plus(LIFE).isAfter(now)) { held.add(lease.key().substring(FOLDER.length()).split("\\.", 2)[0]); } else { expired.accept(lease.key()); }
-    });
+    store.list(
+        FOLDER,
+        lease -> {
+          if (lease.modified().plus(LIFE).isAfter(now)) {
+            held.add(lease.key().substring(FOLDER.length()).split("\\.", 2)[0]);
+          } else {
+            expired.accept(lease.key());
+          }
+        });
     return held;
   }
 
@@ -64,15 +79,26 @@ private final Deque<String> keys = new ConcurrentLinkedDeque<>();
 
   private void renew() {
     try {
-      keys.add(write()); if (keys.size() > 2) { remove(store, keys.remove()); }
+      keys.add(write());
+      if (keys.size() > 2) {
+        remove(store, keys.remove());
+      }
     } catch (BackupException failed) {
       LOG.warn("event=lease_not_renewed backup={} reason=\"{}\"", backup, failed.getMessage());
     }
   }
 
   private static void remove(ObjectStore store, String key) {
-    try { store.delete(key); } catch (BackupException failed) { LOG.warn("event=lease_not_removed reason=\"{}\"", failed.getMessage()); }
+    try {
+      store.delete(key);
+    } catch (BackupException failed) {
+      LOG.warn("event=lease_not_removed reason=\"{}\"", failed.getMessage());
+    }
   }
 
-  @Override public void close() { timer.close(); keys.forEach(key -> remove(store, key)); }
+  @Override
+  public void close() {
+    timer.close();
+    keys.forEach(key -> remove(store, key));
+  }
 }

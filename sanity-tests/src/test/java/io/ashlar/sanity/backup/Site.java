@@ -10,6 +10,7 @@ import io.ashlar.sanity.cluster.Commands;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.sanity.cluster.DevCluster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
@@ -47,6 +48,18 @@ final class Site {
     s3 = new S3Server(work.resolve("s3"), cluster.folder("switch.pid"), "10.77.0.200");
     s3.start();
     await("feature level 2", () -> get("/cluster").path("featureLevel").asInt() >= 2);
+  }
+
+  /**
+   * Gives the switch, which has no route to anywhere else, an address for servers. Returns the
+   * command that enters its network.
+   */
+  List<String> serverNetwork(String address) throws Exception {
+    String pid = Files.readString(cluster.folder("switch.pid")).split(" ")[0].strip();
+    shell(
+        "nsenter -t %s -n sh -ec 'ip link set lo up; ip address add %s/24 dev br0'", pid, address);
+    await("feature level 4", () -> get("/cluster").path("featureLevel").asInt() >= 4);
+    return List.of("nsenter", "-t", pid, "-n");
   }
 
   /** Makes another site's server reachable at the same address, while both sites run. */

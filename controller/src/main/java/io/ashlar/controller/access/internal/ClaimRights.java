@@ -12,10 +12,18 @@ public interface ClaimRights {
   /** Lets the user also snapshot, rewind and restore them. */
   boolean mayChange(String namespace);
 
-  /** Both rights, in these namespaces. */
+  /** Lets the user also read their files, as a pod with a restored claim could. */
+  boolean mayReadData(String namespace);
+
+  /** All rights, in these namespaces. */
   record Fixed(Set<String> namespaces) implements ClaimRights {
     @Override
     public boolean mayView(String namespace) {
+      return namespaces.contains(namespace);
+    }
+
+    @Override
+    public boolean mayReadData(String namespace) {
       return namespaces.contains(namespace);
     }
 

@@ -197,6 +197,37 @@ public final class Scope {
     }
   }
 
+  /** As {@link #backup}, for a request that returns the data in it. */
+  public BackupRecord backupData(String reference) {
+    BackupRecord backup = backup(reference);
+    if (isTenant()) {
+      requireDataRight(namespaceOf(backup));
+    }
+    return backup;
+  }
+
+  /** The same for a snapshot. */
+  public TakenSnapshot snapshotData(String reference) {
+    TakenSnapshot snapshot = snapshot(reference);
+    if (isTenant()) {
+      String id = snapshot.volume().id().value();
+      requireDataRight(
+          namespaceOf(snapshot.volume().trashed() ? trashed(id) : volume(id).value())
+              .orElseThrow());
+    }
+    return snapshot;
+  }
+
+  private void requireDataRight(String namespace) {
+    if (!caller.claims().mayReadData(namespace)) {
+      throw new RefusedException(
+          RefusedException.Kind.FORBIDDEN,
+          "user %s has neither the admin role nor the right to create pods in namespace %s",
+          caller.user(),
+          namespace);
+    }
+  }
+
   private boolean changes() {
     return !route.method().equals(HandlerType.GET);
   }

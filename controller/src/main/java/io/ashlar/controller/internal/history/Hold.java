@@ -29,6 +29,7 @@ public record Hold(Kind kind, String by, Optional<Long> untilMillis) {
     RESTORE,
     STANDBY,
     BACKUP,
+    OPEN,
     OTHER_CLUSTER
   }
 

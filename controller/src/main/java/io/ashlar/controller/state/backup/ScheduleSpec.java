@@ -92,7 +92,7 @@ public record ScheduleSpec(
   }
 
   /** A default is not stored, so that it needs no feature level. */
-  private static <T> Optional<T> unless(T off, Optional<T> value) {
+  static <T> Optional<T> unless(T off, Optional<T> value) {
     return requireNonNullElse(value, Optional.<T>empty()).filter(it -> !it.equals(off));
   }
 
@@ -128,12 +128,12 @@ public record ScheduleSpec(
   private void validateDrill() {
     require(
         drill.isPresent() || (drillEvery.isEmpty() && drillKeySecret.isEmpty()),
-        "drillEvery and drillKeySecret need a drill: verify or restore");
+        "drillEvery and drillKeySecret need a drill: verify, mount or restore");
     drill.ifPresent(
         mode -> {
           require(
-              mode.equals(Drill.VERIFY) || mode.equals(Drill.RESTORE),
-              "invalid drill '%s': use verify or restore",
+              mode.equals(Drill.VERIFY) || mode.equals(Drill.MOUNT) || mode.equals(Drill.RESTORE),
+              "invalid drill '%s': use verify, mount or restore",
               mode);
           require(!target.isEmpty(), "a drill needs a target: it tests backups, not snapshots");
         });

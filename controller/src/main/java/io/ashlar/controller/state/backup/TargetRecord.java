@@ -2,25 +2,39 @@ package io.ashlar.controller.state.backup;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.StoredAs;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * A backup target and the outcome of its last listing. Users write only the spec.
  *
  * @param observed fingerprint of the spec that was listed; clearing it requests a listing
  * @param initialized the location at which the repository was seen; it is never created there again
+ * @param key a wrapped copy of the key of the encrypted repository at that location
+ * @param open the ids of the backups that a reader holds
  */
 public record TargetRecord(
     @StoredAs("spec") TargetSpec spec,
     @StoredAs(value = "observed", since = 2) String observed,
     @StoredAs(value = "initialized", since = 2) String initialized,
     @StoredAs("available") Boolean available,
-    @StoredAs(value = "message", since = 2) String message) {
+    @StoredAs(value = "message", since = 2) String message,
+    @StoredAs(value = "key", since = TargetSpec.LEVEL) Optional<WrappedKey> key,
+    @StoredAs(value = "open", since = TargetSpec.LEVEL) List<String> open) {
   public TargetRecord {
     observed = requireNonNullElse(observed, "");
     initialized = requireNonNullElse(initialized, "");
     message = requireNonNullElse(message, "");
     available = requireNonNullElse(available, false);
+    key = requireNonNullElse(key, Optional.empty());
+    open = requireNonNullElse(open, List.<String>of()).stream().distinct().sorted().toList();
+  }
+
+  public TargetRecord(
+      TargetSpec spec, String observed, String initialized, Boolean available, String message) {
+    this(spec, observed, initialized, available, message, Optional.empty(), List.of());
   }
 
   public static TargetRecord of(TargetSpec spec) {
@@ -32,14 +46,35 @@ public record TargetRecord(
   }
 
   public TargetRecord toBeListed(TargetSpec next) {
-    return new TargetRecord(next, "", initialized, available, message);
+    return new TargetRecord(next, "", initialized, available, message, key, open);
   }
 
   public TargetRecord listed(String warning) {
-    return new TargetRecord(spec, spec.fingerprint(), spec.location(), true, warning);
+    return new TargetRecord(
+        spec,
+        spec.fingerprint(),
+        spec.location(),
+        true,
+        warning,
+        key.filter(_ -> spec.encrypts()),
+        open);
   }
 
   public TargetRecord failed(String why) {
-    return new TargetRecord(spec, spec.fingerprint(), initialized, false, why);
+    return new TargetRecord(spec, spec.fingerprint(), initialized, false, why, key, open);
+  }
+
+  /** Whether a listing may create the repository. */
+  public boolean mayCreate() {
+    return !spec.readOnly() && !initialized.equals(spec.location());
+  }
+
+  public TargetRecord withKey(WrappedKey next) {
+    return new TargetRecord(
+        spec, observed, spec.location(), available, message, Optional.of(next), open);
+  }
+
+  public TargetRecord withOpen(List<String> next) {
+    return new TargetRecord(spec, observed, initialized, available, message, key, next);
   }
 }

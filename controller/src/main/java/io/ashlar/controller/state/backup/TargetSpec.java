@@ -3,9 +3,13 @@ package io.ashlar.controller.state.backup;
 import static io.ashlar.model.Invariants.require;
 import static java.util.Objects.requireNonNullElse;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.controller.state.Sha256;
 import io.ashlar.model.ByteSizes;
 import io.ashlar.model.StoredAs;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Optional;
 
 /** Where backups go, as the user wrote it. docs/guides/backup.md describes the fields. */
 public record TargetSpec(
@@ -19,7 +23,24 @@ public record TargetSpec(
     @StoredAs("virtualHosted") Boolean virtualHosted,
     @StoredAs("readOnly") Boolean readOnly,
     @StoredAs("allowCrossNamespaceRestore") Boolean allowCrossNamespaceRestore,
-    @StoredAs("pollSeconds") Integer pollSeconds) {
+    @StoredAs("pollSeconds") Integer pollSeconds,
+    @StoredAs(value = "encrypted", since = TargetSpec.LEVEL)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        Optional<Boolean> encrypted,
+    @StoredAs(value = "keySecret", since = TargetSpec.LEVEL)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        Optional<String> keySecret,
+    @StoredAs(value = "serverSideEncryption", since = TargetSpec.LEVEL)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        Optional<String> serverSideEncryption,
+    @StoredAs(value = "kmsKeyId", since = TargetSpec.LEVEL)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        Optional<String> kmsKeyId,
+    @StoredAs(value = "asOf", since = TargetSpec.LEVEL) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        Optional<String> asOf) {
+  /** The feature level of Azure targets, and of the fields from {@code encrypted} on. */
+  public static final int LEVEL = 4;
+
   private static final String PATH = "(/(?!\\.\\.?(/|$))[-\\w.=+@]+){%d,32}/?";
 
   public TargetSpec {
@@ -34,14 +55,52 @@ public record TargetSpec(
     readOnly = requireNonNullElse(readOnly, false);
     allowCrossNamespaceRestore = requireNonNullElse(allowCrossNamespaceRestore, false);
     pollSeconds = requireNonNullElse(pollSeconds, 60);
+    encrypted = ScheduleSpec.unless(false, encrypted);
+    keySecret = ScheduleSpec.unless("", keySecret);
+    serverSideEncryption = ScheduleSpec.unless("", serverSideEncryption);
+    kmsKeyId = ScheduleSpec.unless("", kmsKeyId);
+    asOf = ScheduleSpec.unless("", asOf);
+  }
+
+  /** Without encryption. */
+  public TargetSpec(
+      String url,
+      String endpoint,
+      String region,
+      String ca,
+      String secret,
+      String rate,
+      Boolean workloadIdentity,
+      Boolean virtualHosted,
+      Boolean readOnly,
+      Boolean allowCrossNamespaceRestore,
+      Integer pollSeconds) {
+    this(
+        url,
+        endpoint,
+        region,
+        ca,
+        secret,
+        rate,
+        workloadIdentity,
+        virtualHosted,
+        readOnly,
+        allowCrossNamespaceRestore,
+        pollSeconds,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Not in the constructor: an invalid custom resource stays readable, to show its error. */
   public void validate() {
     boolean s3 = url.matches("s3://[-\\w.]{3,63}" + PATH.formatted(0));
+    boolean azure = url.matches("azure://[-a-z0-9]{3,63}" + PATH.formatted(0));
     require(
-        s3 || url.matches("file://" + PATH.formatted(1)),
-        "invalid url: use s3://BUCKET/PREFIX or file:///PATH");
+        s3 || azure || url.matches("file://" + PATH.formatted(1)),
+        "invalid url: use s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX or file:///PATH");
     require(
         endpoint.matches("(https?://[-\\w.:\\[\\]]+(/[-\\w./]*)?)?"),
         "invalid endpoint: use https://HOST[:PORT]");
@@ -53,12 +112,57 @@ public record TargetSpec(
         !s3 || secret.isEmpty() == workloadIdentity,
         "an S3 target needs exactly one of secret and workloadIdentity");
     require(
-        s3 || ((endpoint + secret).isEmpty() && !workloadIdentity),
+        !azure || !(endpoint.isEmpty() || secret.isEmpty() || workloadIdentity),
+        "an Azure target needs the endpoint https://ACCOUNT.blob.core.windows.net and a secret;"
+            + " workloadIdentity is only for S3");
+    validateS3Options(s3);
+    require(
+        s3 || azure || ((endpoint + secret).isEmpty() && !workloadIdentity),
         "a directory target takes no endpoint or credentials");
     require(pollSeconds >= 1, "pollSeconds must be at least 1");
     require(
         bytesPerSecond() == 0 || bytesPerSecond() >= 64 << 10,
         "rate must be at least 64Ki, or 0 for no limit");
+  }
+
+  private void validateS3Options(boolean s3) {
+    require(
+        s3 || (serverSideEncryption.isEmpty() && asOf.isEmpty()),
+        "serverSideEncryption and asOf are only for S3");
+    String algorithm = serverSideEncryption.orElse("");
+    require(
+        algorithm.matches("|AES256|aws:kms(:dsse)?"),
+        "invalid serverSideEncryption: use AES256, aws:kms or aws:kms:dsse");
+    require(
+        kmsKeyId.isEmpty() || algorithm.startsWith("aws:kms"),
+        "kmsKeyId needs the serverSideEncryption aws:kms or aws:kms:dsse");
+    require(
+        kmsKeyId.orElse("").matches("[!-~]{0,2048}"),
+        "invalid kmsKeyId: use a key's id, alias or ARN");
+    require(asOfMillis() == 0 || readOnly, "a target with asOf must be readOnly");
+  }
+
+  /** 0 for the present. */
+  public long asOfMillis() {
+    try {
+      return asOf.map(it -> Instant.parse(it).toEpochMilli()).orElse(0L);
+    } catch (DateTimeException | ArithmeticException invalid) {
+      throw new IllegalArgumentException(
+          "invalid asOf: use a time such as 2026-03-01T12:00:00Z", invalid);
+    }
+  }
+
+  public boolean encrypts() {
+    return encrypted.isPresent() || keySecret.isPresent();
+  }
+
+  public boolean onAzure() {
+    return url.startsWith("azure:");
+  }
+
+  /** Whether a node below {@link #LEVEL} would ignore or refuse a part of it. */
+  public boolean needsLevel() {
+    return onAzure() || encrypts() || serverSideEncryption.isPresent() || asOf.isPresent();
   }
 
   public long bytesPerSecond() {
@@ -70,7 +174,8 @@ public record TargetSpec(
     return (endpoint + " " + url).strip();
   }
 
+  /** Without the unset fields, so that it equals that of 0.3.0 during an upgrade. */
   String fingerprint() {
-    return Sha256.hex(toString()).substring(0, 16);
+    return Sha256.hex(toString().replaceAll(", \\w+=Optional.empty", "")).substring(0, 16);
   }
 }

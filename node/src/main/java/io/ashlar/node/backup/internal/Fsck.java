@@ -1,16 +1,17 @@
 package io.ashlar.node.backup.internal;
 
-import java.time.Duration;
-import java.nio.file.Path;
-import io.ashlar.node.mount.CommandException;
-import java.util.List;
-import java.io.IOException;
 import io.ashlar.node.mount.ChildProcess;
+import io.ashlar.node.mount.CommandException;
 import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.node.mount.Mounter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.stream.Collectors;
 
-/** The full check of a drill. It replays the journal, and may change the device.
+/**
+ * The full check of a drill. It replays the journal, and may change the device.
  *
  * @param scratch an empty directory to mount on
  */
@@ -23,8 +24,13 @@ public record Fsck(Mounter mounter, Path scratch) {
   /** e2fsck(8): 8 is also the code for an unreadable superblock; above 12 it did not finish. */
   private static final int E2FSCK_VERDICT_MAX = 12;
 
-/** Returns the errors that were found, or empty. */
-public String run(FileSystemKind kind, Path device) throws IOException { return switch (kind) { case EXT4 -> checkExt4(device); case XFS -> checkXfs(device); }; }
+  /** Returns the errors that were found, or empty. */
+  public String run(FileSystemKind kind, Path device) throws IOException {
+    return switch (kind) {
+      case EXT4 -> checkExt4(device);
+      case XFS -> checkXfs(device);
+    };
+  }
 
   private static String checkExt4(Path device) throws IOException {
     List<String> command = List.of("e2fsck", "-f", "-p", device.toString());
@@ -38,9 +44,10 @@ public String run(FileSystemKind kind, Path device) throws IOException { return 
   }
 
   /** Only the kernel replays the log, and xfs_repair would report what is still in it. */
-  private String checkXfs( Path device) throws IOException {
+  private String checkXfs(Path device) throws IOException {
     try {
-      mounter.mount(device, scratch, FileSystemKind.XFS.type(), List.of("nouuid")); mounter.unmount(scratch);
+      mounter.mount(device, scratch, FileSystemKind.XFS.type(), List.of("nouuid"));
+      mounter.unmount(scratch);
     } catch (CommandException failed) {
       if (failed.timedOut() || failed.busy()) {
         throw failed;
@@ -68,5 +75,4 @@ public String run(FileSystemKind kind, Path device) throws IOException { return 
         .limit(4)
         .collect(Collectors.joining("; ", tool + " found errors in the file system: ", ""));
   }
-
 }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Options that select the controller and the credentials. */
-final class ConnectionOptions {
+public final class ConnectionOptions {
   /** Lists these after the options of the command itself. */
   static final int HELP_ORDER = 100;
 
@@ -46,11 +46,11 @@ final class ConnectionOptions {
 
   @Mixin private KubernetesOptions kubernetes;
 
-  String address() {
+  public String address() {
     return address;
   }
 
-  Connection connect() throws Failure, InterruptedException {
+  public Connection connect() throws Failure, InterruptedException {
     if (address.equals("kubernetes")) {
       return kubernetes.connect();
     }

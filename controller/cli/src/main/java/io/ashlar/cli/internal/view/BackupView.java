@@ -27,6 +27,9 @@ public final class BackupView extends FieldsView<Backup> {
         backup.verification().is(BackupVerification.DAMAGED)
             ? "damaged"
             : JobProgress.of(backup).annotate(backup.state());
+    if (!backup.hookFailure().orElse("").isEmpty()) {
+      state += " (hook failed)";
+    }
     return List.of(
         backup.name(),
         backup.volumeName(),

@@ -3,6 +3,7 @@ package io.ashlar.controller.api.internal.backup;
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.internal.Drill;
+import io.ashlar.keys.WrappedKey;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
@@ -34,7 +35,9 @@ record BackupJson(
     String drillMode,
     String drillAt,
     String drillMessage,
-    boolean finalBackup) {
+    boolean finalBackup,
+    String wrappedBy,
+    String hookFailure) {
   static BackupJson of(BackupRecord backup) {
     Manifest manifest = backup.manifest();
     Manifest.Volume volume = manifest.volume();
@@ -70,7 +73,9 @@ record BackupJson(
             .map(it -> time(it.running() ? it.startedMillis() : it.finishedMillis()))
             .orElse(null),
         backup.drill().map(Drill::problem).orElse(""),
-        backup.isFinal());
+        backup.isFinal(),
+        volume.key().map(WrappedKey::wrappedBy).orElse(""),
+        manifest.hookFailure());
   }
 
   static String word(Enum<?> value) {

@@ -7,6 +7,7 @@ import io.ashlar.controller.backup.Targets;
 import io.ashlar.controller.state.backup.TargetRecord;
 import io.ashlar.controller.state.backup.TargetSpec;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.keys.WrappedKey;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import java.util.List;
@@ -15,13 +16,24 @@ import java.util.List;
 public record TargetsResource(Targets targets) implements Resource {
   private record Page(List<TargetJson> items, String next) {}
 
-  private record TargetJson(String name, TargetSpec spec, String state, String message) {
-    static TargetJson of(Versioned<TargetRecord> stored) {
-      TargetRecord value = stored.value();
-      String listed = value.available() ? "available" : "unavailable";
-      return new TargetJson(
-          stored.key(), value.spec(), value.pending() ? "pending" : listed, value.message());
-    }
+  private record TargetJson(
+      String name,
+      TargetSpec spec,
+      String state,
+      String message,
+      String wrappedBy,
+      List<String> volumeKeys) {}
+
+  private TargetJson json(Versioned<TargetRecord> stored) {
+    TargetRecord value = stored.value();
+    String listed = value.available() ? "available" : "unavailable";
+    return new TargetJson(
+        stored.key(),
+        value.spec(),
+        value.pending() ? "pending" : listed,
+        value.message(),
+        value.key().map(WrappedKey::wrappedBy).orElse(""),
+        targets.volumeKeys(stored.key()));
   }
 
   @Override
@@ -49,10 +61,7 @@ public record TargetsResource(Targets targets) implements Resource {
 
   private void list(Context exchange) {
     Json.respond(
-        exchange,
-        200,
-        Json.TYPE,
-        new Page(targets.list().stream().map(TargetJson::of).toList(), ""));
+        exchange, 200, Json.TYPE, new Page(targets.list().stream().map(this::json).toList(), ""));
   }
 
   private void get(Context exchange) {
@@ -73,7 +82,7 @@ public record TargetsResource(Targets targets) implements Resource {
     respond(exchange, targets.sync(exchange.pathParam("name")));
   }
 
-  private static void respond(Context exchange, Versioned<TargetRecord> stored) {
-    Json.respond(exchange, 200, Json.TYPE, TargetJson.of(stored));
+  private void respond(Context exchange, Versioned<TargetRecord> stored) {
+    Json.respond(exchange, 200, Json.TYPE, json(stored));
   }
 }

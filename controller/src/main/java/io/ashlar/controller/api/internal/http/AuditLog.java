@@ -67,6 +67,8 @@ public record AuditLog(EventLog events) {
           "workloadIdentity",
           "secret",
           "keySecret",
+          "encrypted",
+          "asOf",
           "claim",
           "storageClass",
           "tokensOnly",

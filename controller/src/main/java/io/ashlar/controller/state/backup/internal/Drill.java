@@ -16,6 +16,9 @@ public record Drill(
   /** Downloads and checks every object. */
   public static final String VERIFY = "verify";
 
+  /** Also checks its file system, in place. From feature level 4. */
+  public static final String MOUNT = "mount";
+
   /** Restores to a scratch volume, and checks its file system. */
   public static final String RESTORE = "restore";
 
@@ -33,6 +36,10 @@ public record Drill(
 
   public boolean passed() {
     return !running() && problem.isEmpty();
+  }
+
+  public boolean mounts() {
+    return mode.equals(MOUNT);
   }
 
   public boolean restores() {

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backup",
     mixinStandardHelpOptions = true,
-    description = "Backs volumes up to S3 or a directory, and restores them.",
+    description = "Backs volumes up to S3, Azure Blob or a directory, and restores them.",
     subcommands = {
       TargetCommands.class,
       BackupCommands.Listing.class,
@@ -43,7 +43,10 @@ import picocli.CommandLine.Parameters;
       RestoreCommands.Promote.class,
       RestoreCommands.Demote.class,
       BackupCommands.Drills.class,
-      BackupExport.class
+      BackupExport.class,
+      BackupMount.class,
+      FileCommands.Ls.class,
+      FileCommands.Cp.class
     })
 public final class BackupCommands {
   private static final View<Backup> VIEW = new BackupView();

@@ -97,13 +97,14 @@ final class TargetCommands extends NamedResource<BackupTarget> {
     @Parameters(
         index = "1",
         paramLabel = "URL",
-        description = "s3://BUCKET/PREFIX, or file:///PATH on every node.")
+        description =
+            "s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, or file:///PATH on every node.")
     private String url;
 
     @Option(
         names = "--endpoint",
         paramLabel = "URL",
-        description = "Of an S3 server other than AWS.")
+        description = "Of an S3 server other than AWS, or of an Azure storage account.")
     private String endpoint;
 
     @Option(names = "--region", paramLabel = "NAME", description = "The bucket's region.")
@@ -113,8 +114,8 @@ final class TargetCommands extends NamedResource<BackupTarget> {
         names = "--secret",
         paramLabel = "NAME",
         description =
-            "Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Without Kubernetes, a file of"
-                + " KEY=VALUE lines on the controllers.")
+            "Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the AZURE_STORAGE_"
+                + " entries. Without Kubernetes, a file of KEY=VALUE lines on the controllers.")
     private String secret;
 
     @Option(
@@ -151,6 +152,33 @@ final class TargetCommands extends NamedResource<BackupTarget> {
         description = "How often to look for other clusters' backups. Default: 60.")
     private Integer pollSeconds;
 
+    @Option(
+        names = "--encrypted",
+        description = "Encrypt every object, with the cluster key or key file.")
+    private boolean encrypted;
+
+    @Option(
+        names = "--key-secret",
+        paramLabel = "NAME",
+        description = "Encrypt every object, with the key or the Vault entries of this Secret.")
+    private String keySecret;
+
+    @Option(
+        names = {"--server-side-encryption", "--sse"},
+        paramLabel = "ALGORITHM",
+        description = "Have S3 encrypt: AES256, aws:kms or aws:kms:dsse.")
+    private String serverSideEncryption;
+
+    @Option(names = "--kms-key-id", paramLabel = "ID", description = "The key for aws:kms.")
+    private String kmsKeyId;
+
+    @Option(
+        names = "--as-of",
+        paramLabel = "TIME",
+        description =
+            "Read a versioned bucket as it was at this RFC 3339 time. Implies --read-only.")
+    private String asOf;
+
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
       BackupTargetSpec.Builder spec =
@@ -161,7 +189,12 @@ final class TargetCommands extends NamedResource<BackupTarget> {
               .secret(secret)
               .workloadIdentity(workloadIdentity)
               .virtualHosted(virtualHosted)
-              .readOnly(readOnly)
+              .readOnly(readOnly || asOf != null)
+              .encrypted(encrypted ? true : null)
+              .keySecret(keySecret)
+              .serverSideEncryption(serverSideEncryption)
+              .kmsKeyId(kmsKeyId)
+              .asOf(asOf)
               .allowCrossNamespaceRestore(allowCrossNamespaceRestore)
               .rate(rate)
               .pollSeconds(pollSeconds == null ? null : pollSeconds.longValue());

@@ -187,7 +187,7 @@ public final class ScheduleCommands extends NamedResource<Schedule> {
         paramLabel = "MODE",
         description =
             "Prove backups: verify downloads and checks them; restore also checks the file system,"
-                + " on a scratch volume.")
+                + " on a scratch volume, and mount does so in place.")
     private String drill;
 
     @Option(

@@ -1,0 +1,149 @@
+package io.ashlar.cli.internal.command.backup;
+
+import io.ashlar.cli.internal.ExitCodes;
+import io.ashlar.cli.internal.Failure;
+import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.generated.Backup;
+import io.ashlar.cli.internal.client.generated.BackupState;
+import io.ashlar.cli.internal.client.generated.BackupVerification;
+import io.ashlar.cli.internal.client.generated.FileContent;
+import io.ashlar.cli.internal.client.generated.FileRead;
+import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.command.Verb;
+import io.ashlar.cli.internal.view.FileView;
+import io.ashlar.cli.internal.view.ProgressLine;
+import io.ashlar.internal.text.RawPaths;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar backup ls} and {@code cp}. */
+final class FileCommands {
+  private FileCommands() {}
+
+  /** By id or name, or the newest intact one of NAMESPACE/CLAIM. */
+  static Backup findBackup(Api api, String reference) throws Failure, InterruptedException {
+    if (!reference.contains("/")) {
+      return api.call(Operations.getBackup(reference));
+    }
+    return api
+        .all(Operations.listBackups().volume(reference), Backup::createdAt)
+        .reversed()
+        .stream()
+        .filter(
+            it ->
+                it.state().is(BackupState.READY)
+                    && !it.verification().is(BackupVerification.DAMAGED))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new Failure(
+                    ExitCodes.NOT_FOUND,
+                    "claim " + reference + " has no ready backup",
+                    "See 'backup list'."));
+  }
+
+  abstract static class FileVerb extends Verb {
+    @Parameters(
+        index = "0",
+        paramLabel = "BACKUP",
+        description = "Its name or id, or NAMESPACE/CLAIM for the claim's newest.")
+    private String source;
+
+    @Option(names = "--snapshot", description = "BACKUP is the name or id of a snapshot.")
+    private boolean snapshot;
+
+    @Option(
+        names = "--key-secret",
+        paramLabel = "NAME",
+        description =
+            "Secret in Ashlar's namespace with the volume's wrapping key. Default: the cluster key"
+                + " or key file.")
+    private String keySecret;
+
+    final RemoteFiles open(Api api) throws Failure, InterruptedException {
+      String id =
+          snapshot ? api.call(Operations.getSnapshot(source)).id() : findBackup(api, source).id();
+      return request -> {
+        FileRead read = request.keySecret(keySecret).build();
+        api.restartTimeout(timeout());
+        return api.call(
+            snapshot
+                ? Operations.readSnapshotFiles(id, read)
+                : Operations.readBackupFiles(id, read));
+      };
+    }
+  }
+
+  @Command(
+      name = "ls",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Lists files in a backup or snapshot, without restoring it.",
+        "Example: ashlar backup ls monday /uploads"
+      })
+  static final class Ls extends FileVerb {
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "PATH",
+        description = "From the root of the volume.")
+    private String path = "/";
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      RemoteFiles files = open(api);
+      String encoded = RawPaths.encode(path);
+      FileContent found = files.read(FileRead.builder().path(encoded));
+      printList(
+          found.file().type().equals("directory")
+              ? files.entries(encoded, found)
+              : List.of(found.file()),
+          new FileView());
+    }
+  }
+
+  @Command(
+      name = "cp",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Copies a file or directory out of a backup or snapshot. Overwrites nothing.",
+        "Example: ashlar backup cp monday /uploads/report.pdf ."
+      })
+  static final class Cp extends FileVerb {
+    @Parameters(index = "1", paramLabel = "PATH", description = "From the root of the volume.")
+    private String path;
+
+    @Parameters(
+        index = "2",
+        paramLabel = "DESTINATION",
+        description = "A new path, a directory to copy into, or - for standard output.")
+    private Path destination;
+
+    @Override
+    protected void run(Api api) throws Failure, InterruptedException {
+      try (ProgressLine progress = new ProgressLine(notes())) {
+        FileDownload download = new FileDownload(open(api), progress, notes());
+        if (destination.toString().equals("-")) {
+          download.toStream(RawPaths.encode(path), new FileOutputStream(FileDescriptor.out));
+        } else {
+          download.to(RawPaths.encode(path), destination);
+        }
+      } catch (FileAlreadyExistsException exists) {
+        throw new Failure(
+            ExitCodes.FAILED, exists.getFile() + " exists", "Name another destination.");
+      } catch (IOException failed) {
+        throw new Failure(
+            ExitCodes.FAILED,
+            "cannot write " + destination + ": " + failed,
+            "Check the directory and its free space.");
+      }
+    }
+  }
+}

@@ -1,0 +1,272 @@
+package io.ashlar.node.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.azure.storage.blob.models.AccessTier;
+import com.azure.storage.blob.sas.BlobContainerSasPermission;
+import com.azure.storage.blob.sas.BlobServiceSasSignatureValues;
+import io.ashlar.backup.BackupException;
+import io.ashlar.backup.ObjectStore;
+import io.ashlar.control.v1.TargetAccess;
+import io.ashlar.sanity.backup.TestProgram;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * What a repository needs of its storage, on each kind of target. Servers run on loopback, with
+ * static credentials.
+ */
+@Tag("server")
+final class ObjectStoreContractTest {
+  /** Its own address, so that the servers' ports are free. */
+  private static final String HOST =
+      "127.78.%d.%d"
+          .formatted(
+              ProcessHandle.current().pid() / 250 % 250, 1 + ProcessHandle.current().pid() % 250);
+
+  @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+  abstract static class Contract {
+    final byte[] pack = new byte[4 << 20];
+    TargetAccess target;
+    ObjectStore store;
+
+    abstract TargetAccess start(Path home) throws Exception;
+
+    @BeforeAll
+    void open(@TempDir Path home) throws Exception {
+      new Random(1).nextBytes(pack);
+      target = start(home);
+      store = TargetStores.open(target);
+    }
+
+    List<ObjectStore.Listed> list(String prefix) {
+      List<ObjectStore.Listed> all = new ArrayList<>();
+      store.list(prefix, all::add);
+      return all;
+    }
+
+    Optional<ByteBuffer> get(String key) {
+      return store.get(key, InputStream::readAllBytes).map(ByteBuffer::wrap);
+    }
+
+    @Test
+    void aWriteShowsAtOnceAndADeletionToo() {
+      ByteBuffer content = ByteBuffer.allocateDirect(pack.length).put(pack).position(3);
+      store.put("a/b/one", content);
+      store.put("a/b/two", ByteBuffer.allocate(1));
+      assertThat(get("a/b/one")).contains(content);
+      assertThat(store.get("a/b/one", InputStream::read)).contains(pack[3] & 0xff);
+      assertThat(list("a/b/o"))
+          .singleElement()
+          .matches(
+              it -> it.key().equals("a/b/one") && it.bytes() == pack.length - 3 && !it.archived());
+      String revision = list("a/b/o").getFirst().revision();
+      store.put("a/b/one", ByteBuffer.allocate(content.remaining()));
+      assertThat(list("a/b/o").getFirst().revision()).isNotEqualTo(revision);
+      store.delete("a/b/one");
+      store.delete("a/b/one");
+      assertThat(get("a/b/one")).isEmpty();
+      assertThat(list("a/")).hasSize(1);
+      assertThat(list("absent/")).isEmpty();
+    }
+
+    @Test
+    void aListingSpansPagesWhileItsVisitorDeletes() {
+      List<String> keys = IntStream.range(0, 1010).mapToObj("many/%04d"::formatted).toList();
+      keys.parallelStream().forEach(it -> store.put(it, ByteBuffer.allocate(1)));
+      List<String> seen = new ArrayList<>();
+      store.list(
+          "many/",
+          it -> {
+            seen.add(it.key());
+            if (seen.size() % 100 == 0) {
+              store.delete(it.key());
+            }
+          });
+      assertThat(seen.stream().sorted()).isEqualTo(keys);
+      assertThat(list("many/")).hasSize(1000);
+    }
+  }
+
+  abstract static class RemoteContract extends Contract {
+    TestProgram server;
+    FaultyProxy proxy;
+
+    TargetAccess s3(int port) throws IOException {
+      proxy = new FaultyProxy(HOST, port);
+      return TargetAccess.newBuilder()
+          .setUrl("s3://backups/prefix")
+          .setEndpoint(proxy.endpoint())
+          .setRegion("us-east-1")
+          .setAccessKeyId("test")
+          .setSecretAccessKey("test-secret")
+          .build();
+    }
+
+    @AfterEach
+    void heal() {
+      proxy.throttles.set(0);
+      proxy.cuts.set(0);
+    }
+
+    @AfterAll
+    void stop() throws IOException {
+      server.close();
+      proxy.close();
+      store.close();
+    }
+
+    static void assertFails(BackupException.Kind kind, Runnable request) {
+      assertThatThrownBy(request::run).hasFieldOrPropertyWithValue("kind", kind);
+    }
+
+    @Test
+    void throttlingIsRetriedAndThenTransient() {
+      for (Runnable request :
+          List.<Runnable>of(
+              () -> store.put("slow", ByteBuffer.allocate(1)),
+              () -> assertThat(get("slow")).isPresent(),
+              () -> assertThat(list("slow")).hasSize(1),
+              () -> store.delete("slow"))) {
+        proxy.throttles.set(100);
+        assertFails(BackupException.Kind.TRANSIENT, request);
+        proxy.throttles.set(1);
+        request.run();
+        assertThat(proxy.throttles).hasValue(0);
+      }
+    }
+
+    @Test
+    void aBrokenConnectionNeverYieldsPartOfAnObject() {
+      proxy.cuts.set(100);
+      assertFails(BackupException.Kind.TRANSIENT, () -> store.put("cut", ByteBuffer.wrap(pack)));
+      assertThat(get("cut")).isEmpty();
+      proxy.cuts.set(1);
+      store.put("cut", ByteBuffer.wrap(pack));
+      proxy.cuts.set(100);
+      assertFails(BackupException.Kind.TRANSIENT, () -> get("cut"));
+      proxy.cuts.set(1);
+      assertThat(get("cut")).contains(ByteBuffer.wrap(pack));
+      assertThat(proxy.cuts).hasValue(0);
+    }
+
+    @Test
+    void wrongCredentialsAreNoMissingObject() {
+      try (ObjectStore denied =
+          TargetStores.open(
+              target.toBuilder().setSecretAccessKey("wrong").setAzureKey("d3Jvbmc=").build())) {
+        assertFails(BackupException.Kind.PERMANENT, () -> denied.get("any", InputStream::read));
+      }
+    }
+  }
+
+  @Nested
+  final class OnDirectory extends Contract {
+    @Override
+    TargetAccess start(Path home) {
+      return TargetAccess.newBuilder().setUrl("file://" + home).build();
+    }
+  }
+
+  @Nested
+  final class OnSeaweedFs extends RemoteContract {
+    @Override
+    TargetAccess start(Path home) throws Exception {
+      server =
+          new TestProgram(
+                  List.of(),
+                  home,
+                  "s3-tools",
+                  "AWS_ACCESS_KEY_ID=test",
+                  "AWS_SECRET_ACCESS_KEY=test-secret")
+              .serve(
+                  "weed server -dir=. -ip=%1$s -ip.bind=%1$s -master.telemetry=false -master.peers=none -master.port=9341 -volume.port=9342 -filer.port=9343 -master.volumeSizeLimitMB=64 -volume.max=64 -volume.minFreeSpace=100MiB -s3 -s3.port=9344 -s3.port.iceberg=0"
+                      .formatted(HOST),
+                  "echo x | rclone -q --retries 1 --low-level-retries 1 rcat :s3:backups/probe --s3-provider SeaweedFS --s3-access-key-id test --s3-secret-access-key test-secret --s3-endpoint http://%s:9344"
+                      .formatted(HOST));
+      return s3(9344);
+    }
+  }
+
+  @Nested
+  final class OnMinio extends RemoteContract {
+    @Override
+    TargetAccess start(Path home) throws Exception {
+      server = TestProgram.minio(List.of(), home, HOST + ":9345");
+      return s3(9345);
+    }
+
+    @Test
+    void thePastIsReadAcrossPagesOfVersions() throws Exception {
+      IntStream.range(0, 340).forEach(it -> store.put("past/" + it, ByteBuffer.allocate(1)));
+      store.delete("past/7");
+      Thread.sleep(10);
+      long then = System.currentTimeMillis();
+      Thread.sleep(10);
+      for (int key = 0; key <= 340; key++) {
+        store.put("past/" + key, ByteBuffer.allocate(2));
+        store.delete("past/" + key);
+      }
+      try (ObjectStore past = TargetStores.open(target.toBuilder().setAsOfMillis(then).build())) {
+        List<Long> sizes = new ArrayList<>();
+        past.list("past/", it -> sizes.add(it.bytes()));
+        assertThat(sizes).hasSize(339).containsOnly(1L);
+        assertThat(past.get("past/1", InputStream::readAllBytes).orElseThrow()).hasSize(1);
+        assertThat(past.get("past/7", InputStream::read)).isEmpty();
+        assertFails(BackupException.Kind.PERMANENT, () -> past.delete("past/1"));
+      }
+    }
+  }
+
+  @Nested
+  final class OnAzurite extends RemoteContract {
+    @Override
+    TargetAccess start(Path home) throws Exception {
+      server = TestProgram.azurite(List.of(), home, HOST, 9346);
+      proxy = new FaultyProxy(HOST, 9346);
+      return TargetAccess.newBuilder()
+          .setUrl("azure://backups/prefix")
+          .setEndpoint(proxy.endpoint() + "/test")
+          .setAzureAccount("test")
+          .setAzureKey(TestProgram.AZURE_KEY)
+          .build();
+    }
+
+    @Test
+    void aSasTokenWorksAndAnArchivedBlobIsListedAsSuch() {
+      var container = AzureClients.builder(target).buildClient().getBlobContainerClient("backups");
+      String token =
+          container.generateSas(
+              new BlobServiceSasSignatureValues(
+                  OffsetDateTime.now().plusHours(1), BlobContainerSasPermission.parse("rwdl")));
+      try (ObjectStore signed =
+          TargetStores.open(
+              target.toBuilder()
+                  .clearAzureAccount()
+                  .clearAzureKey()
+                  .setAzureSasToken("?" + token)
+                  .build())) {
+        signed.put("cold", ByteBuffer.allocate(1));
+      }
+      container.getBlobClient("prefix/cold").setAccessTier(AccessTier.ARCHIVE);
+      assertThat(list("cold")).singleElement().matches(ObjectStore.Listed::archived);
+    }
+  }
+}
