@@ -70,7 +70,7 @@ metadata:
   name: ashlarbackuptargets.ashlar.io
   annotations:
     # Raise with every change: the controllers apply a definition only if it is newer.
-    ashlar.io/definition-revision: "1"
+    ashlar.io/definition-revision: "2"
 spec:
   group: ashlar.io
   scope: Cluster
@@ -101,17 +101,22 @@ spec:
               type: object
               required: [url]
               properties:
-                url: {type: string, pattern: "^(s3|file)://", description: "s3://BUCKET/PREFIX, or file:///PATH on every node."}
-                endpoint: {type: string, description: "URL of an S3 server other than AWS."}
+                url: {type: string, pattern: "^(s3|azure|file)://", description: "s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, or file:///PATH on every node."}
+                endpoint: {type: string, description: "URL of an S3 server other than AWS, or of an Azure storage account."}
                 region: {type: string, description: "Required without an endpoint."}
                 ca: {type: string, description: "Certificates to trust, in PEM."}
-                secret: {type: string, description: "Holds AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY."}
+                secret: {type: string, description: "Holds AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the AZURE_STORAGE_ entries."}
                 rate: {type: string, description: "Bytes a second for each transfer, 200Mi by default. 0 is no limit."}
                 workloadIdentity: {type: boolean, default: false, description: "Use the identity of the node daemons instead of a secret."}
                 virtualHosted: {type: boolean, default: false, description: "Put the bucket in the host name of the endpoint."}
                 readOnly: {type: boolean, default: false, description: "Only restore from it."}
                 allowCrossNamespaceRestore: {type: boolean, default: false, description: "Let claims restore backups of other namespaces."}
                 pollSeconds: {type: integer, minimum: 1, maximum: 86400, default: 60, description: "How often it is listed."}
+                encrypted: {type: boolean, description: "Encrypt every object. The key is the cluster key, unless keySecret is set."}
+                keySecret: {type: string, description: "Holds the wrapping key, or the entries for Vault. Implies encrypted."}
+                serverSideEncryption: {type: string, description: "For S3: AES256, aws:kms or aws:kms:dsse."}
+                kmsKeyId: {type: string, description: "The key for aws:kms."}
+                asOf: {type: string, description: "Read a versioned S3 bucket as it was at this RFC 3339 time. Needs readOnly."}
             status:
               type: object
               x-kubernetes-preserve-unknown-fields: true
@@ -281,7 +286,7 @@ metadata:
   name: ashlarschedules.ashlar.io
   annotations:
     # Raise with every change: the controllers apply a definition only if it is newer.
-    ashlar.io/definition-revision: "3"
+    ashlar.io/definition-revision: "4"
 spec:
   group: ashlar.io
   scope: Cluster
@@ -327,7 +332,7 @@ spec:
                 keepMonthly: {type: integer, minimum: 0, maximum: 899, description: "Also keep the newest of each of this many months."}
                 expireDeleted: {type: string, description: "Delete those of a deleted volume after this time, such as 30d."}
                 skipUnchanged: {type: boolean, description: "Keep no snapshot that equals the previous one."}
-                drill: {type: string, enum: [verify, restore], description: "verify downloads and checks a backup; restore also checks its file system, on a scratch volume."}
+                drill: {type: string, enum: [verify, mount, restore], description: "verify downloads and checks a backup; mount also checks its file system in place, and restore on a scratch volume."}
                 drillEvery: {type: integer, minimum: 1, maximum: 1000, description: "Drill every nth backup. Default: 1."}
                 drillKeySecret: {type: string, description: "Holds the wrapping key for restore drills."}
                 suspend: {type: boolean, default: false, description: "Neither create nor delete anything."}
@@ -740,6 +745,27 @@ rules:
     resources: [validatingwebhookconfigurations]
     resourceNames: [ashlar-drain-guard]
     verbs: [get, patch]
+
+---
+# Source: ashlar/templates/hooks-rbac.yaml
+# A namespace opts in to snapshot hooks with a RoleBinding of this role to the service account ashlar-controller.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: ashlar-hooks
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.4.0
+    ashlar.io/supported-feature-level: "4"
+rules:
+  - apiGroups: [""]
+    resources: [pods/exec]
+    verbs: [get, create]
+  # A label marks the pods whose post-snapshot hook is due.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [patch]
 
 ---
 # Source: ashlar/templates/rbac.yaml

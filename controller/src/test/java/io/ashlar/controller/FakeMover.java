@@ -1,5 +1,7 @@
 package io.ashlar.controller;
 
+import io.ashlar.control.v1.ReadFilesRequest;
+import io.ashlar.control.v1.ReadFilesReply;
 import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.BackupAgentGrpc;
 import io.ashlar.control.v1.DecideReply;
@@ -128,4 +130,6 @@ public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
             .build());
     observer.onCompleted();
   }
+
+@Override public void readFiles(ReadFilesRequest request, StreamObserver<ReadFilesReply> observer) { observer.onNext(ReadFilesReply.newBuilder().setState(request.hasPoint() ? ReadFilesReply.State.DONE : ReadFilesReply.State.CLOSED).build()); observer.onCompleted(); }
 }

@@ -88,7 +88,8 @@ final class S3StoreTest {
     "400, InvalidRequest, PERMANENT, bucket",
     "403, AccessDenied, PERMANENT, credentials",
     "403, InvalidObjectState, PERMANENT, lifecycle rule",
-    "400, BadDigest, TRANSIENT, HTTP 400",
+    "400, XMinioAdminBucketQuotaExceeded, PERMANENT, delete backups",
+"400, BadDigest, TRANSIENT, HTTP 400",
     "501, NotImplemented, TRANSIENT, HTTP 501"
   })
   void everyRequestReportsTheServersMessage(
@@ -133,17 +134,15 @@ final class S3StoreTest {
   }
 
   @Test
-  void aListingHasSizes() {
+  void aListingHasSizesAndStorageClasses() {
     handler =
         exchange ->
             respond(
                 exchange,
                 200,
-                "<ListBucketResult><Contents><Key>prefix/key</Key><Size>7</Size>"
+                "<ListBucketResult><Contents><Key>prefix/key</Key><Size>7</Size><StorageClass>DEEP_ARCHIVE</StorageClass>"
                     + "<LastModified>2026-01-01T00:00:00Z</LastModified></Contents>"
                     + "</ListBucketResult>");
-    List<Long> sizes = new ArrayList<>();
-    store.list("", object -> sizes.add(object.bytes()));
-    assertThat(sizes).containsExactly(7L);
+    List<ObjectStore.Listed> listed = new ArrayList<>(); store.list("", listed::add); assertThat(listed).singleElement().matches(it -> it.bytes() == 7 && it.archived());
   }
 }
