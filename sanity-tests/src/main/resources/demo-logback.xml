@@ -6,6 +6,7 @@
     </encoder>
   </appender>
   <logger name="io.netty" level="ERROR"/>
+  <logger name="com.azure" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>
   </root>

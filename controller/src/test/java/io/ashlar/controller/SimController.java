@@ -1,5 +1,6 @@
 package io.ashlar.controller;
 
+import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.control.HostPort;
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.internal.ports.ClaimObjects;
@@ -36,8 +37,8 @@ public final class SimController {
       NodeAgents agents,
       NodeChannels channels,
       Duration replaceGrace,
-      Optional<ClaimObjects> claimObjects) {
-    Backend backend = new SimBackend(store, election, Optional.of(orchestrator), claimObjects);
+      Optional<ClaimObjects> claimObjects, BackupEnvironment environment) {
+    Backend backend = new SimBackend(store, election, Optional.of(orchestrator), claimObjects, environment);
     plane =
         new ControlPlane(
             config(name, replaceGrace),
@@ -71,8 +72,7 @@ public final class SimController {
       ClusterStore store,
       LeaderElection election,
       Optional<Orchestrator> orchestrator,
-      Optional<ClaimObjects> claimObjects)
-      implements Backend {
+      Optional<ClaimObjects> claimObjects, BackupEnvironment backupEnvironment) implements Backend {
     @Override
     public ClaimSource claims() {
       return orchestrator()

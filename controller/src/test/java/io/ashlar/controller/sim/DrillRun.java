@@ -57,7 +57,7 @@ final class DrillRun {
     world.controllers.channels = movers;
     timeline = new Timeline(world, this::round);
     faults = new Faults(world, timeline);
-    mode = world.random.nextInt(5) == 0 ? Drill.VERIFY : Drill.RESTORE;
+    mode = switch (world.random.nextInt(5)) { case 0 -> Drill.VERIFY; case 1 -> Drill.MOUNT; default -> Drill.RESTORE; };
     every = world.random.nextInt(1, 4);
     firstFault = Math.floorMod(seed, FAULTS);
   }
@@ -167,7 +167,7 @@ final class DrillRun {
         movers.corrupting = true;
         runFor(every + 1, () -> false);
         timeline.runUntilCalm();
-        requireFailuresReported(mode.equals(Drill.RESTORE));
+        requireFailuresReported(!mode.equals(Drill.VERIFY));
         movers.corrupting = false;
       }
       default -> ending = faults.startInControlPlane();

@@ -1,5 +1,10 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.control.v1.TargetAccess;
+import io.ashlar.control.v1.ReadFilesReply;
+import io.ashlar.control.v1.ReadFilesRequest;
+import io.ashlar.control.v1.SyncKeysRequest;
+import com.google.protobuf.Message;
 import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.DecideReply;
 import io.ashlar.control.v1.DecideRequest;
@@ -79,7 +84,9 @@ final class ModelMovers implements NodeChannels {
       throw Status.UNIMPLEMENTED.asRuntimeException(); // statistics, on a thread of their own
     }
     jobs.values().removeIf(it -> !it.node.up || !it.node.bootId.equals(it.bootId));
-    return switch (request.message()) {
+    ((Message) request.message()).getAllFields().values().stream().filter(it -> it instanceof TargetAccess && !(request.message() instanceof SyncKeysRequest)).forEach(it -> target.requireKey((TargetAccess) it));
+return switch (request.message()) { case SyncKeysRequest keys -> List.of(target.syncKeys(keys));
+case ReadFilesRequest read -> List.of(ReadFilesReply.newBuilder().setState(open(read)).build());
       case JobSpec spec -> {
         jobs.putIfAbsent(
             spec.getId(),
@@ -105,7 +112,7 @@ final class ModelMovers implements NodeChannels {
                   it ->
                       ManifestRef.newBuilder()
                           .setVolumeId(it.volume().id())
-                          .setBackupId(it.id())
+                          .setBackupId(it.id()).setOpen(target.open.contains(it.id()))
                           .build())
               .toList();
       case ReadManifestRequest read ->
@@ -120,7 +127,12 @@ final class ModelMovers implements NodeChannels {
     };
   }
 
-  private JobStatus status(String id) {
+  private ReadFilesReply.State open(ReadFilesRequest request) {
+if (!request.hasPoint()) { return ReadFilesReply.State.CLOSED; }
+target.open.add(Manifest.parse(request.getPoint().getManifest()).id());
+return ReadFilesReply.State.DONE; }
+
+private JobStatus status(String id) {
     return jobs.containsKey(id) ? jobs.get(id).status.build() : JobStatus.getDefaultInstance();
   }
 
@@ -155,7 +167,10 @@ final class ModelMovers implements NodeChannels {
         }
         proven.add(backup);
       }
-      case ROLL_BACK -> {
+      case CHECK_BACKUP -> { String backup = Manifest.parse(spec.getCheckBackup().getManifest()).id();
+if (target.damaged.contains(backup)) { return damaged(job); }
+checkFileSystem(job, backup); }
+case ROLL_BACK -> {
         return rollBack(job);
       }
       case RESTORE -> {
@@ -164,18 +179,16 @@ final class ModelMovers implements NodeChannels {
       case CHECK_FILE_SYSTEM -> {
         String backup = restored.get(spec.getCheckFileSystem().getVolume().getVolumeId());
         Violation.require(backup != null, "an incomplete volume is checked: %s", spec);
-        if (corrupt.contains(backup)) {
-          job.status.setMessage("the file system has errors");
-        } else {
-          proven.add(backup);
-        }
+        checkFileSystem(job, backup);
       }
       default -> throw new Violation("%s is not modelled", spec.getWorkCase());
     }
     return State.DONE;
   }
 
-  /** Every model volume has a file system, as far as its backups go. */
+  private void checkFileSystem(Job job, String backup) { if (corrupt.contains(backup)) { job.status.setMessage("the file system has errors"); } else { proven.add(backup); } }
+
+/** Every model volume has a file system, as far as its backups go. */
   private void backUp(Job job, Manifest draft) {
     Manifest.Point at = draft.snapshot();
     Manifest made =

@@ -1,5 +1,11 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.control.v1.SyncKeysReply;
+import io.ashlar.control.v1.TargetAccess;
+import java.util.ArrayList;
+import io.ashlar.control.v1.SyncKeysRequest;
+import io.ashlar.control.v1.RepositoryKey;
+import io.ashlar.seal.DataKey;
 import io.ashlar.backup.Manifest;
 import io.ashlar.model.VolumeId;
 import java.util.Comparator;
@@ -15,12 +21,25 @@ final class ModelTarget {
   final Map<String, Manifest> manifests = new TreeMap<>();
   final Map<String, String> decisions = new HashMap<>();
 
-  // By backup id.
+  /** The wrapped copies of its key; empty unless it is encrypted. */
+final List<RepositoryKey> keys = new ArrayList<>();
+
+// By backup id.
+final Set<String> open = new TreeSet<>();
   final Map<String, Long> storedBytes = new HashMap<>();
   final Map<String, Long> tokens = new HashMap<>();
   final Set<String> damaged = new TreeSet<>();
 
-  /** Oldest first. */
+  SyncKeysReply syncKeys(SyncKeysRequest request) {
+if (request.hasAdd() && (keys.isEmpty() ? request.getCreate() : request.getAdd().getId().equals(keyId()))) { keys.add(request.getAdd()); }
+return SyncKeysReply.newBuilder().setId(keyId()).addAllCopies(keys).build(); }
+
+private String keyId() { return keys.isEmpty() ? "" : keys.getFirst().getId(); }
+
+void requireKey(TargetAccess access) { byte[] key = access.getRepositoryKey().toByteArray();
+Violation.require(keyId().equals(key.length == 0 ? "" : new DataKey(key).check()), "a node gets a wrong key for the target"); }
+
+/** Oldest first. */
   List<Manifest> of(VolumeId volume) {
     return manifests.values().stream()
         .filter(it -> it.volume().id().equals(volume.value()))

@@ -96,7 +96,7 @@ final class PolicyChecks {
                         it -> !before.get(volume).contains(it) && !heldByGrace(volume).contains(it))
                     .toList()));
     daily = 4 - daily;
-    drill = backsUp ? site.world.pick(List.of("", "verify", "restore")) : "";
+    drill = backsUp ? site.world.pick(List.of("", "verify", "mount", "restore")) : "";
     inGrace.clear();
     before.forEach(
         (volume, all) ->

@@ -1,5 +1,6 @@
 package io.ashlar.node.backup;
 
+import com.azure.storage.blob.models.DownloadRetryOptions;
 import static java.util.Objects.requireNonNullElse;
 
 import com.azure.storage.blob.BlobContainerAsyncClient;
@@ -35,7 +36,7 @@ import reactor.core.publisher.Flux;
 final class AzureStore implements ObjectStore {
   private static final int CHUNK_BYTES = 64 << 10;
   private static final int CHUNKS_AHEAD = 16;
-  private static final int PAGE_BLOBS = 1000;
+  private static final int PAGE_BLOBS = 1000; private static final int RESUMES = 2;
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private final BlobContainerClient container;
@@ -86,7 +87,7 @@ final class AzureStore implements ObjectStore {
     try (Stream<ByteBuffer> chunks =
         streaming
             .getBlobAsyncClient(root + key)
-            .downloadStream()
+            .downloadStreamWithResponse(null, new DownloadRetryOptions().setMaxRetryRequests(RESUMES), null, false).flatMapMany(it -> it.getValue())
             .timeout(TIMEOUT)
             .toStream(CHUNKS_AHEAD)) {
       Iterator<InputStream> parts =
