@@ -6,7 +6,12 @@ import { type Reader, scheduleSpec } from "../model/forms";
 import { ActionDialog } from "./ActionDialog";
 import { Check, Field, MoreFields, Select } from "./Fields";
 
-const DRILLS = { "": "None", verify: "Verify the backup", restore: "Restore it and check the file system" };
+const DRILLS = {
+  "": "None",
+  verify: "Verify the backup",
+  mount: "Verify it and check the file system in place",
+  restore: "Restore it and check the file system",
+};
 
 function Drill({ spec }: { spec?: Schemas["ScheduleSpec"] }) {
   const [mode, setMode] = useState(spec?.drill ?? "");
@@ -14,7 +19,7 @@ function Drill({ spec }: { spec?: Schemas["ScheduleSpec"] }) {
     <>
       <Select name="drill" label="Restore drill" value={mode} options={DRILLS} onChange={setMode} />
       {mode && <Field name="drillEvery" label="Drill every nth backup" value={spec?.drillEvery} numeric />}
-      {mode === "restore" && (
+      {(mode === "mount" || mode === "restore") && (
         <Field
           name="drillKeySecret"
           label="Key secret"

@@ -20,20 +20,22 @@ export function EditTarget({ name: existing, spec }: { name?: string; spec?: Sch
         label="Location"
         value={spec?.url}
         required
-        hint="s3://BUCKET/PREFIX, or file:///PATH on every node."
+        hint="s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, or file:///PATH on every node."
       />
       <div class="fields pairs">
-        <Field name="endpoint" label="S3 endpoint" value={spec?.endpoint} hint="Empty for AWS." />
+        <Field name="endpoint" label="Endpoint" value={spec?.endpoint} hint="Empty for AWS." />
         <Field name="region" label="Region" value={spec?.region} hint="Required for AWS." />
       </div>
       <Field
         name="secret"
         label="Secret"
         value={spec?.secret}
-        hint="The name of the Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY."
+        hint="The name of the Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the AZURE_STORAGE_ entries."
       />
       <Check name="readOnly" label="Only restore from it" value={spec?.readOnly} />
+      <Check name="encrypted" label="Encrypt the backups" value={spec?.encrypted} />
       <MoreFields>
+        <Field name="keySecret" label="Wrapping key" value={spec?.keySecret} hint="A Secret. Implies encryption." />
         <Field
           name="rate"
           label="Bytes per second"

@@ -25,6 +25,8 @@ export function targetSpec(field: Reader): Schemas["BackupTargetSpec"] {
     workloadIdentity: flag("workloadIdentity"),
     virtualHosted: flag("virtualHosted"),
     readOnly: flag("readOnly"),
+    encrypted: flag("encrypted") || undefined,
+    keySecret: text("keySecret"),
     allowCrossNamespaceRestore: flag("allowCrossNamespaceRestore"),
   };
 }
