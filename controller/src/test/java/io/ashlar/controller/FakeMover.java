@@ -1,7 +1,5 @@
 package io.ashlar.controller;
 
-import io.ashlar.control.v1.ReadFilesRequest;
-import io.ashlar.control.v1.ReadFilesReply;
 import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.BackupAgentGrpc;
 import io.ashlar.control.v1.DecideReply;
@@ -13,6 +11,8 @@ import io.ashlar.control.v1.JobStatus.State;
 import io.ashlar.control.v1.ListManifestsRequest;
 import io.ashlar.control.v1.ManifestRef;
 import io.ashlar.control.v1.ManifestText;
+import io.ashlar.control.v1.ReadFilesReply;
+import io.ashlar.control.v1.ReadFilesRequest;
 import io.ashlar.control.v1.ReadManifestRequest;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -131,5 +131,12 @@ public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
     observer.onCompleted();
   }
 
-@Override public void readFiles(ReadFilesRequest request, StreamObserver<ReadFilesReply> observer) { observer.onNext(ReadFilesReply.newBuilder().setState(request.hasPoint() ? ReadFilesReply.State.DONE : ReadFilesReply.State.CLOSED).build()); observer.onCompleted(); }
+  @Override
+  public void readFiles(ReadFilesRequest request, StreamObserver<ReadFilesReply> observer) {
+    observer.onNext(
+        ReadFilesReply.newBuilder()
+            .setState(request.hasPoint() ? ReadFilesReply.State.DONE : ReadFilesReply.State.CLOSED)
+            .build());
+    observer.onCompleted();
+  }
 }

@@ -1,8 +1,8 @@
 package io.ashlar.controller;
 
-import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.control.HostPort;
 import io.ashlar.controller.backup.BackupContext;
+import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.internal.trust.TrustStore;
@@ -37,8 +37,10 @@ public final class SimController {
       NodeAgents agents,
       NodeChannels channels,
       Duration replaceGrace,
-      Optional<ClaimObjects> claimObjects, BackupEnvironment environment) {
-    Backend backend = new SimBackend(store, election, Optional.of(orchestrator), claimObjects, environment);
+      Optional<ClaimObjects> claimObjects,
+      BackupEnvironment environment) {
+    Backend backend =
+        new SimBackend(store, election, Optional.of(orchestrator), claimObjects, environment);
     plane =
         new ControlPlane(
             config(name, replaceGrace),
@@ -72,7 +74,9 @@ public final class SimController {
       ClusterStore store,
       LeaderElection election,
       Optional<Orchestrator> orchestrator,
-      Optional<ClaimObjects> claimObjects, BackupEnvironment backupEnvironment) implements Backend {
+      Optional<ClaimObjects> claimObjects,
+      BackupEnvironment backupEnvironment)
+      implements Backend {
     @Override
     public ClaimSource claims() {
       return orchestrator()

@@ -49,9 +49,9 @@ public record Backups(BackupContext context) {
 
     request.volumes().forEach(it -> Exclusion.require(it, Exclusion.Request.BACKUP));
     return create(request, "");
-}
+  }
 
-/**
+  /**
    * Backs up snapshots that were requested between hooks. Only a backup that says that its hooks
    * failed may get a later snapshot.
    *
@@ -71,7 +71,6 @@ public record Backups(BackupContext context) {
       }
       var _ = context.catalog().backups.create(VolumeKeys.ofName(draft.name()), backup);
     }
-
   }
 
   /**

@@ -76,7 +76,7 @@ record Browser(Catalog catalog, Movers movers, TargetCredentials credentials)
     }
     NodeId node =
         candidate.orElseThrow(
-            () -> new RefusedException(Kind.UNREACHABLE, "no node that can read it is reachable"));
+            () -> new RefusedException(Kind.IN_PROGRESS, "no node that can read it is reachable"));
     ReadFilesReply reply = call(node, request);
     if (reply.getState() == ReadFilesReply.State.CLOSED) {
       open.accept(request);

@@ -94,7 +94,8 @@ final class AccessReviewsTest {
 
     assertThat(access.roleOf(memberOf("dev"))).isEqualTo(Role.NONE);
     assertThat(namespaces.stream().filter(rights::mayView)).containsExactly("shop", "logs");
-    assertThat(namespaces.stream().filter(rights::mayChange)).containsExactly("shop"); assertThat(rights.mayReadData("shop")).as("without the right to create pods").isFalse();
+    assertThat(namespaces.stream().filter(rights::mayChange)).containsExactly("shop");
+    assertThat(rights.mayReadData("shop")).as("without the right to create pods").isFalse();
     assertThat(access.claimRightsOf(memberOf("guests")).mayView("shop")).isFalse();
   }
 

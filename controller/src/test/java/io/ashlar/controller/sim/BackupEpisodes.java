@@ -1,22 +1,25 @@
 package io.ashlar.controller.sim;
 
-import io.ashlar.model.VolumeId;
-import io.ashlar.controller.state.backup.TargetSpec;
+import io.ashlar.control.v1.FileQuery;
+import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.backup.Backups;
-import java.util.stream.Collectors;
 import io.ashlar.controller.backup.Targets;
+import io.ashlar.controller.backup.internal.HookPods;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.TargetRecord;
+import io.ashlar.controller.state.backup.TargetSpec;
+import io.ashlar.model.VolumeId;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import io.ashlar.controller.backup.BackupEnvironment;
-import io.ashlar.controller.backup.internal.HookPods;
 import java.util.Optional;
-import java.util.Comparator;
-import io.ashlar.control.v1.FileQuery;
-import io.ashlar.controller.state.backup.TargetRecord;
-import java.time.Duration;
-import io.ashlar.controller.state.backup.BackupRecord;
+import java.util.stream.Collectors;
 
-/** The verbs of the mixed run for the target's key, open backups and hooks. Construct it before the controllers start. */
+/**
+ * The verbs of the mixed run for the target's key, open backups and hooks. Construct it before the
+ * controllers start.
+ */
 final class BackupEpisodes {
   private final ModelSite site;
   private final List<ModelSite> sites;
@@ -27,21 +30,44 @@ final class BackupEpisodes {
   /** The lines of the key Secret, in both clusters. */
   private List<Integer> wrappingKeys = List.of(1);
 
-  /** @param sites the first has the schedules */
+  /**
+   * @param sites the first has the schedules
+   */
   BackupEpisodes(List<ModelSite> sites, ModelTarget target, Timeline timeline) {
-    this.sites = sites; this.site = sites.getFirst(); this.target = target; this.timeline = timeline;
+    this.sites = sites;
+    this.site = sites.getFirst();
+    this.target = target;
+    this.timeline = timeline;
     pods = new ModelHookPods(site.world);
     sites.forEach(it -> it.world.controllers.environment = new Environment(it));
   }
 
   void addEncryptedTarget() {
-    TargetSpec spec = new TargetSpec("file:///backup", "", "", "", "", "", false, false, false, false, 60, Optional.empty(), Optional.of("key"), Optional.empty(), Optional.empty(), Optional.empty());
+    TargetSpec spec =
+        new TargetSpec(
+            "file:///backup",
+            "",
+            "",
+            "",
+            "",
+            "",
+            false,
+            false,
+            false,
+            false,
+            60,
+            Optional.empty(),
+            Optional.of("key"),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     sites.forEach(it -> it.call(() -> new Targets(it.backups()).put(ModelSite.TARGET, spec)));
   }
 
   void checkRound() {
     pods.checkRound();
-    Violation.require(target.manifests.keySet().containsAll(target.open), "retention has deleted an open backup");
+    Violation.require(
+        target.manifests.keySet().containsAll(target.open), "retention has deleted an open backup");
   }
 
   /** By mistake first without the old key, and then as the guide says. */
@@ -53,7 +79,8 @@ final class BackupEpisodes {
     wrappingKeys = List.of(old + 1, old);
     var _ = listed(site);
     wrappingKeys = List.of(old + 1);
-    sites.forEach(it -> Violation.require(listed(it).available(), "the new key does not open the target"));
+    sites.forEach(
+        it -> Violation.require(listed(it).available(), "the new key does not open the target"));
   }
 
   private static TargetRecord listed(ModelSite at) {
@@ -66,15 +93,29 @@ final class BackupEpisodes {
   void keepOpen(Runnable meanwhile) {
     timeline.runUntilCalm();
     ModelSite reader = site.world.pick(sites);
-    scheduled(reader).stream().filter(it -> target.manifests.containsKey(it.id())).min(Comparator.comparingLong(BackupRecord::createdMillis)).ifPresent(backup -> {
-      reader.call(() -> new Backups(reader.backups()).files().read(backup, FileQuery.getDefaultInstance(), ""));
-      if (reader != site) { var _ = listed(site); } // until then only the pruner honours the lease
-      meanwhile.run();
-      target.open.clear();
-    });
+    scheduled(reader).stream()
+        .filter(it -> target.manifests.containsKey(it.id()))
+        .min(Comparator.comparingLong(BackupRecord::createdMillis))
+        .ifPresent(
+            backup -> {
+              reader.call(
+                  () ->
+                      new Backups(reader.backups())
+                          .files()
+                          .read(backup, FileQuery.getDefaultInstance(), ""));
+              if (reader != site) {
+                var _ = listed(site);
+              } // until then only the pruner honours the lease
+              meanwhile.run();
+              target.open.clear();
+            });
   }
 
-  private static List<BackupRecord> scheduled(ModelSite at) { return at.get(() -> new Backups(at.backups()).list()).stream().filter(it -> it.good() && !it.manifest().schedule().isEmpty()).toList(); }
+  private static List<BackupRecord> scheduled(ModelSite at) {
+    return at.get(() -> new Backups(at.backups()).list()).stream()
+        .filter(it -> it.good() && !it.manifest().schedule().isEmpty())
+        .toList();
+  }
 
   /** The hooks stay for the later verbs. */
   void hookedNight(ClaimLife claim) {
@@ -86,27 +127,53 @@ final class BackupEpisodes {
     pods.preTimesOut = fault == 1;
     pods.postUnreachable = fault == 2;
     timeline.run(site.untilMidnight());
-    Violation.require(timeline.runUntil(Duration.ofMinutes(5), () -> pods.isFrozen(claim.name)), "no hook runs");
-    if (fault == 3) { timeline.run(Duration.ofSeconds(site.world.random.nextInt(5))); site.restartController(); }
+    Violation.require(
+        timeline.runUntil(Duration.ofMinutes(5), () -> pods.isFrozen(claim.name)), "no hook runs");
+    if (fault == 3) {
+      timeline.run(Duration.ofSeconds(site.world.random.nextInt(5)));
+      site.restartController();
+    }
     timeline.run(Duration.ofSeconds(30));
     pods.postUnreachable = false;
     timeline.runUntilCalm();
     pods.preTimesOut = false;
-    List<BackupRecord> made = scheduled(site).stream().filter(it -> it.volumeId().equals(claim.volume.value()) && !earlier.contains(it.id())).toList();
+    List<BackupRecord> made =
+        scheduled(site).stream()
+            .filter(it -> it.volumeId().equals(claim.volume.value()) && !earlier.contains(it.id()))
+            .toList();
     Violation.require(made.size() == 1, "a night with hooks made %d backups", made.size());
     String failure = made.getFirst().manifest().hookFailure();
-    Violation.require(failure.isEmpty() ? pods.consistent.contains(made.getFirst().snapshotName()) : fault == 1 || fault == 2, "a backup misstates its hooks: fault %d, '%s'", fault, failure);
+    Violation.require(
+        failure.isEmpty()
+            ? pods.consistent.contains(made.getFirst().snapshotName())
+            : fault == 1 || fault == 2,
+        "a backup misstates its hooks: fault %d, '%s'",
+        fault,
+        failure);
   }
 
   private final class Environment implements BackupEnvironment {
     private final ModelSite own;
 
-    Environment(ModelSite own) { this.own = own; }
+    Environment(ModelSite own) {
+      this.own = own;
+    }
 
-    @Override public Map<String, String> secret(String name) { return Map.of("encryption-key", wrappingKeys.stream().map("%042dA=\n"::formatted).collect(Collectors.joining())); }
+    @Override
+    public Map<String, String> secret(String name) {
+      return Map.of(
+          "encryption-key",
+          wrappingKeys.stream().map("%042dA=\n"::formatted).collect(Collectors.joining()));
+    }
 
-    @Override public List<VolumeId> claimedVolumes(String namespace, String selector) { throw new Violation("selectors are not modelled"); }
+    @Override
+    public List<VolumeId> claimedVolumes(String namespace, String selector) {
+      throw new Violation("selectors are not modelled");
+    }
 
-    @Override public Optional<HookPods> hookPods() { return own == site ? Optional.of(pods) : Optional.empty(); }
+    @Override
+    public Optional<HookPods> hookPods() {
+      return own == site ? Optional.of(pods) : Optional.empty();
+    }
   }
 }

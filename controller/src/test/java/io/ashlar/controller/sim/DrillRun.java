@@ -57,7 +57,12 @@ final class DrillRun {
     world.controllers.channels = movers;
     timeline = new Timeline(world, this::round);
     faults = new Faults(world, timeline);
-    mode = switch (world.random.nextInt(5)) { case 0 -> Drill.VERIFY; case 1 -> Drill.MOUNT; default -> Drill.RESTORE; };
+    mode =
+        switch (world.random.nextInt(5)) {
+          case 0 -> Drill.VERIFY;
+          case 1 -> Drill.MOUNT;
+          default -> Drill.RESTORE;
+        };
     every = world.random.nextInt(1, 4);
     firstFault = Math.floorMod(seed, FAULTS);
   }

@@ -1,8 +1,8 @@
 package io.ashlar.controller.sim;
 
-import io.ashlar.controller.backup.StandaloneEnvironment;
-import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.SimController;
+import io.ashlar.controller.backup.BackupEnvironment;
+import io.ashlar.controller.backup.StandaloneEnvironment;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.nodes.NodeAgents;
 import io.ashlar.controller.nodes.NodeChannels;
@@ -25,7 +25,8 @@ final class ModelControllers {
   Duration replaceGrace = Duration.ofMinutes(10);
   UnaryOperator<ClusterStore> stores = UnaryOperator.identity();
   Supplier<NodeAgents> agents;
-  BackupEnvironment environment = new StandaloneEnvironment(); NodeChannels channels = _ -> Optional.empty();
+  BackupEnvironment environment = new StandaloneEnvironment();
+  NodeChannels channels = _ -> Optional.empty();
   Supplier<Orchestrator> orchestrator;
   Optional<ClaimObjects> claimObjects = Optional.empty();
 
@@ -116,7 +117,8 @@ final class ModelControllers {
               agents.get(),
               channels,
               replaceGrace,
-              claimObjects, environment);
+              claimObjects,
+              environment);
     } catch (ClusterStore.StoreException failed) {
       slot.process.alive = false;
     }

@@ -1,16 +1,16 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.controller.backup.internal.HookPods;
+import io.ashlar.controller.internal.history.Histories;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.VolumeSnapshot;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import io.ashlar.controller.backup.internal.HookPods;
 import java.util.Optional;
-import io.ashlar.controller.state.RefusedException;
-import java.util.TreeMap;
-import io.ashlar.controller.state.VolumeSnapshot;
-import java.util.HashSet;
-import io.ashlar.controller.internal.history.Histories;
-import java.time.Duration;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** A pod for each claim, which its hooks freeze and thaw. */
 final class ModelHookPods implements HookPods {
@@ -29,34 +29,80 @@ final class ModelHookPods implements HookPods {
 
   private record Freeze(long sinceNanos, List<String> earlierSnapshots) {}
 
-  ModelHookPods(World world) { this.world = world; }
-
-  boolean isFrozen(String claim) { return frozen.containsKey(claim); }
-
-  void checkRound() {
-    frozen.forEach((pod, freeze) -> { world.activity++; Violation.require(world.loop.since(freeze.sinceNanos).compareTo(FROZEN_MAX) < 0, "a pod stays frozen: %s", pod); });
+  ModelHookPods(World world) {
+    this.world = world;
   }
 
-  private static HookPod pod(String claim) { return new HookPod(ModelSite.NAMESPACE, claim, claim, "app", Map.of(PRE, "freeze", POST, "thaw")); }
+  boolean isFrozen(String claim) {
+    return frozen.containsKey(claim);
+  }
 
-  @Override public List<HookPod> using(String namespace, String claim) { return optedIn ? List.of(pod(claim)) : List.of(); }
+  void checkRound() {
+    frozen.forEach(
+        (pod, freeze) -> {
+          world.activity++;
+          Violation.require(
+              world.loop.since(freeze.sinceNanos).compareTo(FROZEN_MAX) < 0,
+              "a pod stays frozen: %s",
+              pod);
+        });
+  }
 
-  @Override public List<HookPod> marked() { return marks.keySet().stream().map(ModelHookPods::pod).toList(); }
+  private static HookPod pod(String claim) {
+    return new HookPod(
+        ModelSite.NAMESPACE, claim, claim, "app", Map.of(PRE, "freeze", POST, "thaw"));
+  }
 
-  @Override public Optional<String> markOf(HookPod pod) { return Optional.ofNullable(marks.get(pod.name())); }
+  @Override
+  public List<HookPod> using(String namespace, String claim) {
+    return optedIn ? List.of(pod(claim)) : List.of();
+  }
 
-  @Override public void mark(HookPod pod, String token) { marks.put(pod.name(), token); }
+  @Override
+  public List<HookPod> marked() {
+    return marks.keySet().stream().map(ModelHookPods::pod).toList();
+  }
 
-  @Override public void unmark(HookPod pod, String token) { marks.remove(pod.name(), token); }
+  @Override
+  public Optional<String> markOf(HookPod pod) {
+    return Optional.ofNullable(marks.get(pod.name()));
+  }
 
-  @Override public Optional<String> exec(HookPod pod, List<String> command, Duration timeout) {
-    List<String> taken = world.records().stream().filter(it -> Histories.claimOf(it).equals(pod.namespace() + "/" + pod.name())).flatMap(it -> ModelSite.snapshots(it).stream()).map(VolumeSnapshot::name).toList();
+  @Override
+  public void mark(HookPod pod, String token) {
+    marks.put(pod.name(), token);
+  }
+
+  @Override
+  public void unmark(HookPod pod, String token) {
+    marks.remove(pod.name(), token);
+  }
+
+  @Override
+  public Optional<String> exec(HookPod pod, List<String> command, Duration timeout) {
+    List<String> taken =
+        world.records().stream()
+            .filter(it -> Histories.claimOf(it).equals(pod.namespace() + "/" + pod.name()))
+            .flatMap(it -> ModelSite.snapshots(it).stream())
+            .map(VolumeSnapshot::name)
+            .toList();
     if (command.getLast().equals("freeze")) {
-      Violation.require(frozen.put(pod.name(), new Freeze(world.loop.now(), taken)) == null, "the hooks of a pod overlap: %s", pod.name());
+      Violation.require(
+          frozen.put(pod.name(), new Freeze(world.loop.now(), taken)) == null,
+          "the hooks of a pod overlap: %s",
+          pod.name());
       return Optional.of("timed out").filter(_ -> preTimesOut);
     }
-    if (postUnreachable) { throw new RefusedException(RefusedException.Kind.UNREACHABLE, "the kubelet does not respond"); }
-    Optional.ofNullable(frozen.remove(pod.name())).filter(_ -> !preTimesOut).ifPresent(freeze -> taken.stream().filter(it -> !freeze.earlierSnapshots.contains(it)).forEach(consistent::add));
+    if (postUnreachable) {
+      throw new RefusedException(RefusedException.Kind.UNREACHABLE, "the kubelet does not respond");
+    }
+    Optional.ofNullable(frozen.remove(pod.name()))
+        .filter(_ -> !preTimesOut)
+        .ifPresent(
+            freeze ->
+                taken.stream()
+                    .filter(it -> !freeze.earlierSnapshots.contains(it))
+                    .forEach(consistent::add));
     return Optional.empty();
   }
 }

@@ -1,9 +1,5 @@
 package io.ashlar.controller.sim;
 
-import io.ashlar.control.v1.TargetAccess;
-import io.ashlar.control.v1.ReadFilesReply;
-import io.ashlar.control.v1.ReadFilesRequest;
-import io.ashlar.control.v1.SyncKeysRequest;
 import com.google.protobuf.Message;
 import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.DecideReply;
@@ -15,7 +11,11 @@ import io.ashlar.control.v1.JobStatus.State;
 import io.ashlar.control.v1.ListManifestsRequest;
 import io.ashlar.control.v1.ManifestRef;
 import io.ashlar.control.v1.ManifestText;
+import io.ashlar.control.v1.ReadFilesReply;
+import io.ashlar.control.v1.ReadFilesRequest;
 import io.ashlar.control.v1.ReadManifestRequest;
+import io.ashlar.control.v1.SyncKeysRequest;
+import io.ashlar.control.v1.TargetAccess;
 import io.ashlar.control.v1.VolumeAccess;
 import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.model.NodeId;
@@ -84,9 +84,15 @@ final class ModelMovers implements NodeChannels {
       throw Status.UNIMPLEMENTED.asRuntimeException(); // statistics, on a thread of their own
     }
     jobs.values().removeIf(it -> !it.node.up || !it.node.bootId.equals(it.bootId));
-    ((Message) request.message()).getAllFields().values().stream().filter(it -> it instanceof TargetAccess && !(request.message() instanceof SyncKeysRequest)).forEach(it -> target.requireKey((TargetAccess) it));
-return switch (request.message()) { case SyncKeysRequest keys -> List.of(target.syncKeys(keys));
-case ReadFilesRequest read -> List.of(ReadFilesReply.newBuilder().setState(open(read)).build());
+    ((Message) request.message())
+        .getAllFields().values().stream()
+            .filter(
+                it -> it instanceof TargetAccess && !(request.message() instanceof SyncKeysRequest))
+            .forEach(it -> target.requireKey((TargetAccess) it));
+    return switch (request.message()) {
+      case SyncKeysRequest keys -> List.of(target.syncKeys(keys));
+      case ReadFilesRequest read ->
+          List.of(ReadFilesReply.newBuilder().setState(open(read)).build());
       case JobSpec spec -> {
         jobs.putIfAbsent(
             spec.getId(),
@@ -112,7 +118,8 @@ case ReadFilesRequest read -> List.of(ReadFilesReply.newBuilder().setState(open(
                   it ->
                       ManifestRef.newBuilder()
                           .setVolumeId(it.volume().id())
-                          .setBackupId(it.id()).setOpen(target.open.contains(it.id()))
+                          .setBackupId(it.id())
+                          .setOpen(target.open.contains(it.id()))
                           .build())
               .toList();
       case ReadManifestRequest read ->
@@ -128,11 +135,14 @@ case ReadFilesRequest read -> List.of(ReadFilesReply.newBuilder().setState(open(
   }
 
   private ReadFilesReply.State open(ReadFilesRequest request) {
-if (!request.hasPoint()) { return ReadFilesReply.State.CLOSED; }
-target.open.add(Manifest.parse(request.getPoint().getManifest()).id());
-return ReadFilesReply.State.DONE; }
+    if (!request.hasPoint()) {
+      return ReadFilesReply.State.CLOSED;
+    }
+    target.open.add(Manifest.parse(request.getPoint().getManifest()).id());
+    return ReadFilesReply.State.DONE;
+  }
 
-private JobStatus status(String id) {
+  private JobStatus status(String id) {
     return jobs.containsKey(id) ? jobs.get(id).status.build() : JobStatus.getDefaultInstance();
   }
 
@@ -167,10 +177,14 @@ private JobStatus status(String id) {
         }
         proven.add(backup);
       }
-      case CHECK_BACKUP -> { String backup = Manifest.parse(spec.getCheckBackup().getManifest()).id();
-if (target.damaged.contains(backup)) { return damaged(job); }
-checkFileSystem(job, backup); }
-case ROLL_BACK -> {
+      case CHECK_BACKUP -> {
+        String backup = Manifest.parse(spec.getCheckBackup().getManifest()).id();
+        if (target.damaged.contains(backup)) {
+          return damaged(job);
+        }
+        checkFileSystem(job, backup);
+      }
+      case ROLL_BACK -> {
         return rollBack(job);
       }
       case RESTORE -> {
@@ -186,9 +200,15 @@ case ROLL_BACK -> {
     return State.DONE;
   }
 
-  private void checkFileSystem(Job job, String backup) { if (corrupt.contains(backup)) { job.status.setMessage("the file system has errors"); } else { proven.add(backup); } }
+  private void checkFileSystem(Job job, String backup) {
+    if (corrupt.contains(backup)) {
+      job.status.setMessage("the file system has errors");
+    } else {
+      proven.add(backup);
+    }
+  }
 
-/** Every model volume has a file system, as far as its backups go. */
+  /** Every model volume has a file system, as far as its backups go. */
   private void backUp(Job job, Manifest draft) {
     Manifest.Point at = draft.snapshot();
     Manifest made =

@@ -1,13 +1,13 @@
 package io.ashlar.controller.sim;
 
-import io.ashlar.control.v1.SyncKeysReply;
-import io.ashlar.control.v1.TargetAccess;
-import java.util.ArrayList;
-import io.ashlar.control.v1.SyncKeysRequest;
-import io.ashlar.control.v1.RepositoryKey;
-import io.ashlar.seal.DataKey;
 import io.ashlar.backup.Manifest;
+import io.ashlar.control.v1.RepositoryKey;
+import io.ashlar.control.v1.SyncKeysReply;
+import io.ashlar.control.v1.SyncKeysRequest;
+import io.ashlar.control.v1.TargetAccess;
 import io.ashlar.model.VolumeId;
+import io.ashlar.seal.DataKey;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -22,24 +22,34 @@ final class ModelTarget {
   final Map<String, String> decisions = new HashMap<>();
 
   /** The wrapped copies of its key; empty unless it is encrypted. */
-final List<RepositoryKey> keys = new ArrayList<>();
+  final List<RepositoryKey> keys = new ArrayList<>();
 
-// By backup id.
-final Set<String> open = new TreeSet<>();
+  // By backup id.
+  final Set<String> open = new TreeSet<>();
   final Map<String, Long> storedBytes = new HashMap<>();
   final Map<String, Long> tokens = new HashMap<>();
   final Set<String> damaged = new TreeSet<>();
 
   SyncKeysReply syncKeys(SyncKeysRequest request) {
-if (request.hasAdd() && (keys.isEmpty() ? request.getCreate() : request.getAdd().getId().equals(keyId()))) { keys.add(request.getAdd()); }
-return SyncKeysReply.newBuilder().setId(keyId()).addAllCopies(keys).build(); }
+    if (request.hasAdd()
+        && (keys.isEmpty() ? request.getCreate() : request.getAdd().getId().equals(keyId()))) {
+      keys.add(request.getAdd());
+    }
+    return SyncKeysReply.newBuilder().setId(keyId()).addAllCopies(keys).build();
+  }
 
-private String keyId() { return keys.isEmpty() ? "" : keys.getFirst().getId(); }
+  private String keyId() {
+    return keys.isEmpty() ? "" : keys.getFirst().getId();
+  }
 
-void requireKey(TargetAccess access) { byte[] key = access.getRepositoryKey().toByteArray();
-Violation.require(keyId().equals(key.length == 0 ? "" : new DataKey(key).check()), "a node gets a wrong key for the target"); }
+  void requireKey(TargetAccess access) {
+    byte[] key = access.getRepositoryKey().toByteArray();
+    Violation.require(
+        keyId().equals(key.length == 0 ? "" : new DataKey(key).check()),
+        "a node gets a wrong key for the target");
+  }
 
-/** Oldest first. */
+  /** Oldest first. */
   List<Manifest> of(VolumeId volume) {
     return manifests.values().stream()
         .filter(it -> it.volume().id().equals(volume.value()))

@@ -30,10 +30,15 @@ import javax.net.ssl.SSLContext;
  */
 final class AzureClients {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+
+  /**
+   * Off, because the client's timer races with the end of an empty body, and the request then
+   * hangs. {@link AzureStore} has its own.
+   */
+  private static final Duration READ_TIMEOUT = Duration.ZERO;
 
   /** Includes the upload of a pack. */
-  private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(5);
+  static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(5);
 
   private static final RequestRetryOptions RETRIES =
       new RequestRetryOptions(

@@ -1,6 +1,5 @@
 package io.ashlar.node.backup;
 
-import com.azure.storage.blob.models.DownloadRetryOptions;
 import static java.util.Objects.requireNonNullElse;
 
 import com.azure.storage.blob.BlobContainerAsyncClient;
@@ -8,6 +7,7 @@ import com.azure.storage.blob.BlobContainerClient;
 import com.azure.storage.blob.models.AccessTier;
 import com.azure.storage.blob.models.BlobErrorCode;
 import com.azure.storage.blob.models.BlobStorageException;
+import com.azure.storage.blob.models.DownloadRetryOptions;
 import com.azure.storage.blob.models.ListBlobsOptions;
 import com.azure.storage.blob.options.BlockBlobSimpleUploadOptions;
 import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
@@ -36,7 +36,8 @@ import reactor.core.publisher.Flux;
 final class AzureStore implements ObjectStore {
   private static final int CHUNK_BYTES = 64 << 10;
   private static final int CHUNKS_AHEAD = 16;
-  private static final int PAGE_BLOBS = 1000; private static final int RESUMES = 2;
+  private static final int PAGE_BLOBS = 1000;
+  private static final int RESUMES = 2;
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private final BlobContainerClient container;
@@ -76,7 +77,7 @@ final class AzureStore implements ObjectStore {
           .getBlobAsyncClient(root + key)
           .getBlockBlobAsyncClient()
           .uploadWithResponse(upload)
-          .block();
+          .block(AzureClients.RESPONSE_TIMEOUT);
     } catch (RuntimeException failed) {
       throw failure("write", key, failed);
     }
@@ -87,7 +88,9 @@ final class AzureStore implements ObjectStore {
     try (Stream<ByteBuffer> chunks =
         streaming
             .getBlobAsyncClient(root + key)
-            .downloadStreamWithResponse(null, new DownloadRetryOptions().setMaxRetryRequests(RESUMES), null, false).flatMapMany(it -> it.getValue())
+            .downloadStreamWithResponse(
+                null, new DownloadRetryOptions().setMaxRetryRequests(RESUMES), null, false)
+            .flatMapMany(it -> it.getValue())
             .timeout(TIMEOUT)
             .toStream(CHUNKS_AHEAD)) {
       Iterator<InputStream> parts =

@@ -89,7 +89,7 @@ final class S3StoreTest {
     "403, AccessDenied, PERMANENT, credentials",
     "403, InvalidObjectState, PERMANENT, lifecycle rule",
     "400, XMinioAdminBucketQuotaExceeded, PERMANENT, delete backups",
-"400, BadDigest, TRANSIENT, HTTP 400",
+    "400, BadDigest, TRANSIENT, HTTP 400",
     "501, NotImplemented, TRANSIENT, HTTP 501"
   })
   void everyRequestReportsTheServersMessage(
@@ -143,6 +143,8 @@ final class S3StoreTest {
                 "<ListBucketResult><Contents><Key>prefix/key</Key><Size>7</Size><StorageClass>DEEP_ARCHIVE</StorageClass>"
                     + "<LastModified>2026-01-01T00:00:00Z</LastModified></Contents>"
                     + "</ListBucketResult>");
-    List<ObjectStore.Listed> listed = new ArrayList<>(); store.list("", listed::add); assertThat(listed).singleElement().matches(it -> it.bytes() == 7 && it.archived());
+    List<ObjectStore.Listed> listed = new ArrayList<>();
+    store.list("", listed::add);
+    assertThat(listed).singleElement().matches(it -> it.bytes() == 7 && it.archived());
   }
 }

@@ -62,16 +62,19 @@ final class OpenBackupTest {
     Path ext4 = backedUp(CsiVolume.EXT4, Map.of());
     Path xfs = backedUp(CsiVolume.XFS, KEY);
     String listing = site.ashlar("backup ls ext4 docs");
-    assertThat(listing).contains("100% a+b", "link -> /etc");
+    assertThat(listing).contains("100% a+b", "link -> ../large");
+    assertThat(site.post("/snapshots/xfs/files", Map.of()).toString()).contains("is encrypted");
+    Site.await(
+        "a 404",
+        () ->
+            site.post("/backups/ext4/files", Map.of("path", "absent")).path("status").asInt()
+                == 404);
     site.ashlar("backup cp ext4 /docs %s", work);
     site.ashlar("backup cp --snapshot xfs /docs %1$s/xfs --key-secret %1$s/secret", work);
     site.onNode(
         "diff -r --no-dereference %2$s/docs %1$s/docs; diff -r --no-dereference %3$s/docs %1$s/xfs",
         work, ext4, xfs);
     site.assertFails("exists", "backup cp ext4 /docs %s", work);
-    assertThat(site.post("/snapshots/xfs/files", Map.of()).toString()).contains("is encrypted");
-    assertThat(site.post("/backups/ext4/files", Map.of("path", "absent")).path("status").asInt())
-        .isEqualTo(404);
 
     site.cluster.act("kill", "node1");
     assertThat(site.ashlar("backup ls ext4 docs")).isEqualTo(listing);
@@ -129,7 +132,7 @@ final class OpenBackupTest {
     site.onNode("diff -r --no-dereference %s/docs %s/docs", original, at);
 
     azurite.close();
-    assertThatThrownBy(() -> site.onNode("cksum %s/large", at))
+    assertThatThrownBy(() -> site.onNode("cat %s/large >/dev/null", at))
         .hasMessageContaining("Input/output error");
     site.assertFails("cannot read azure://", "backup cp ext4 large %s", work);
     assertThat(work.resolve("large")).doesNotExist();
@@ -155,7 +158,7 @@ final class OpenBackupTest {
     CsiVolume volume = site.mount(type, type, key);
     site.onNode(
         "cd %s; head -c 20M /dev/urandom >large; mkdir -p docs/empty; cd docs; head -c 2500000"
-            + " /dev/urandom >'100%% a+b'; echo x >$(printf 'caf\\351'); : >nothing; ln -s /etc"
+            + " /dev/urandom >'100%% a+b'; echo x >$(printf 'caf\\351'); : >nothing; ln -s ../large"
             + " link; sync -f .",
         volume.target("node1"));
     volume.takeSnapshot(type);
