@@ -4,6 +4,7 @@ kind: ClusterRole
 metadata:
   name: ashlar-hooks
   labels: {{- include "ashlar.labels" . | nindent 4 }}
+  annotations: {{ include "ashlar.pruneLast" . }}
 rules:
   - apiGroups: [""]
     resources: [pods/exec]
