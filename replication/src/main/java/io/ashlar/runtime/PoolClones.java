@@ -8,6 +8,8 @@ import io.ashlar.protocol.ReplicaMachine;
 import io.ashlar.runtime.ClonedStore.SourceState;
 import io.ashlar.store.ReplicaStore;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +20,9 @@ import java.util.function.Function;
 
 /** The clones in one pool, and the state of the replicas that they read. Loop thread only. */
 final class PoolClones implements ClonedStore.Sources {
+  private static final Comparator<Snapshot> OLDEST_FIRST =
+      Comparator.comparingInt(Snapshot::number).thenComparingLong(Snapshot::version);
+
   private record Clone(ReplicaMachine machine, ClonedStore store, CloneHydrator hydrator) {}
 
   private final NodePorts ports;
@@ -147,7 +152,10 @@ final class PoolClones implements ClonedStore.Sources {
         || mayDiffer(machine.meta(), own, source.snapshot())) {
       return SourceState.INCOMPLETE;
     }
-    return store.snapshots().contains(source.snapshot()) ? SourceState.HERE : SourceState.GONE;
+    // Every read asks, and an image has a snapshot for each of its clones.
+    return Collections.binarySearch(store.snapshots(), source.snapshot(), OLDEST_FIRST) >= 0
+        ? SourceState.HERE
+        : SourceState.GONE;
   }
 
   /** A resync leaves the snapshots below its base alone, unless a shard was lost (I33). */

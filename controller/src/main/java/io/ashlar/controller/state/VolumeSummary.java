@@ -17,7 +17,7 @@ public record VolumeSummary(State state, int inSync, int copies, Optional<NodeId
   public enum State {
     CREATING("Creating", "its copies are being made"),
     DELETING("Deleting", "its copies are being deleted"),
-    DELETED("Deleted", "its replicas are kept in the trash, or for its snapshots"),
+    DELETED("Deleted", "its replicas are kept in the trash, or for its snapshots or clones"),
     FENCING("Fencing", "a node that may still write is being cut off"),
     BLOCKED("Blocked", "fewer replicas are in sync than its failure mode needs for writing"),
     DEGRADED("Degraded", "not all replicas are in sync"),

@@ -62,6 +62,41 @@ final class LinkedClonesTest {
   }
 
   @Test
+  void aCloneFollowsASourceThatItsRulesMove() {
+    VolumeId image = image(1);
+    VolumeId clone = cloneOf(image);
+    site.world.addNode("zone2", ModelSite.POOL_BYTES);
+    timeline.runUntilCalm();
+    for (VolumeId volume : List.of(image, clone)) {
+      site.call(
+          () ->
+              LinkedClones.set(
+                  site.services(), volume, "node-selector", "topology.kubernetes.io/zone!=zone0"));
+    }
+    timeline.runUntilCalm();
+
+    assertThat(site.world.truth(clone).replicas)
+        .hasSize(2)
+        .allMatch(it -> it.shares && !it.node.zone.equals("zone0"));
+    assertThat(site.world.truth(image).replicas).hasSize(2);
+  }
+
+  @Test
+  void aSourceThatMissedTheEndOfItsResyncIsTold() {
+    VolumeId image = image(1);
+    VolumeId clone = cloneOf(image);
+    timeline.runUntilCalm();
+    ModelReplica joined = site.world.truth(image).replicas.getFirst();
+    joined.resyncing = true;
+    joined.node.changed(joined);
+    timeline.runUntilCalm();
+
+    assertThat(site.world.truth(clone).replicas)
+        .hasSize(2)
+        .allMatch(it -> it.shares && it.isWhole());
+  }
+
+  @Test
   void flatteningWaitsForSpace() {
     VolumeId clone = cloneOf(image(60));
     timeline.runUntilCalm();

@@ -45,7 +45,7 @@ public final class LinkSupervisor {
                     SourceLink.copiesSource(clone, it)
                         || hasBecomeFull(clone, it)
                         || (mayFlatten(clone, it)
-                            && (mustFlatten(clone, source, it) || isStranded(source, it))));
+                            && (mustFlatten(clone, source, it) || mustMove(clone, source, it))));
   }
 
   public Step step(Versioned<VolumeRecord> volume) {
@@ -89,7 +89,7 @@ public final class LinkSupervisor {
     if (mustFlatten(clone, source, member)) {
       return flatten(volume, member);
     }
-    if (!isStranded(source, member) || !clone.operations().none()) {
+    if (!mustMove(clone, source, member) || !clone.operations().none()) {
       return Step.DONE;
     }
     // What the source left may be incomplete, and would then keep this replica from resyncing.
@@ -140,7 +140,10 @@ public final class LinkSupervisor {
   /** A source without a record may yet be recovered, and its replicas are kept until then. */
   private boolean mustFlatten(VolumeRecord clone, Optional<VolumeRecord> source, Member member) {
     return !SourceLink.isKept(clone)
-        || isMisplaced(cluster, clone)
+        || clone.changesClass()
+        // Only the rebalancer can move that full copy, and it moves no linked clone.
+        || clone.replicas().stream()
+            .anyMatch(it -> !SourceLink.shares(clone, it) && breaksRules(cluster, clone, it))
         || source.filter(it -> !SourceLink.hasSnapshot(clone, it)).isPresent()
         || (!member.inSync()
             && cluster.health().isDefective(member)
@@ -150,6 +153,13 @@ public final class LinkSupervisor {
 
   private boolean hasIntactReplica(VolumeRecord volume) {
     return volume.replicas().stream().anyMatch(cluster.health()::isIntact);
+  }
+
+  /** A misplaced source moves first. */
+  private boolean mustMove(VolumeRecord clone, Optional<VolumeRecord> source, Member member) {
+    return isStranded(source, member)
+        || (breaksRules(cluster, clone, member)
+            && source.filter(it -> !isMisplaced(cluster, it)).isPresent());
   }
 
   private static boolean isStranded(Optional<VolumeRecord> source, Member member) {
@@ -185,10 +195,16 @@ public final class LinkSupervisor {
 
   /** Whether the volume's disk class or placement rules require a move, which outranks sharing. */
   public static boolean isMisplaced(Cluster cluster, VolumeRecord volume) {
-    PlacementRules rules = PlacementRules.of(volume.spec());
     return volume.changesClass()
-        || volume.replicas().stream()
-            .filter(it -> !it.leaving())
-            .anyMatch(it -> cluster.nodes().find(it.node()).flatMap(rules::violation).isPresent());
+        || volume.replicas().stream().anyMatch(it -> breaksRules(cluster, volume, it));
+  }
+
+  private static boolean breaksRules(Cluster cluster, VolumeRecord volume, Member member) {
+    return !member.leaving()
+        && cluster
+            .nodes()
+            .find(member.node())
+            .flatMap(PlacementRules.of(volume.spec())::violation)
+            .isPresent();
   }
 }

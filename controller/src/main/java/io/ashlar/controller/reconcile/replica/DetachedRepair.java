@@ -1,6 +1,7 @@
 package io.ashlar.controller.reconcile.replica;
 
 import io.ashlar.controller.internal.health.Connectivity;
+import io.ashlar.controller.internal.health.ObservedReplica;
 import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
@@ -96,6 +97,7 @@ public final class DetachedRepair {
   private boolean needsCoordinator(VolumeRecord record) {
     return SnapshotChanges.needCoordinator(record)
         || cluster.health().assess(record).repairable()
+        || keepsClonesWaiting(record)
         || record.membership().members().stream()
             .anyMatch(member -> member.leaving() && member.inSync() && record.canSpareLeaving())
         || record.membership().members().stream()
@@ -104,6 +106,15 @@ public final class DetachedRepair {
                     !member.inSync()
                         && member.state() != ReplicaState.FAILED
                         && cluster.nodes().isReachable(member.node()));
+  }
+
+  /** Linked clones cannot read a replica that has joined until a coordinator has told it so. */
+  private boolean keepsClonesWaiting(VolumeRecord record) {
+    return record.membership().members().stream()
+            .filter(cluster.health()::isIntact)
+            .flatMap(member -> cluster.nodes().observations().replica(member, record.id()).stream())
+            .anyMatch(ObservedReplica::incomplete)
+        && cluster.cloneSources().linkedTo(record.id()).findAny().isPresent();
   }
 
   public Step step(VolumeRecord record) {
