@@ -908,9 +908,10 @@ metadata:
     ashlar.io/supported-feature-level: "4"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 rules:
+  # Only the claims of expired branches are deleted.
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
-    verbs: [create]
+    verbs: [create, delete]
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get]
