@@ -183,12 +183,19 @@ record NamespacePlanner(
                         && it.lineage().forkedFrom().isEmpty())) {
       throw choice.undecided("it exists, but began without the data of its backups");
     }
+    boolean replacedAnother =
+        volume.spec().restore().isEmpty()
+            && volume.source().isEmpty()
+            && choice.history().branches().stream()
+                .anyMatch(it -> !it.volume().equals(volume.id().value()) && !it.points().isEmpty());
     return new Step(
         name,
         Action.KEEP,
         Optional.empty(),
         volume.spec().claimMetadata(),
-        "it exists, and is not changed");
+        replacedAnother
+            ? "it exists, but another volume has other data of it: see 'ashlar volume history'"
+            : "it exists, and is not changed");
   }
 
   private Step missing(ClaimChoice choice, Request request) {

@@ -146,6 +146,15 @@ final class OperatorClaimsTest {
   }
 
   @Test
+  void aPlanSaysThatAnExistingClaimStartedOver() {
+    backUpAndDelete(claim("a", Map.of()));
+    var _ = claim("a", Map.of("ashlar.io/restore-from", "none"));
+    timeline.runUntilCalm();
+
+    assertThat(site.plan("", false).getFirst().message()).contains("another volume has other data");
+  }
+
+  @Test
   void temporaryClaimsGetNoBackupAndNoTrashUntilTheyAreRebound() {
     describe("upload", "DataUpload/x", Map.of(), Map.of());
     describe("download", "DataDownload/x", Map.of(), Map.of());

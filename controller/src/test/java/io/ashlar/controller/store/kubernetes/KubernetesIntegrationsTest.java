@@ -11,6 +11,7 @@ import io.ashlar.controller.kubernetes.ClusterKeySecret;
 import io.ashlar.controller.kubernetes.KubernetesAuthenticator;
 import io.ashlar.controller.kubernetes.KubernetesOrchestrator;
 import io.ashlar.controller.kubernetes.NamedSecrets;
+import io.ashlar.controller.kubernetes.PersistentVolumeClaims;
 import io.ashlar.controller.kubernetes.PodPlacement;
 import io.ashlar.controller.orchestrator.DrainGuards;
 import io.ashlar.controller.state.Sha256;
@@ -74,6 +75,27 @@ final class KubernetesIntegrationsTest {
     List<String> results = racers.stream().map(CompletableFuture::join).toList();
     assertThat(results).containsOnly(secret.read().orElseThrow());
     assertThat(secret.putIfAbsent("late")).isEqualTo(results.getFirst());
+  }
+
+  @Test
+  void aPopulatorsClaimHasTheParametersOfItsOwner() {
+    create(
+        """
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: vm, labels: {ashlar.io/encryption: "true"}}
+        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+        ---
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata:
+          name: prime
+          ownerReferences: [{apiVersion: v1, kind: PersistentVolumeClaim, name: vm, uid: a, controller: true}]
+        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+        """);
+
+    assertThat(new PersistentVolumeClaims(client).stateOf(NAMESPACE, "prime").labels())
+        .containsEntry("ashlar.io/encryption", "true");
   }
 
   @Test
