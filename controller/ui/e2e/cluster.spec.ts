@@ -115,7 +115,7 @@ test("shows a tenant only their own volumes, and lets them take a snapshot", asy
   await expect(region(page, "Busiest volumes")).toContainText("queue");
   await expect(region(page, "Nodes")).toHaveCount(0);
   await screenshot(page, "cluster-tenant");
-  const pages = ["Overview", "Volumes", "Snapshots", "Backups", "Trash", "Events"];
+  const pages = ["Overview", "Volumes", "Snapshots", "Backups", "Trash", "Operations", "Events"];
   await expect(page.getByRole("navigation").getByRole("link")).toHaveText(pages);
   await openVolume(page, "payments/queue");
   await expect(button(page, "Change replicas")).toHaveCount(0);

@@ -1,5 +1,5 @@
 import type { Page } from "@playwright/test";
-import type { ClusterEvent, Node, Problem, Snapshot, Status, Trashed, Volume } from "../src/api/types";
+import type { ClusterEvent, Node, Operation, Problem, Snapshot, Status, Trashed, Volume } from "../src/api/types";
 import { groupBy, sum } from "../src/model/listing";
 import { spaceOf } from "../src/model/nodes";
 import { displayName } from "../src/model/volumes";
@@ -148,6 +148,29 @@ export async function serveFakeApi(page: Page, size: number): Promise<void> {
     "/whoami": { user: "admin", role: "admin" },
     "/cluster": { version: "0.2.0" },
     "/status": statusOf(nodes, volumes),
+    "/operations": {
+      total: sources.length,
+      items: sources.map(
+        ({ volume: id, volumeName: name }, index): Operation => ({
+          id: `rewind-${index}`,
+          kind: "rewind",
+          volumes: [{ id, name }],
+          detail: "to snapshot nightly",
+          started: minutesAgo(index),
+          cancellable: index === 0,
+          doneBytes: 0,
+          totalBytes: 0,
+          state: "done",
+          ...(
+            [
+              { state: "running", phase: "stopping", waitingFor: "pod db-0 to stop" },
+              { state: "running", phase: "rolling-back", doneBytes: GIB, totalBytes: 4 * GIB },
+              { state: "failed", failure: "after 10 minutes, pod db-2 has not stopped" },
+            ] as const
+          )[index],
+        }),
+      ),
+    },
     "/what-if": {
       copyBytes: 2 ** 40,
       missingBytes: 2 ** 33,

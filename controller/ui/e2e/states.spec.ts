@@ -16,6 +16,7 @@ const PAGES = {
   snapshots: "snapshots",
   backups: "backups",
   trash: "trash",
+  operations: "operations",
   events: "events",
 };
 
@@ -126,6 +127,16 @@ test("the timeline shows what holds each point, and the claim's earlier volumes"
   await expect(timeline.locator("tbody tr").last()).toContainText("Volume in the trash");
   await timeline.scrollIntoViewIfNeeded();
   await screenshot(page, "timeline-holds");
+});
+
+test("operations show their progress, and can be cancelled", async ({ page }) => {
+  await serveFakeApi(page, 10);
+  await page.route("**/operations/rewind-0/cancel", (route) => route.fulfill({ status: 204 }));
+  await page.goto("/#/operations");
+  await expect(page.getByRole("progressbar")).toHaveAttribute("aria-valuenow", "25");
+  await page.getByRole("row", { name: "pod db-0 to stop" }).getByRole("button", { name: "Cancel" }).click();
+  await page.getByRole("button", { name: "Cancel the operation" }).click();
+  await expect(page.getByRole("status")).toHaveText("Cancelled rewind-0");
 });
 
 test("a shared volume shows its server and clients", async ({ page }) => {

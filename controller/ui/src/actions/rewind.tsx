@@ -25,7 +25,7 @@ async function rewind(volume: Volume, plan: Plan, safetySnapshot: boolean): Prom
     code: "wrong-state",
     title: "The volume was not rewound",
     detail: failure,
-    remedy: "Its workloads are scaled up again",
+    remedy: "Its pods can start again",
   });
 }
 
@@ -41,6 +41,9 @@ async function copy(volume: Volume, plan: Plan, name: string): Promise<string> {
 function Effects({ plan, saved }: { plan: Plan; saved: boolean }) {
   return (
     <>
+      {plan.pods && plan.pods.length > 0 && (
+        <Notice tone="warning" title={`These pods are restarted: ${plan.pods.join(", ")}`} />
+      )}
       {plan.workloads.map(({ reference, replicas, stoppedReplicas }) => (
         <Notice
           key={reference}

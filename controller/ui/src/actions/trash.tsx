@@ -10,6 +10,11 @@ import { Check, Field } from "./Fields";
 export function RestoreTrashed({ volume }: { volume: Trashed }) {
   const run = async (field: Reader) => {
     const claim = field("claim").trim() || undefined;
+    if (field("replace")) {
+      await change("POST", "/replacements", { trashed: volume.id, claim } satisfies Schemas["NewReplacement"]);
+      location.hash = href("operations");
+      return `Replacing the data of ${claim}`;
+    }
     await change("POST", path`/trash/${volume.id}/restore`, { claim } satisfies Schemas["TrashRestore"]);
     location.hash = href("volumes", volume.id);
     return `Restored ${claim ?? displayName(volume)}`;
@@ -25,6 +30,9 @@ export function RestoreTrashed({ volume }: { volume: Trashed }) {
           required
           hint="It is created now. Its namespace must exist, and so must the Secret of its key, if it has one."
         />
+      )}
+      {volume.claim && (
+        <Check name="replace" label="It exists: restart its pods with this data, and move its volume to the trash" />
       )}
     </ActionDialog>
   );

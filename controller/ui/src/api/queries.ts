@@ -86,6 +86,7 @@ export const useBackups = () => useList<Backup>("/backups");
 export const useBackupTargets = () => useList<Schemas["BackupTarget"]>("/backup-targets");
 export const useSchedules = () => useList<Schemas["Schedule"]>("/schedules");
 export const useRestores = () => useList<Schemas["Restore"]>("/restores");
+export const useOperations = () => useObject<Schemas["OperationList"]>("/operations?all=true");
 export const useTrash = () => useList<Schemas["TrashedVolume"]>("/trash");
 
 /** Not polled: an age would select another snapshot while the user reads the plan. */

@@ -10,6 +10,7 @@ export type Disk = Schemas["Disk"];
 export type Identity = Schemas["Identity"];
 export type IoSample = Schemas["IoSample"];
 export type Node = Schemas["Node"];
+export type Operation = Schemas["Operation"];
 export type Problem = Schemas["Problem"];
 export type Rebuild = Schemas["Rebuild"];
 export type Replica = Schemas["Copy"];

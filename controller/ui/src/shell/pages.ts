@@ -1,8 +1,19 @@
-import { Archive, Camera, Database, FlaskConical, LayoutDashboard, ScrollText, Server, Trash2 } from "lucide-preact";
+import {
+  Activity,
+  Archive,
+  Camera,
+  Database,
+  FlaskConical,
+  LayoutDashboard,
+  ScrollText,
+  Server,
+  Trash2,
+} from "lucide-preact";
 import type { Identity } from "../api/types";
 import { Backups } from "../pages/Backups";
 import { Events } from "../pages/Events";
 import { Nodes } from "../pages/Nodes";
+import { Operations } from "../pages/Operations";
 import { Overview } from "../pages/Overview";
 import { Snapshots } from "../pages/Snapshots";
 import { Trash } from "../pages/Trash";
@@ -16,6 +27,7 @@ const PAGES = [
   { path: "snapshots", title: "Snapshots", Icon: Camera, View: Snapshots },
   { path: "backups", title: "Backups", Icon: Archive, View: Backups },
   { path: "trash", title: "Trash", Icon: Trash2, View: Trash },
+  { path: "operations", title: "Operations", Icon: Activity, View: Operations },
   { path: "what-if", title: "What if", Icon: FlaskConical, View: WhatIf, clusterWide: true },
   { path: "events", title: "Events", Icon: ScrollText, View: Events },
 ];

@@ -1,0 +1,30 @@
+import { change, path } from "../api/client";
+import type { Operation } from "../api/types";
+import { ActionDialog } from "./ActionDialog";
+
+const EFFECTS: Partial<Record<Operation["kind"], string>> = {
+  backup: "The unfinished backup is deleted.",
+  restore: "The unfinished volume is deleted.",
+  import: "The unfinished volume is deleted.",
+  demote: "The volume becomes usable again, unless its standby has taken over.",
+};
+
+export const isSelfService = ({ kind }: Operation) => kind === "rewind" || kind === "replace";
+
+export function CancelOperation({ operation }: { operation: Operation }) {
+  const run = async () => {
+    await change("POST", path`/operations/${operation.id}/cancel`);
+    return `Cancelled ${operation.id}`;
+  };
+  return (
+    <ActionDialog
+      title={`Cancel ${operation.id}`}
+      verb="Cancel the operation"
+      destructive
+      selfService={isSelfService(operation)}
+      run={run}
+    >
+      <p>{EFFECTS[operation.kind] ?? "The data stays as it is, and its pods can start again."}</p>
+    </ActionDialog>
+  );
+}
