@@ -2,12 +2,15 @@ package io.ashlar.http;
 
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
+import io.javalin.http.Context;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.function.Consumer;
+import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
+import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -97,6 +100,19 @@ public final class GuardedHttp implements AutoCloseable {
                     }));
     Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-------"));
     return http;
+  }
+
+  /**
+   * Restarts the connection's time limit, for a request of an authorized caller. A proxy may have
+   * sent it on a connection that was about to expire.
+   */
+  public static void renew(Context exchange) {
+    ConnectionMetaData connection =
+        ServletContextRequest.getServletContextRequest(exchange.req()).getConnectionMetaData();
+    if (connection.getConnector().getServer().getAttribute(HttpGuard.class.getName())
+        instanceof HttpGuard guard) {
+      guard.renew(connection.getConnection());
+    }
   }
 
   /** Of a server on a port. */

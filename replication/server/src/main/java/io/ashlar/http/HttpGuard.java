@@ -41,6 +41,7 @@ final class HttpGuard implements Connection.Listener, RequestLog, AutoCloseable 
       connector.addEventListener(this);
     }
     server.setRequestLog(this);
+    server.setAttribute(HttpGuard.class.getName(), this);
     var _ = clock.scheduleAtFixedRate(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
   }
 
@@ -68,6 +69,10 @@ final class HttpGuard implements Connection.Listener, RequestLog, AutoCloseable 
           peer(connection),
           status);
     }
+    renew(connection);
+  }
+
+  void renew(Connection connection) {
     newcomers.remove(connection);
     if (connection.getEndPoint().isOpen()) {
       onOpened(connection);

@@ -21,6 +21,9 @@ final class Http implements AutoCloseable {
   private static final int RESPONSE_BYTES_MAX = 32 << 20;
   private static final long TIMEOUT_SECONDS = 30;
 
+  /** Below the controller's idle limit, so that no request races with a closing connection. */
+  private static final long IDLE_MILLIS = 2000;
+
   private final HttpClient client;
   private final String base;
   private final Transport transport;
@@ -29,8 +32,9 @@ final class Http implements AutoCloseable {
     this.client = client;
     this.base = base;
     this.transport = transport;
-    // Below the controller's idle limit, so that no request races with a closing connection.
-    client.setIdleTimeout(2000);
+    // The idle timeout also runs while a connection is set up. On a busy machine the first one
+    // takes seconds, and its request would be lost.
+    client.setIdleTimeout(TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
     LifeCycle.start(client);
     client.getProtocolHandlers().clear();
   }
@@ -63,6 +67,11 @@ final class Http implements AutoCloseable {
             .method(method)
             .timeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     content.accept(request);
+    if (client.getIdleTimeout() != IDLE_MILLIS) {
+      request
+          .headers(it -> it.put("Connection", "close"))
+          .onResponseBegin(_ -> client.setIdleTimeout(IDLE_MILLIS));
+    }
     request.idleTimeout(request.getTimeout(), TimeUnit.MILLISECONDS);
     try {
       return new CompletableResponseListener(request, RESPONSE_BYTES_MAX).send().get();

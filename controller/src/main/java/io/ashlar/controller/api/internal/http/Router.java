@@ -3,6 +3,7 @@ package io.ashlar.controller.api.internal.http;
 import io.ashlar.controller.access.Caller;
 import io.ashlar.controller.access.Role;
 import io.ashlar.controller.api.internal.http.Resource.Route;
+import io.ashlar.http.GuardedHttp;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
@@ -64,6 +65,7 @@ public record Router(List<Resource> resources, Admission admission, AuditLog aud
     try {
       session.attachTo(exchange);
       admission.admit(exchange, session.caller(), route);
+      GuardedHttp.renew(exchange);
       route.handler().handle(exchange);
     } catch (Exception failed) { // Javalin throws IOException undeclared
       problem = Optional.of(Problems.of(route.failure(), failed));
