@@ -59,7 +59,7 @@ record RecordedOperations(
                     .filter(_ -> Replacement.unfinished(volume).isEmpty())
                     .map(it -> restore(volume, it)),
                 SnapshotChanges.next(volume)
-                    .filter(it -> !it.hidden())
+                    .filter(it -> !it.hidden() && Rewind.unfinished(volume).isEmpty())
                     .map(
                         it ->
                             on(
@@ -172,7 +172,12 @@ record RecordedOperations(
       return rollbackStatus(rolling, members.size() == 1);
     }
     return phase == Rewind.Phase.STARTING
-        ? Status.running("releasing", "", false)
+        ? Status.running(
+            "releasing",
+            members.stream().anyMatch(VolumeRecord::shared)
+                ? "the NFS clients' caches to expire"
+                : "Kubernetes to end unused attachments",
+            false)
         : Status.ended(
             all.stream().map(Rewind::failure).filter(it -> !it.isEmpty()).findFirst().orElse(""));
   }
@@ -221,7 +226,9 @@ record RecordedOperations(
                       .map(it -> it.attempt().message())
                       .orElse(""),
                   true);
-          case STOPPING, SWITCHING, RELEASING ->
+          case SWITCHING ->
+              Status.running("switching", "the claim's scheduled pods to be deleted", false);
+          case STOPPING, RELEASING ->
               Status.running(text(state.phase()), "", state.precedesSwitch());
           case ENDED -> Status.ended(state.failure());
         };

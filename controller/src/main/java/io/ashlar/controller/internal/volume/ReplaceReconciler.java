@@ -124,6 +124,8 @@ public final class ReplaceReconciler {
       return advance(volume, state.failed("the volume was restored to another claim"));
     }
     holds.requireNoMigration(volume.value(), Exclusion.Request.REPLACE);
+    // The switch also deletes pods that only wait, and cannot be given up.
+    holds.requireDeletablePods(volume.value());
     if (state.phase() == Replacement.Phase.WAITING) {
       return advance(volume, state.in(Replacement.Phase.STOPPING, now()));
     }

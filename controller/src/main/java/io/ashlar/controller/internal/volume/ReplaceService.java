@@ -58,11 +58,7 @@ public record ReplaceService(
           use,
           displaced.spec().uses().getFirst());
     }
-    List<String> obstacles = holds.usersOf(displaced).obstacles();
-    if (!obstacles.isEmpty()) {
-      throw new RefusedException(
-          RefusedException.Kind.WRONG_STATE, "%s", String.join("; ", obstacles));
-    }
+    holds.requireDeletablePods(displaced);
     return claims
         .orElseThrow()
         .bindingOf(displaced)

@@ -37,6 +37,14 @@ record VolumeHolds(Cluster cluster, Optional<ClaimObjects> claims) {
     return claims.map(it -> it.workloadsToStop(volume)).orElse(List.of());
   }
 
+  void requireDeletablePods(VolumeRecord volume) {
+    List<String> obstacles = usersOf(volume).obstacles();
+    if (!obstacles.isEmpty()) {
+      throw new RefusedException(
+          RefusedException.Kind.WRONG_STATE, "%s", String.join("; ", obstacles));
+    }
+  }
+
   void requireNoMigration(VolumeRecord volume, Exclusion.Request request) {
     if (claims.stream()
         .flatMap(it -> it.migrations().stream())
