@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.sanity.backup.S3Server;
+import io.ashlar.sanity.cluster.Commands;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -12,12 +13,18 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Operations that hold volumes while their workloads keep their size. */
 @NeedsMachines("runs an object store beside the nodes")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Execution(ExecutionMode.CONCURRENT)
 final class OperationsScenarioTest extends KubernetesScenario {
   /** Writes as it shuts down, which the file "busy" delays, and syncs nothing. */
   private static final String CONTAINER =
@@ -26,7 +33,7 @@ final class OperationsScenarioTest extends KubernetesScenario {
       command: [sh, -c, "trap 'sleep 3; while [ -e /data/busy ]; do sleep 1; done; echo end >>/data/file; exit' TERM; sleep 3600 & wait"]}\
       """;
 
-  @BeforeEach
+  @BeforeAll
   void install() throws Exception {
     ensureInstalled();
     kube.apply(
@@ -40,7 +47,7 @@ final class OperationsScenarioTest extends KubernetesScenario {
         """);
   }
 
-  @AfterEach
+  @AfterAll
   void removeWorkloads() throws Exception {
     kube.kubectl(
         "delete", "statefulset,deployment,pvc", "-l", "scenario=operations", "--wait=false");
@@ -53,7 +60,7 @@ final class OperationsScenarioTest extends KubernetesScenario {
     for (String pod : pods) {
       write(pod, "good");
     }
-    ashlar(
+    run(
         "snapshot",
         "create",
         "trio-good",
@@ -67,18 +74,17 @@ final class OperationsScenarioTest extends KubernetesScenario {
       write(pod, "bad");
     }
 
+    exec("trio-2", "touch /data/busy");
     FutureTask<String> first =
         new FutureTask<>(
             () -> run("volume", "rewind", claim("data-trio-2"), "--to", "trio-good", "--yes"));
     Thread.ofVirtual().start(first);
-    await(
-        "the first rewind has begun",
-        () -> run("operation", "list", "--all").contains("data-trio-2"));
-    assertThat(
-            List.of(
-                run("volume", "rewind", claim("data-trio-1"), "--to", "trio-good", "--yes"),
-                first.get()))
-        .allMatch(it -> it.contains("is rewound"));
+    awaitShutdown("trio-2");
+    assertThat(run("operation", "list")).contains("data-trio-2", "pod trio-2 to stop");
+    assertThat(run("volume", "rewind", claim("data-trio-1"), "--to", "trio-good", "--yes"))
+        .contains("is rewound");
+    finishShutdown("trio-2");
+    assertThat(first.get()).contains("is rewound");
 
     assertThat(read(pods)).containsExactly("bad", "good", "good");
 
@@ -154,7 +160,7 @@ final class OperationsScenarioTest extends KubernetesScenario {
                 name,
                 storageClass));
     write("deployment/" + name, "good");
-    ashlar("snapshot", "create", name + "-good", "--volume", claim(name));
+    run("snapshot", "create", name + "-good", "--volume", claim(name));
     write("deployment/" + name, "bad");
     String output = run("volume", "rewind", claim(name), "--to", name + "-good", "--yes");
     assertThat(read("deployment/" + name)).isEqualTo("good");
@@ -165,11 +171,12 @@ final class OperationsScenarioTest extends KubernetesScenario {
   void theTrashReplacesTheEmptyClaimOfAStatefulSet() throws Exception {
     startSet("solo", 1);
     write("solo-0", "orders");
+    String volume = "pv/" + kube.field("pvc/data-solo-0", ".spec.volumeName");
     kube.kubectl("delete", "pvc/data-solo-0", "pod/solo-0", "--wait=false");
-    await("the volume is in the trash", () -> ashlar("trash", "list").contains("data-solo-0"));
+    kube.kubectl("wait", "--for=delete", volume, "--timeout=2m");
     write("solo-0", "empty");
     String uid = kube.field("pvc/data-solo-0", ".metadata.uid");
-    assertThatThrownBy(() -> ashlar("trash", "restore", claim("data-solo-0")))
+    assertThatThrownBy(() -> run("trash", "restore", claim("data-solo-0")))
         .hasMessageContaining("--replace");
 
     cancelAReplacement();
@@ -192,14 +199,12 @@ final class OperationsScenarioTest extends KubernetesScenario {
             .matcher(
                 run("trash", "restore", claim("data-solo-0"), "--replace", "--yes", "--no-wait"));
     assertThat(id.find()).isTrue();
-    await(
-        "the pod shuts down",
-        () -> !kube.field("pod/solo-0", ".metadata.deletionTimestamp").isEmpty());
+    awaitShutdown("solo-0");
     assertThat(run("operation", "get", id.group())).contains("pod solo-0 to stop");
     run("operation", "cancel", id.group());
     assertThatThrownBy(() -> run("operation", "wait", id.group()))
         .hasMessageContaining("it was cancelled");
-    exec("solo-0", "(sleep 1; rm /data/busy) >/dev/null 2>&1 &");
+    finishShutdown("solo-0");
     await(
         "the pod is replaced",
         () -> kube.field("pod/solo-0", ".metadata.deletionTimestamp").isEmpty());
@@ -209,7 +214,7 @@ final class OperationsScenarioTest extends KubernetesScenario {
   @Test
   void aBackupReplacesTheDataOfAClaimAndCanBeUndone() throws Exception {
     S3Server s3 =
-        new S3Server(kube.onNode("shared", "/operations-s3"), kube.controlPidFile(), "10.99.0.200");
+        new S3Server(kube.onNode("shared", "/operations-s3"), kube.controlPidFile(), "10.99.0.201");
     s3.start();
     try {
       startSet("kept", 1);
@@ -246,6 +251,15 @@ final class OperationsScenarioTest extends KubernetesScenario {
     }
   }
 
+  private void awaitShutdown(String pod) throws Exception {
+    kube.kubectl(
+        "wait", "pod/" + pod, "--for=jsonpath={.metadata.deletionTimestamp}", "--timeout=2m");
+  }
+
+  private void finishShutdown(String pod) throws Exception {
+    kube.kubectl("exec", pod, "--", "sh", "-c", "(sleep 1; rm /data/busy) >/dev/null 2>&1 &");
+  }
+
   private void startSet(String name, int pods) throws Exception {
     kube.apply(
         """
@@ -274,7 +288,14 @@ final class OperationsScenarioTest extends KubernetesScenario {
   }
 
   private String run(String... arguments) throws Exception {
-    String output = ashlar(arguments);
+    String path =
+        "PATH=%s/bin:%s:%s/deploy/package"
+            .formatted(System.getenv("ASHLAR_KUBERNETES_DIR"), System.getenv("PATH"), kube.top());
+    String output =
+        Commands.run(
+            600,
+            Stream.concat(Stream.of("env", path, "kubectl", "ashlar"), Stream.of(arguments))
+                .toList());
     System.out.println("$ ashlar " + String.join(" ", arguments) + "\n" + output);
     return output;
   }
@@ -303,7 +324,16 @@ final class OperationsScenarioTest extends KubernetesScenario {
 
   private String exec(String pod, String script) throws Exception {
     double seconds =
-        await(pod + " runs", () -> kube.kubectl("exec", pod, "--", "echo", "up").contains("up"));
+        await(
+            pod + " runs",
+            () -> {
+              kube.kubectl(
+                  "wait",
+                  "--timeout=20s",
+                  pod.contains("/") ? pod : "pod/" + pod,
+                  pod.contains("/") ? "--for=condition=Available" : "--for=condition=Ready");
+              return kube.kubectl("exec", pod, "--", "echo", "up").contains("up");
+            });
     System.out.printf("%s runs after %.0f s%n", pod, seconds);
     return kube.kubectl("exec", pod, "--", "sh", "-ec", script).strip();
   }
