@@ -134,7 +134,8 @@ public final class DataMover {
       return Outcome.done(Optional.empty(), Map.of());
     }
     if (job.hasRollBack()) {
-      write(job.getRollBack(), (_, _) -> {}); // a coordinator serves only after the rollback
+      // A coordinator serves only after the rollback.
+      write(job.getRollBack(), Optional.of(meter), (_, _) -> {});
       return Outcome.done(Optional.empty(), Map.of());
     }
     if (job.hasCheckFileSystem()) {
@@ -268,6 +269,13 @@ public final class DataMover {
   }
 
   private void write(VolumeAccess access, BiConsumer<VolumeWriter, Optional<DataKey>> action) {
+    write(access, Optional.empty(), action);
+  }
+
+  private void write(
+      VolumeAccess access,
+      Optional<Meter> rollback,
+      BiConsumer<VolumeWriter, Optional<DataKey>> action) {
     VolumeId volume = new VolumeId(access.getVolumeId());
     VolumeView view = controller.volume(volume.value());
     if (!view.getRestoring() || view.getMembership().getGeneration() != access.getGeneration()) {
@@ -278,6 +286,8 @@ public final class DataMover {
     VolumeWriter writer = new VolumeWriter(home.loop(), home.pool(), home, volume);
     Thread watcher = Thread.ofVirtual().start(() -> abandonWhenDeleted(volume, writer));
     try (writer) {
+      rollback.ifPresent(
+          it -> writer.reportRollback(bytes -> it.report(bytes, view.getSizeBytes())));
       writer.open(
           access.getGeneration(), key.map(it -> new VolumeKey(it, AttachmentKeys.origins(view))));
       action.accept(writer, key);

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 /**
  * Writes to a volume through a coordinator without a device, for one thread at a time. The
@@ -56,6 +57,23 @@ final class VolumeWriter implements AutoCloseable {
         () -> coordinators.openForAttachment(volume, generation, key, false, new Lifecycle()));
     afterTimeout.execute(() -> failIfStalled(0, afterTimeout));
     BackupException.await(session);
+  }
+
+  /**
+   * Passes on a pending rollback's position every second, until the volume is open or has failed.
+   */
+  void reportRollback(LongConsumer positionBytes) {
+    CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, loop)
+        .execute(
+            () -> {
+              if (!session.isDone()) {
+                coordinators
+                    .find(volume)
+                    .ifPresent(
+                        it -> positionBytes.accept(it.machine().counters().rollbackPositionBytes));
+                reportRollback(positionBytes);
+              }
+            });
   }
 
   private void failIfStalled(long rolledBackBefore, Executor afterTimeout) {

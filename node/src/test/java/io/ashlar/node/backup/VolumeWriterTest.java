@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -139,6 +140,7 @@ final class VolumeWriterTest {
   @Test
   void aRollbackMayOutlastAnyNumberOfTimeoutsWhileItAdvances() {
     halfApplyABackup();
+    List<Long> positions = new CopyOnWriteArrayList<>();
     AtomicInteger timeouts = new AtomicInteger();
     Executor afterEachStep =
         new Executor() {
@@ -153,6 +155,7 @@ final class VolumeWriterTest {
             long now = coordinator().map(it -> it.machine().counters().blocksRolledBack).orElse(0L);
             if (now > seen) {
               seen = now;
+              positions.add(coordinator().orElseThrow().machine().counters().rollbackPositionBytes);
               timeouts.incrementAndGet();
               check.run();
             } else {
@@ -164,6 +167,7 @@ final class VolumeWriterTest {
       writer.open(1, Optional.empty(), afterEachStep);
     }
     assertThat(timeouts).hasValueGreaterThan(1);
+    assertThat(positions).anyMatch(it -> it > 0).allMatch(it -> it <= VOLUME_BYTES);
     assertThat(controller.volume(VOLUME.value()).getMembership().getRollback()).isZero();
   }
 
