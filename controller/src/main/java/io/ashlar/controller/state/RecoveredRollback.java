@@ -60,7 +60,10 @@ public final class RecoveredRollback {
             .formatted(record.id(), SnapshotIds.of(record.id(), record.membership().rollback())));
   }
 
-  /** Guards publishing. */
+  /**
+   * @deprecated services check the table of exclusions
+   */
+  @Deprecated
   public static void requireDecided(VolumeRecord record) {
     Optional<String> reason = obstacle(record);
     if (reason.isPresent()) {

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.ashlar.controller.backup.Backups;
+import io.ashlar.controller.internal.operation.Operation;
+import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.volume.SizeRange;
+import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
@@ -83,6 +87,58 @@ final class OperationsTest {
     site.call(() -> site.services().rewinds().begin(ids, "good", false));
     assertThat(volumes.stream().map(site::awaitRewind)).containsOnly("");
     assertThat(volumes.stream().map(site::read)).isEqualTo(before);
+  }
+
+  @Test
+  void onlyAnUnfinishedBackupOrRestoreIsDeletedByCancelling() {
+    install(1);
+    VolumeId volume = site.create("data", ModelSite.GIB, Duration.ZERO);
+    var _ = site.write(volume);
+    BackupRecord kept = site.backUp(volume);
+    for (boolean late : List.of(false, true)) {
+      String name = site.newName("copy");
+      VolumeId restored =
+          site.get(
+                  () ->
+                      site.restores()
+                          .create(
+                              VolumeRequest.of(name, SizeRange.ANY, SimClient.USE, Map.of()),
+                              kept,
+                              false,
+                              ""))
+              .id();
+      site.call(
+          () ->
+              new Backups(site.backups())
+                  .create(
+                      new Backups.Request(
+                          name,
+                          ModelSite.TARGET,
+                          List.of(site.record(volume)),
+                          "",
+                          BackupRecord.Options.DEFAULT)));
+      List<Operation> running =
+          site.operations()
+              .all(OperationService.Visibility.ALL)
+              .filter(it -> it.status().cancellable())
+              .toList();
+      assertThat(running)
+          .extracting(Operation::kind)
+          .containsExactly(Operation.Kind.RESTORE, Operation.Kind.BACKUP);
+      if (late) {
+        timeline.runUntilCalm();
+      }
+      for (Operation operation : running) {
+        assertThat(
+                site.refusal(() -> site.operations().cancel(operation, site.services().deadline()))
+                    .isPresent())
+            .as(operation.id())
+            .isEqualTo(late);
+      }
+      timeline.runUntilCalm();
+      assertThat(site.find(restored).isPresent()).isEqualTo(late);
+      assertThat(new Backups(site.backups()).list()).hasSize(late ? 2 : 1);
+    }
   }
 
   private long overwrite(VolumeId volume) {

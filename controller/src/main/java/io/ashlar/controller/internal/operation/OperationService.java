@@ -203,6 +203,17 @@ public record OperationService(
           "a claim waits for volume %s: delete the claim instead",
           lookup.displayName(volume));
     }
-    volumes.delete(volume.id().value(), OptionalLong.of(stored.revision()), deadline);
+    try {
+      volumes.delete(volume.id().value(), OptionalLong.of(stored.revision()), deadline);
+    } catch (RefusedException refused) {
+      if (refused.kind() == RefusedException.Kind.STALE) {
+        throw new RefusedException(
+            RefusedException.Kind.IN_PROGRESS, "the restore has advanced meanwhile. Retry.");
+      }
+      // The deletion is recorded, so a retry would find no operation.
+      if (cluster.volume(volume.id()).filter(it -> !it.value().deleted()).isPresent()) {
+        throw refused;
+      }
+    }
   }
 }

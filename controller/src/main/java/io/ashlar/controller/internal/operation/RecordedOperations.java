@@ -176,7 +176,7 @@ record RecordedOperations(
             "releasing",
             members.stream().anyMatch(VolumeRecord::shared)
                 ? "the NFS clients' caches to expire"
-                : "Kubernetes to end unused attachments",
+                : "unused attachments to end",
             false)
         : Status.ended(
             all.stream().map(Rewind::failure).filter(it -> !it.isEmpty()).findFirst().orElse(""));

@@ -91,7 +91,7 @@ public final class RestoreChanges {
         detached, of(volume).attachedAs(detached.membership().generation() - 1).with(Attempt.NONE));
   }
 
-  /** Guards publishing and rollback. */
+  /** Refuses with the {@link #obstacle}, if there is one. */
   public static void requireFinished(VolumeRecord volume) {
     obstacle(volume)
         .ifPresent(
@@ -101,7 +101,10 @@ public final class RestoreChanges {
             });
   }
 
-  /** Guards snapshots, and so clones and backups. A standby passes between two backups. */
+  /**
+   * @deprecated services check the table of exclusions
+   */
+  @Deprecated
   public static void requireConsistent(VolumeRecord volume) {
     if (active(volume).filter(Restore::consistent).isPresent()) {
       return;
