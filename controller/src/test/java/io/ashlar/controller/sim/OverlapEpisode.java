@@ -100,6 +100,7 @@ final class OverlapEpisode {
       site.call(() -> workloads.detach(volume));
       site.purge(volume);
     }
+    site.await("the purges", () -> volumes.stream().allMatch(it -> site.find(it).isEmpty()));
   }
 
   private void check() {
