@@ -4,6 +4,7 @@ import io.ashlar.controller.internal.volume.BranchService;
 import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,7 @@ record BranchEpisode(ModelSite site, Timeline timeline) {
                       site.services().deadline()));
       sources.forEach(site::write);
     }
+    List<VolumeId> all = new ArrayList<>(sources);
     // The second branch has the claim names of the first, whose volumes are in the trash.
     for (int round = 0; round < 2; round++) {
       List<VolumeId> branch = site.get(() -> branch(sources, at));
@@ -41,6 +43,7 @@ record BranchEpisode(ModelSite site, Timeline timeline) {
           site.refusal(() -> branch(sources, at)).isPresent(), "an old branch is reported as new");
       branch.forEach(site::write);
       expire(branch);
+      all.addAll(branch);
     }
     Violation.require(
         sources.stream()
@@ -48,7 +51,10 @@ record BranchEpisode(ModelSite site, Timeline timeline) {
             .noneMatch(it -> it.name().startsWith("branch")),
         "a branch leaves its snapshot behind");
     site.workloads.bound.values().removeAll(sources);
-    sources.forEach(site::delete);
+    all.forEach(site::purge);
+    site.await(
+        "the end of a branch and its sources",
+        () -> all.stream().allMatch(it -> site.find(it).isEmpty()));
   }
 
   private VolumeId claim(String prefix) {
