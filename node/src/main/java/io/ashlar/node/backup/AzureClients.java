@@ -31,11 +31,7 @@ import javax.net.ssl.SSLContext;
 final class AzureClients {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-  /**
-   * Off, because the client's timer races with the end of an empty body, and the request then
-   * hangs. {@link AzureStore} has its own.
-   */
-  private static final Duration READ_TIMEOUT = Duration.ZERO;
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
   /** Includes the upload of a pack. */
   static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(5);

@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -90,7 +92,10 @@ final class ObjectStoreContractTest {
     @Test
     void aListingSpansPagesWhileItsVisitorDeletes() {
       List<String> keys = IntStream.range(0, 1010).mapToObj("many/%04d"::formatted).toList();
-      keys.parallelStream().forEach(it -> store.put(it, ByteBuffer.allocate(1)));
+      // Not a parallel stream: the JDK's HTTP client completes its requests on the common pool.
+      try (ExecutorService writers = Executors.newFixedThreadPool(8)) {
+        keys.forEach(it -> writers.execute(() -> store.put(it, ByteBuffer.allocate(1))));
+      }
       List<String> seen = new ArrayList<>();
       store.list(
           "many/",
