@@ -9,6 +9,7 @@ import io.ashlar.backup.BackupException;
 import io.ashlar.backup.ObjectStore;
 import io.ashlar.control.v1.TargetAccess;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -20,6 +21,7 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
@@ -103,20 +105,26 @@ final class S3Store implements ObjectStore {
               .s3()
               .getObject(
                   it -> it.bucket(bucket).key(root + key).versionId(version.orElse(null)),
-                  (response, body) -> {
-                    CountingInputStream counted = new CountingInputStream(body);
-                    T result = reader.read(counted);
-                    // A connection that ends early must not pass for a corrupt object.
-                    if (counted.getCount() < requireNonNullElse(response.contentLength(), 0L)
-                        && counted.read() < 0) {
-                      throw new IOException("the response was cut short");
-                    }
-                    return result;
-                  }));
+                  (response, body) ->
+                      consume(body, requireNonNullElse(response.contentLength(), 0L), reader)));
     } catch (NoSuchKeyException missing) {
       return Optional.empty();
     } catch (SdkException | UncheckedIOException failed) {
       throw failure("read", key, failed);
+    }
+  }
+
+  private static <T> T consume(InputStream body, long length, Reader<T> reader) {
+    try {
+      CountingInputStream counted = new CountingInputStream(body);
+      T result = reader.read(counted);
+      // A connection that ends early must not pass for a corrupt object.
+      if (counted.getCount() < length && counted.read() < 0) {
+        throw new IOException("the response was cut short");
+      }
+      return result;
+    } catch (IOException broken) { // which the SDK would not retry
+      throw RetryableException.create(broken.toString(), broken);
     }
   }
 
