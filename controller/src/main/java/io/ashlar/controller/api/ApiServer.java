@@ -183,7 +183,7 @@ public final class ApiServer implements AutoCloseable {
         new SchedulesResource(new Schedules(backups)),
         new RestoresResource(context, new Restores(backups)),
         new RestorePlansResource(context, new Restores(backups)),
-        new FilesResource(new Backups(backups).files()),
+        new FilesResource(new Backups(backups)),
         new ImagesResource(context, new Images(backups)));
   }
 

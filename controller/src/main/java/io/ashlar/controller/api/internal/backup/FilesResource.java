@@ -10,7 +10,7 @@ import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.http.AuditLog;
 import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Resource;
-import io.ashlar.controller.backup.internal.PointFiles;
+import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.javalin.http.Context;
@@ -22,7 +22,7 @@ import java.util.function.BiFunction;
 /**
  * The files in backups and snapshots. Reading is a POST, so that viewers cannot, and it is audited.
  */
-public record FilesResource(PointFiles files) implements Resource {
+public record FilesResource(Backups backups) implements Resource {
   /** PATH_MAX, percent-encoded. */
   private static final int PATH_CHARS_MAX = 3 * 4096;
 
@@ -82,12 +82,12 @@ public record FilesResource(PointFiles files) implements Resource {
 
   private void ofBackup(Context exchange) {
     BackupRecord backup = Scope.of(exchange).backupData(exchange.pathParam("backup"));
-    read(exchange, (query, keySecret) -> files.read(backup, query, keySecret));
+    read(exchange, (query, keySecret) -> backups.files().read(backup, query, keySecret));
   }
 
   private void ofSnapshot(Context exchange) {
     TakenSnapshot snapshot = Scope.of(exchange).snapshotData(exchange.pathParam("snapshot"));
-    read(exchange, (query, keySecret) -> files.read(snapshot, query, keySecret));
+    read(exchange, (query, keySecret) -> backups.files().read(snapshot, query, keySecret));
   }
 
   private static void read(Context exchange, BiFunction<FileQuery, String, ReadFilesReply> reader) {
