@@ -6,7 +6,6 @@ import io.ashlar.controller.internal.operation.Operation.Kind;
 import io.ashlar.controller.internal.operation.Operation.Status;
 import io.ashlar.controller.internal.operation.Operation.Subject;
 import io.ashlar.controller.internal.ports.ClaimObjects;
-import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.Operations;
 import io.ashlar.controller.state.SnapshotChanges;
@@ -18,6 +17,7 @@ import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.SnapshotTerms;
+import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
@@ -70,7 +70,7 @@ record RecordedOperations(
                                 Status.running("taking", "", false))),
                 volume
                     .source()
-                    .filter(ContentSource::needed)
+                    .filter(_ -> SourceLink.blocksSnapshots(volume))
                     .map(
                         _ ->
                             on(
