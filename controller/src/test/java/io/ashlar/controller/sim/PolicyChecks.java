@@ -1,8 +1,10 @@
 package io.ashlar.controller.sim;
 
 import io.ashlar.controller.backup.Schedules;
+import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
@@ -200,7 +202,16 @@ final class PolicyChecks {
 
   /** After the grace period. Damage, incomplete groups and drills each hold some more. */
   void checkBounded(VolumeId volume) {
-    List<Point> left = points.getOrDefault(volume, List.of());
+    // A linked clone holds its point for as long as it exists.
+    List<ContentSource> held =
+        site.world.records().stream()
+            .filter(it -> !backsUp && SourceLink.isLinked(it))
+            .flatMap(it -> it.source().stream())
+            .toList();
+    List<Point> left =
+        points.getOrDefault(volume, List.of()).stream()
+            .filter(point -> held.stream().noneMatch(it -> it.is(volume, point.number())))
+            .toList();
     Violation.require(
         left.size() <= (backsUp ? 2 * (keep + daily) + 2 : keep + daily),
         "points of schedule %s pile up: %s",
