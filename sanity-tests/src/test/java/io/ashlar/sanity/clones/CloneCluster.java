@@ -90,10 +90,13 @@ record CloneCluster(DevCluster machines) implements AutoCloseable {
     return shell("nbdcopy --request-size=1048576 '%s' - | cksum", machines.nbd(node, export));
   }
 
-  long usedBytes(String node) throws InterruptedException {
-    return (long)
-        (machines.metric(node, "ashlar_pool_bytes", "default").orElseThrow()
-            - machines.metric(node, "ashlar_pool_free_bytes", "default").orElseThrow());
+  double poolBytes(String node) throws InterruptedException {
+    return machines.metric(node, "ashlar_pool_bytes", "default").orElse(Double.NaN);
+  }
+
+  /** NaN while the node does not report. */
+  double freeBytes(String node) throws InterruptedException {
+    return machines.metric(node, "ashlar_pool_free_bytes", "default").orElse(Double.NaN);
   }
 
   @Override

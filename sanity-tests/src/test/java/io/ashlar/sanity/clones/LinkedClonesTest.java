@@ -32,6 +32,7 @@ final class LinkedClonesTest {
   @TempDir Path work;
   private CloneCluster cluster;
   private Path model;
+  private double freeWhenEmpty;
 
   @BeforeEach
   void start() throws Exception {
@@ -44,10 +45,12 @@ final class LinkedClonesTest {
                 work.resolve("c"),
                 2,
                 "--disk-size",
-                (2048 + 4 * (SIZE >> 20)) + "M",
+                (2048 + 6 * (SIZE >> 20)) + "M",
                 "--node-flag",
                 key));
     cluster.machines().upgrade("controller", TOP, "--replace-grace=5s", key);
+    await("the size of a pool", () -> cluster.freeBytes("node2") > 0);
+    freeWhenEmpty = cluster.freeBytes("node2");
     model = work.resolve("model");
     shell("head -c %d /dev/urandom >%s", SIZE, model);
   }
@@ -112,6 +115,11 @@ final class LinkedClonesTest {
     }
   }
 
+  /** Free space allows for the index, so even an empty pool has less of it than its size. */
+  private double usedBytes(String node) throws InterruptedException {
+    return cluster.poolBytes(node) * (1 - cluster.freeBytes(node) / freeWhenEmpty);
+  }
+
   private void assertShared(String node, String when) throws Exception {
     await(
         "all are healthy on " + node + " " + when,
@@ -126,10 +134,10 @@ final class LinkedClonesTest {
                         it.path("state").asText().equals("Healthy")
                             && it.path("copies").findValuesAsText("node").contains(node)));
     // A coordinator that has just repaired a volume still reserves space for writes.
-    await("at most 1.7 times the source " + when, () -> cluster.usedBytes(node) <= 1.7 * SIZE);
+    await("at most 1.7 times the source " + when, () -> usedBytes(node) <= 1.7 * SIZE);
     System.out.printf(
         "clones: %d of %d MiB take %d MiB %s%n",
-        CLONES, SIZE >> 20, cluster.usedBytes(node) >> 20, when);
+        CLONES, SIZE >> 20, (long) usedBytes(node) >> 20, when);
   }
 
   @Test
