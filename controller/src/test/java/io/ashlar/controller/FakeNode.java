@@ -81,6 +81,10 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
   private final Server server;
   private final FakeMover mover = new FakeMover();
   private volatile int featureLevel;
+
+  /** Further topology for the next registration. */
+  final Map<String, String> labels = new ConcurrentHashMap<>();
+
   private final Map<Long, ReplicaInfo> replicas = new ConcurrentHashMap<>();
   private final List<String> calls = new CopyOnWriteArrayList<>();
   private final List<TakeSnapshotRequest> asked = new CopyOnWriteArrayList<>();
@@ -204,6 +208,7 @@ public final class FakeNode extends NodeAgentGrpc.NodeAgentImplBase implements A
   private synchronized void register() {
     RegisterRequest request =
         RegisterRequest.newBuilder()
+            .putAllTopology(labels)
             .setNodeId(id)
             .setStateDirId(stateDirId)
             .setInstance(7)

@@ -85,6 +85,9 @@ final class DiscardTest {
           fixture.losePower();
           expect(fixture.open(), flushed);
         } else if (step % 8 == 0) {
+          if (step % 64 == 0) {
+            fixture.settle(); // the discards catch up with the writer
+          }
           expect(fixture, flushed);
         }
       }

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.control.v1.VolumeView;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.ReadRouting;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,5 +38,13 @@ final class ControlMappingTest {
     assertThatThrownBy(() -> ControlMapping.view(message().setCompression("brotli").build()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("'brotli'");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"zone,ZONE", "any,ANY", "nearest,NEAREST", "'',NEAREST"})
+  void readsStayOnTheNearestReplicaUnlessTheControllerNamesAPolicy(
+      String text, ReadRouting.Policy wanted) {
+    var view = ControlMapping.view(message().setReadPolicy(text).putZones("n1", "a").build());
+    assertThat(view.reads()).isEqualTo(new ReadRouting(wanted, Map.of(new NodeId("n1"), "a")));
   }
 }
