@@ -20,6 +20,7 @@ record SeededDetector(Workload workload, long seed) implements Detector {
     CIPHER("CipherRun", "run", 10),
     EXPAND("AutoExpandRun", "runSeed", 50),
     MIXED("ClusterSimMain", "runMixedSeed", 10),
+    CLONES("ClusterSimMain", "runClonesSeed", 20),
     CLUSTER("ClusterSimMain", "runSeed", 5);
 
     private final String className;

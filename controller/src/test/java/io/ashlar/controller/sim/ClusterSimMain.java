@@ -77,6 +77,11 @@ public final class ClusterSimMain {
     run(seed);
   }
 
+  static void runClonesSeed(long seed) {
+    captureLog(false);
+    runClones(seed);
+  }
+
   static void runMixedSeed(long seed) {
     captureLog(false);
     runMixed(seed);
