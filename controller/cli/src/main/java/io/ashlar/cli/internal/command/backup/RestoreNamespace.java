@@ -90,6 +90,7 @@ final class RestoreNamespace extends RestoreCommands.RestoreVerb {
                     .backupsOnly(backupsOnly)
                     .build()));
     print(plan, new PlannedClaimView().table(plan.claims()));
+    out().flush();
     plan.warnings().forEach(it -> notes().println("Warning: " + Terminal.printable(it)));
     requireDecided(plan);
     if (dryRun) {
