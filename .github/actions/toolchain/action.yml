@@ -14,5 +14,5 @@ runs:
         path: |
           ~/.m2/repository
           ~/.cache/ashlar/kubernetes
-        key: ${{ github.job }}-${{ hashFiles('pom.xml', 'sanity-tests/kubernetes/tools/**', 'sanity-tests/kubernetes/lib/tools') }}
+        key: ${{ github.job }}-${{ hashFiles('pom.xml', 'sanity-tests/kubernetes/tools/**', 'sanity-tests/kubernetes/lib/tools', 'sanity-tests/kubernetes/ecosystem/**') }}
         restore-keys: ${{ github.job }}-

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.sanity.backup.S3Server;
-import io.ashlar.sanity.cluster.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +68,7 @@ final class ClusterRebuildTest extends KubernetesScenario {
     JsonNode backup = backupsAfter(counted).get(patients.claim());
     assertThat(backup.path("encrypted").asBoolean()).isTrue();
 
+    s3.kill();
     replaceCluster();
 
     kube.kubectl(
@@ -145,20 +145,6 @@ final class ClusterRebuildTest extends KubernetesScenario {
       }
     }
     return newest;
-  }
-
-  /** Nothing is left of the control plane or of any disk. */
-  private void replaceCluster() throws Exception {
-    s3.kill();
-    String script = kube.top().resolve("sanity-tests/kubernetes/cluster").toString();
-    String image = kube.top().resolve("target/image/scenarios.tar").toString();
-    for (List<String> command :
-        List.of(
-            List.of(script, "down"),
-            List.of(script, "up"),
-            List.of(script, "load", "all", image))) {
-      var _ = Commands.run(CLUSTER_SECONDS, command);
-    }
   }
 
   private void assertClaimsWaitForTheTarget() throws Exception {

@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.model.FeatureLevel;
-import io.ashlar.sanity.cluster.Commands;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -28,7 +26,7 @@ final class HelmUpgradeTest extends KubernetesScenario {
   @Test
   void upgradesRollsBackDuringTheSoakAndRefusesALateRollback() throws Exception {
     addCloudDefaultClass();
-    installation.install(releaseWithImage());
+    installation.install(releaseWithImage("92c968b"));
     Writer writer = new Writer(kube, "upgraded", false).start("ashlar", "256Mi");
     String pod = writer.pod();
     List<String> holders = pods("device-holder");
@@ -136,28 +134,5 @@ final class HelmUpgradeTest extends KubernetesScenario {
         .readTree(ashlar("node", "list", "-o", "json")).findValues("totalBytes").stream()
             .map(JsonNode::asLong)
             .toList();
-  }
-
-  private Path releaseWithImage() throws Exception {
-    Path tree =
-        Path.of(
-            Commands.run(900, List.of(kube.top().resolve("deploy/dev/lib/release").toString()))
-                .lines()
-                .toList()
-                .getLast());
-    Path image = tree.resolve("target/release-image.tar");
-    if (!Files.exists(image)) {
-      Path partial = tree.resolve("target/partial-image.tar");
-      Commands.run(
-          900,
-          List.of(
-              "env",
-              "SOURCE_DATE_EPOCH=0",
-              tree.resolve("deploy/image/build").toString(),
-              partial.toString()));
-      Files.move(partial, image);
-    }
-    kube.machine("load", "all", image.toString());
-    return tree;
   }
 }

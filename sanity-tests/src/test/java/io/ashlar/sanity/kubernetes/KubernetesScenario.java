@@ -3,6 +3,8 @@ package io.ashlar.sanity.kubernetes;
 import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
 
+import io.ashlar.sanity.cluster.Commands;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -134,5 +136,43 @@ abstract class KubernetesScenario {
     kube.machine("wipe", node);
     kube.machine("start", node);
     await(node + " has joined", () -> isReady(node));
+  }
+
+  /** Gives the nodes the image of a released commit, and returns its source tree. */
+  final Path releaseWithImage(String commit) throws Exception {
+    Path tree =
+        Path.of(
+            Commands.run(
+                    900, List.of(kube.top().resolve("deploy/dev/lib/release").toString(), commit))
+                .lines()
+                .toList()
+                .getLast());
+    Path image = tree.resolve("target/release-image.tar");
+    if (!Files.exists(image)) {
+      Path partial = tree.resolve("target/partial-image.tar");
+      Commands.run(
+          900,
+          List.of(
+              "env",
+              "SOURCE_DATE_EPOCH=0",
+              tree.resolve("deploy/image/build").toString(),
+              partial.toString()));
+      Files.move(partial, image);
+    }
+    kube.machine("load", "all", image.toString());
+    return tree;
+  }
+
+  /** Nothing is left of the control plane or of any disk. */
+  final void replaceCluster(String... options) throws Exception {
+    String script = kube.top().resolve("sanity-tests/kubernetes/cluster").toString();
+    String image = kube.top().resolve("target/image/scenarios.tar").toString();
+    for (List<String> command :
+        List.of(
+            List.of(script, "down"),
+            Stream.concat(Stream.of(script, "up"), Stream.of(options)).toList(),
+            List.of(script, "load", "all", image))) {
+      var _ = Commands.run(600, command);
+    }
   }
 }
