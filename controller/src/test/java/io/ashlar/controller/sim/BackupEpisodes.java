@@ -21,6 +21,13 @@ import java.util.stream.Collectors;
  * controllers start.
  */
 final class BackupEpisodes {
+  enum HookFault {
+    NONE,
+    TIMEOUT,
+    UNREACHABLE,
+    CRASH
+  }
+
   private final ModelSite site;
   private final List<ModelSite> sites;
   private final ModelTarget target;
@@ -119,17 +126,21 @@ final class BackupEpisodes {
 
   /** The hooks stay for the later verbs. */
   void hookedNight(ClaimLife claim) {
+    hookedNight(claim, site.world.pick(List.of(HookFault.values())));
+  }
+
+  void hookedNight(ClaimLife claim, HookFault fault) {
     claim.write();
     timeline.runUntilCalm();
     List<String> earlier = scheduled(site).stream().map(BackupRecord::id).toList();
-    int fault = site.world.random.nextInt(4);
+
     pods.optedIn = true;
-    pods.preTimesOut = fault == 1;
-    pods.postUnreachable = fault == 2;
+    pods.preTimesOut = fault == HookFault.TIMEOUT;
+    pods.postUnreachable = fault == HookFault.UNREACHABLE;
     timeline.run(site.untilMidnight());
     Violation.require(
         timeline.runUntil(Duration.ofMinutes(5), () -> pods.isFrozen(claim.name)), "no hook runs");
-    if (fault == 3) {
+    if (fault == HookFault.CRASH) {
       timeline.run(Duration.ofSeconds(site.world.random.nextInt(5)));
       site.restartController();
     }
@@ -146,8 +157,8 @@ final class BackupEpisodes {
     Violation.require(
         failure.isEmpty()
             ? pods.consistent.contains(made.getFirst().snapshotName())
-            : fault == 1 || fault == 2,
-        "a backup misstates its hooks: fault %d, '%s'",
+            : fault == HookFault.TIMEOUT || fault == HookFault.UNREACHABLE,
+        "a backup misstates its hooks: fault %s, '%s'",
         fault,
         failure);
   }

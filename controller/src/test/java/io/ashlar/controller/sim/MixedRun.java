@@ -32,6 +32,7 @@ final class MixedRun {
   private final ModelTarget target = new ModelTarget();
   private final Timeline timeline;
   private final Random random;
+  private final BackupEpisodes backups;
   private final LinkedClones linked;
   private final List<PolicyChecks> policies;
   private final List<ClaimLife> claims = new ArrayList<>();
@@ -45,6 +46,7 @@ final class MixedRun {
     west = new ModelSite(-seed - 1, target, writtenMillis, this::timeline);
     timeline = new Timeline(List.of(east.world, west.world), this::checkRound);
     random = east.world.random;
+    backups = new BackupEpisodes(List.of(east, west), target, timeline);
     linked = new LinkedClones(east);
     policies = List.of(new PolicyChecks(east, target, true), new PolicyChecks(east, target, false));
   }
@@ -56,6 +58,7 @@ final class MixedRun {
   private void checkRound() {
     east.checkRound();
     west.checkRound();
+    backups.checkRound();
     policies.forEach(PolicyChecks::check);
   }
 
@@ -102,6 +105,9 @@ final class MixedRun {
         Map.entry("deletions", () -> claim().delete()),
         Map.entry("schedule_edits", () -> east.world.pick(policies).edit()),
         Map.entry("damaged_backups", this::damage),
+        Map.entry("key_rotations", backups::rotateKey),
+        Map.entry("open_backups", () -> backups.keepOpen(() -> passDays(2))),
+        Map.entry("hooked_nights", () -> backups.hookedNight(claim())),
         Map.entry("rehearsals", () -> claim().rehearse(west)),
         Map.entry("switchovers", () -> pair().switchOver()),
         Map.entry("demotions_forgotten", this::forgetDemotion),
@@ -119,7 +125,7 @@ final class MixedRun {
   private void install() {
     timeline.run(Duration.ofMinutes(1));
     timeline.runUntilCalm();
-    List.of(east, west).forEach(ModelSite::addTarget);
+    backups.addEncryptedTarget();
     List.of("db", "db-log").forEach(it -> claims.add(new ClaimLife(it, east, target, timeline)));
     policies.forEach(PolicyChecks::apply);
     passDays(random.nextInt(4));
