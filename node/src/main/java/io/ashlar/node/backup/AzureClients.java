@@ -58,6 +58,9 @@ final class AzureClients {
             // The SDK's default is too new for Azurite, and can be for a region.
             .serviceVersion(BlobServiceVersion.V2021_12_02)
             .retryOptions(RETRIES)
+            // Before a retry the SDK subscribes twice to the body, which the JDK's client refuses.
+            .addPolicy(
+                (_, next) -> next.process().map(it -> it.getStatusCode() >= 400 ? it.buffer() : it))
             .httpClient(
                 HTTP.asMap()
                     .computeIfAbsent(
