@@ -759,7 +759,6 @@ metadata:
     app.kubernetes.io/version: 0.4.0
     ashlar.io/supported-feature-level: "4"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
-  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 rules:
   - apiGroups: [""]
     resources: [pods/exec]

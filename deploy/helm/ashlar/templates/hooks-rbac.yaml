@@ -5,7 +5,6 @@ metadata:
   name: ashlar-hooks
   labels: {{- include "ashlar.labels" . | nindent 4 }}
   annotations: {{ include "ashlar.pruneLast" . }}
-  annotations: {{ include "ashlar.pruneLast" . }}
 rules:
   - apiGroups: [""]
     resources: [pods/exec]

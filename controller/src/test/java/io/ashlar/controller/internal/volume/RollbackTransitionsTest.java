@@ -157,6 +157,7 @@ final class RollbackTransitionsTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // the released guard must keep working
   void aRecoveredRollbackThatMayHaveEndedWaitsForAnOperator() {
     VolumeRecord pending = request(volume, 2, false);
     VolumeRecord running = attach(pending);

@@ -112,6 +112,7 @@ final class BackupRulesTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // the released guard must keep working
   void aHalfAppliedStandbyWithoutItsSnapshotHoldsNoBackup() {
     VolumeRecord applying =
         RestoreChanges.with(
