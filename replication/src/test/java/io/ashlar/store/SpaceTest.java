@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /** A disk that is full, nearly full, and gets room again. */
 final class SpaceTest {
-  private final StoreFixture fixture = new StoreFixture(1, 48).format().open();
-  private final ReplicaStore replica = fixture.create("v");
+  private StoreFixture fixture = new StoreFixture(1, 48).format().open();
+  private ReplicaStore replica = fixture.create("v");
   private long clock = 1;
 
   /** Writes new blocks one by one until the disk refuses; returns how many it took. */
@@ -94,9 +94,13 @@ final class SpaceTest {
   /** Where it was it can be read again a moment later, which says nothing of where it is now. */
   @Test
   void whatIsMovedAsDamagedIsTold() {
-    moveWhatCannotBeRead(ReadAgain.READS_MAX);
-    assertThat(replica.damagedExtent()).hasValue(0);
-    assertThat(fixture.read(replica, 0, 1).kinds()).containsExactly(CORRUPT);
+    for (int seed = 1; seed <= 8; seed++) { // the order of completions matters
+      fixture = new StoreFixture(seed, 48).format().open();
+      replica = fixture.create("v");
+      moveWhatCannotBeRead(ReadAgain.READS_MAX);
+      assertThat(replica.damagedExtent()).hasValue(0);
+      assertThat(fixture.read(replica, 0, 1).kinds()).containsExactly(CORRUPT);
+    }
   }
 
   @Test
