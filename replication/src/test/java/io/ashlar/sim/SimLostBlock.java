@@ -87,8 +87,8 @@ final class SimLostBlock {
     if (one && cluster.summary().lostAtJoins > lostBefore) {
       throw new SimFailure("block " + block + " came damaged, and another copy was intact");
     }
+    lost = lost && staysLost(block, before);
     if (lost) {
-      isLost(block);
       cluster.summary().lostBlocks++;
     } else {
       require(block, request(Kind.READ, block, null), before);
@@ -132,18 +132,26 @@ final class SimLostBlock {
     node.diskOf(block).medium().flipBit(offset + rng.nextInt(bytes), rng.nextInt(8));
   }
 
-  /** Nobody is given anything else instead, whatever happens, and a write makes it good. */
-  private void isLost(long block) {
+  /**
+   * Reads fail until the block is overwritten. Returns false if a log replay has brought back
+   * exactly the original bytes, from another location.
+   */
+  private boolean staysLost(long block, byte[] original) {
     requireError(block);
     if (rng.oneIn(2)) {
       cluster.nodes().forEach(SimNode::kill);
       cluster.nodes().forEach(SimNode::start);
       cluster.await("served without a block", cluster::allWell);
-      requireError(block);
+      Answer read = request(Kind.READ, block, null);
+      if (read.status != Status.IO_ERROR) {
+        require(block, read, original);
+        return false;
+      }
     }
     cluster.serving().orElseThrow().takeSnapshot(SNAPSHOT, taken -> {});
     cluster.await("snapshot taken", () -> membership().snapshot(SNAPSHOT).isPresent());
     overwrite(block);
+    return true;
   }
 
   /** The snapshot holds the lost block, and one more that a rollback could rewrite (I22). */
