@@ -167,6 +167,8 @@ public final class ReplicaReplacement {
   /** Removes the member, so that a replica can be added, possibly on the same node. */
   public Step forget(Versioned<VolumeRecord> volume, Member gone) {
     VolumeRecord record = volume.value();
+    // Its disk may return after the volume is deleted.
+    cluster.tombstones().add(record.id(), gone);
     if (cluster.volumes().swap(volume, record.without(gone.replica())).isPresent()) {
       log.warn(
           "replica missing from its node, rebuilding volume={} node={}", record.id(), gone.node());
