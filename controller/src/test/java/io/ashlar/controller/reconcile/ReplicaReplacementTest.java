@@ -240,7 +240,7 @@ final class ReplicaReplacementTest {
     assertThat(gone.replica()).isEqualTo(2);
     assertThat(replacement.forget(volume, gone)).isEqualTo(Step.AGAIN);
     assertThat(bench.members()).containsExactly(node(1));
-    assertThat(bench.graves()).isEmpty();
+    assertThat(bench.graves()).containsExactly(2L);
   }
 
   @Test
