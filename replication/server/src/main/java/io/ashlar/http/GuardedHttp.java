@@ -103,7 +103,7 @@ public final class GuardedHttp implements AutoCloseable {
   }
 
   /**
-   * Restarts the connection's time limit, for a request of an authorized caller. A proxy may have
+   * Restarts the connection's time limit, for a request that has just arrived. A proxy may have
    * sent it on a connection that was about to expire.
    */
   public static void renew(Context exchange) {

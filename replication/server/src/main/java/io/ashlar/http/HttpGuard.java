@@ -8,6 +8,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.RequestLog;
@@ -47,6 +48,9 @@ final class HttpGuard implements Connection.Listener, RequestLog, AutoCloseable 
 
   @Override
   public void onOpened(Connection connection) {
+    if (connection instanceof SslConnection) {
+      return; // requests renew only the HTTP connection inside it, which opens and closes with it
+    }
     newcomers
         .add(connection, System.nanoTime())
         .forEach(leaving -> refuse(leaving, Newcomers.CROWDED_OUT));

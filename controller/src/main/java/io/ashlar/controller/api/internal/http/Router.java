@@ -39,6 +39,7 @@ public record Router(List<Resource> resources, Admission admission, AuditLog aud
           route.method(),
           ROOT + route.path(),
           exchange -> {
+            GuardedHttp.renew(exchange); // before authentication, which may call Kubernetes
             BrowserPolicy.requireSameOrigin(exchange);
             handle(route, authentication.apply(exchange), exchange);
           });
@@ -65,7 +66,6 @@ public record Router(List<Resource> resources, Admission admission, AuditLog aud
     try {
       session.attachTo(exchange);
       admission.admit(exchange, session.caller(), route);
-      GuardedHttp.renew(exchange);
       route.handler().handle(exchange);
     } catch (Exception failed) { // Javalin throws IOException undeclared
       problem = Optional.of(Problems.of(route.failure(), failed));
