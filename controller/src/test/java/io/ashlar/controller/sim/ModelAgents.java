@@ -269,6 +269,7 @@ class ModelAgents implements NodeAgents {
 
   @Override
   public void sync(NodeId node, VolumeId volume, Duration timeout) throws AgentException {
+    Violation.require(timeout.toSeconds() >= 5, "a slow disk cannot sync within %s", timeout);
     var _ = reach(node); // the model has no page cache
   }
 }

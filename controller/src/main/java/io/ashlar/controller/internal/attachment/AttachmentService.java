@@ -23,7 +23,6 @@ import io.ashlar.model.Attachment;
 import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -38,8 +37,6 @@ public final class AttachmentService {
 
   /** Lost races are retried this often even after the deadline. */
   private static final int ATTEMPTS_MIN = 3;
-
-  private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);
 
   private final Cluster cluster;
   private final VolumeRecords records;
@@ -244,13 +241,7 @@ public final class AttachmentService {
       return false;
     }
     try {
-      cluster
-          .agents()
-          .sync(
-              staged.get(),
-              record.id(),
-              Duration.ofNanos(
-                  Math.clamp(deadline.remainingNanos() / 2, 0, SYNC_TIMEOUT.toNanos())));
+      cluster.agents().sync(staged.get(), record.id(), deadline.syncTimeout());
     } catch (AgentException failed) {
       log.warn("event=detach_not_synced volume={} reason=\"{}\"", record.id(), failed.getMessage());
     }

@@ -9,6 +9,9 @@ public final class Deadline {
   /** Shorter waits are not attempted, so a tiny timeout never blocks, even on a stopped clock. */
   private static final long RESOLUTION_NANOS = 1_000_000;
 
+  private static final Duration SYNC_MIN = Duration.ofSeconds(5);
+  private static final Duration SYNC_MAX = Duration.ofSeconds(10);
+
   private final Platform platform;
   private final long endNanos;
 
@@ -24,6 +27,21 @@ public final class Deadline {
   /** The earlier of this deadline and the end of the timeout. */
   public Deadline atMost(Duration timeout) {
     return timeout.toNanos() < remainingNanos() ? after(platform, timeout) : this;
+  }
+
+  /** The later of this deadline and the end of the timeout. */
+  public Deadline atLeast(Duration timeout) {
+    return timeout.toNanos() > remainingNanos() ? after(platform, timeout) : this;
+  }
+
+  /**
+   * For a node to write back a page cache: half of the remaining time, within bounds. That can
+   * exceed the deadline, because an API request waits less than a slow disk needs, and its
+   * repetitions do not sync again.
+   */
+  public Duration syncTimeout() {
+    return Duration.ofNanos(
+        Math.clamp(remainingNanos() / 2, SYNC_MIN.toNanos(), SYNC_MAX.toNanos()));
   }
 
   public long remainingNanos() {

@@ -94,7 +94,7 @@ public final class GroupSnapshotService {
       volumes.forEach(this::requireIndependent);
       volumes.forEach(snapshots::requireMemory);
       if (attempt == 0) {
-        SnapshotSync.run(cluster, volumes, deadline);
+        deadline = SnapshotSync.run(cluster, volumes, deadline);
       }
       String group = "group-%016x".formatted(cluster.rng().nextLong());
       boolean taken = take(name, volumeIds, group, deadline);

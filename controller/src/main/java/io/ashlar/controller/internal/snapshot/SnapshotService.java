@@ -124,7 +124,7 @@ public final class SnapshotService {
   private Versioned<VolumeRecord> request(
       VolumeRecord volume, String name, boolean hidden, Deadline deadline) {
     if (volume.snapshots().named(name, hidden).isEmpty()) {
-      SnapshotSync.run(cluster, List.of(volume), deadline);
+      var _ = SnapshotSync.run(cluster, List.of(volume), deadline);
     }
     String volumeId = volume.id().value();
     Predicate<VolumeRecord> usable = it -> it.visible() || (it.trashed() && volume.trashed());
@@ -180,7 +180,7 @@ public final class SnapshotService {
     if (node.isEmpty()) {
       return OptionalLong.empty();
     }
-    SnapshotSync.run(cluster, List.of(volume), deadline);
+    var _ = SnapshotSync.run(cluster, List.of(volume), deadline);
     try {
       return cluster.agents().lastVersion(node.get(), volume.id());
     } catch (AgentException unknown) {

@@ -17,16 +17,17 @@ import org.slf4j.LoggerFactory;
  */
 final class SnapshotSync {
   private static final Logger log = LoggerFactory.getLogger(SnapshotSync.class);
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private record Device(VolumeId volume, NodeId node) {}
 
   private SnapshotSync() {}
 
-  /** Syncs in parallel, and leaves at least half of the call's time for the snapshot. */
-  static void run(Cluster cluster, List<VolumeRecord> volumes, Deadline deadline) {
-    Duration timeout =
-        Duration.ofNanos(Math.clamp(deadline.remainingNanos() / 2, 0, TIMEOUT.toNanos()));
+  /**
+   * Syncs in parallel. Returns the snapshot's deadline, which has at least half of the call's time.
+   */
+  static Deadline run(Cluster cluster, List<VolumeRecord> volumes, Deadline deadline) {
+    long halfNanos = deadline.remainingNanos() / 2;
+    Duration timeout = deadline.syncTimeout();
     List<Device> devices =
         volumes.stream()
             .flatMap(
@@ -36,6 +37,7 @@ final class SnapshotSync {
     cluster
         .toAll(devices, it -> cluster.agents().sync(it.node(), it.volume(), timeout))
         .forEach((device, failure) -> failure.ifPresent(it -> warn(device.volume(), it)));
+    return deadline.atLeast(Duration.ofNanos(halfNanos));
   }
 
   private static void warn(VolumeId volume, AgentException failure) {
