@@ -106,6 +106,40 @@ final class OperationsScenarioTest extends KubernetesScenario {
   }
 
   @Test
+  void aRawDeviceIsRewoundUnderANewPodOnItsNode() throws Exception {
+    kube.apply(
+        """
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: device, labels: {scenario: operations}}
+        spec: {storageClassName: operations, volumeMode: Block, accessModes: [ReadWriteOnce], resources: {requests: {storage: 64Mi}}}
+        ---
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata: {name: device, labels: {scenario: operations}}
+        spec:
+          selector: {matchLabels: {app: device}}
+          template:
+            metadata: {labels: {app: device}}
+            spec:
+              nodeSelector: {kubernetes.io/hostname: %s}
+              terminationGracePeriodSeconds: 3
+              containers: [{name: app, image: "busybox:stable", command: [sleep, "3600"], volumeDevices: [{name: data, devicePath: /dev/data}]}]
+              volumes: [{name: data, persistentVolumeClaim: {claimName: device}}]
+        """
+            .formatted(leaderNode()));
+    exec("deployment/device", "echo good >/dev/data");
+    run("snapshot", "create", "device-good", "--volume", claim("device"));
+    exec("deployment/device", "echo late >/dev/data");
+
+    String output = run("volume", "rewind", claim("device"), "--to", "device-good", "--yes");
+    assertThat(exec("deployment/device", "head -c 4 /dev/data")).isEqualTo("good");
+
+    undo(output);
+    assertThat(exec("deployment/device", "head -c 4 /dev/data")).isEqualTo("late");
+  }
+
+  @Test
   void aVolumeThatOnlyStagingCanUnlockIsStagedAgain() throws Exception {
     kube.apply(
         """

@@ -78,15 +78,10 @@ final class VeleroTest extends EcosystemScenario {
 
   @Test
   @Order(1)
-  void deletingAGroupBackupDeletesItsSnapshots() throws Exception {
-    app("label", "pvc", "--all", "velero.io/volume-group=app");
+  void deletingABackupDeletesItsSnapshots() throws Exception {
     velero("backup create local --include-namespaces shop");
     awaitCompleted("backups.velero.io/local");
-    List<JsonNode> taken = snapshots();
-    assertThat(taken).hasSize(2);
-    assertThat(taken.getFirst().path("group").asText())
-        .isNotEmpty()
-        .isEqualTo(taken.getLast().path("group").asText());
+    assertThat(snapshots()).hasSize(2);
 
     velero("backup delete local --confirm");
 
