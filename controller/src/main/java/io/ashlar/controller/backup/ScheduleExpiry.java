@@ -6,6 +6,7 @@ import io.ashlar.controller.internal.history.RestorePoint;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
@@ -38,7 +39,10 @@ record ScheduleExpiry(
       return schedule;
     }
     Optional<RetentionState> grace = schedule.retention().filter(RetentionState::inGrace);
-    boolean complete = grace.isPresent() && seesAllPoints(schedule.spec());
+    boolean complete =
+        grace.isPresent()
+            && seesAllPoints(schedule.spec())
+            && (grace.get().former().isPresent() || !isCatchingUp(name, schedule, nowMillis));
     RetentionPlan plan = plans.of(repeats, name, schedule);
     Map<String, Long> deletedMillis = new TreeMap<>();
     Map<String, Long> expiring = new TreeMap<>();
@@ -72,6 +76,18 @@ record ScheduleExpiry(
     return (spec.target().isEmpty()
             || catalog.listedEras.getOrDefault(spec.target(), -1) == cluster.clock().age().era())
         && cluster.volumes().cached().values().stream().allMatch(cluster::isSure);
+  }
+
+  /** A restored store repeats a run at once, which can push a point out under outdated rules. */
+  private boolean isCatchingUp(String name, ScheduleRecord schedule, long nowMillis) {
+    return schedule.dueMillis().filter(due -> due <= nowMillis).isPresent()
+        || catalog.backups.cached().values().stream()
+            .anyMatch(it -> it.unfinished() && it.manifest().schedule().equals(name))
+        || cluster.volumes().cached().values().stream()
+            .anyMatch(
+                volume ->
+                    RunNames.snapshotsOf(name, volume)
+                        .anyMatch(it -> !SnapshotChanges.isTaken(volume, it)));
   }
 
   private RetentionState advanced(

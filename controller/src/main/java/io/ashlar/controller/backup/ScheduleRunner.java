@@ -168,7 +168,9 @@ final class ScheduleRunner {
           if (isUnchanged(schedule, volume)) {
             return true;
           }
+          // A retried run may have taken its snapshot before the last writes.
           Detached.of(volume, name)
+              .filter(_ -> SnapshotChanges.taken(volume, name, false).isEmpty())
               .ifPresent(it -> detached.put(List.of(schedule, volume.id().value()), it));
         }
       }

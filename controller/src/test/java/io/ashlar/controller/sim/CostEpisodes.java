@@ -71,7 +71,7 @@ record CostEpisodes(ModelSite site, Timeline timeline) {
     timeline.run(Duration.ofMinutes(4));
   }
 
-  private static ScheduleSpec everyMinuteIfChanged(String volume) {
+  static ScheduleSpec everyMinuteIfChanged(String volume) {
     return new ScheduleSpec(
         "@every 1m",
         "",

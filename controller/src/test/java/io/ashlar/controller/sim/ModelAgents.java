@@ -19,6 +19,7 @@ import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRecovery.Copy;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.Snapshot;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
@@ -244,6 +245,13 @@ class ModelAgents implements NodeAgents {
         .flatMap(it -> it.progress().entrySet().stream())
         .map(it -> new Resync(it.getKey(), it.getValue(), 0, 0, 0))
         .toList();
+  }
+
+  @Override
+  public ListBlocksReply listBlocksSince(
+      NodeId node, VolumeId volume, int snapshot, Snapshot base, long fromBlock)
+      throws AgentException {
+    return listBlocks(node, volume, snapshot, base.number(), fromBlock);
   }
 
   @Override

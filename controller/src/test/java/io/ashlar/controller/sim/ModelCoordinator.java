@@ -48,12 +48,13 @@ final class ModelCoordinator {
   private boolean closing;
   private boolean serving;
   private long settled;
-  private long writtenToken = -1;
+  private long writtenToken;
 
   ModelCoordinator(World world, ModelNode node, Truth volume, OptionalLong generation) {
     this.world = world;
     this.node = node;
     this.volume = volume;
+    this.writtenToken = this.volume.content.token();
     this.generation = generation;
     this.self = new CoordinatorRef(node.id, node.stateDirId, world.random.nextLong());
   }
