@@ -1,10 +1,12 @@
-# Built by deploy/dev/manual. The hooks take the home page and the navigation from README.md.
+# Built by deploy/dev/manual. The hooks take the home page from README.md, and the navigation from docs/contents.md.
 site_name: Ashlar
 site_description: Replicated block storage for Kubernetes
 site_dir: target/manual
 strict: true
 hooks: [deploy/dev/lib/manual_hooks.py]
-not_in_nav: /source/
+not_in_nav: |
+  /source/
+  /contents.md
 validation:
   omitted_files: warn
   absolute_links: warn

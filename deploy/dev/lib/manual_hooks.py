@@ -1,6 +1,6 @@
 """MkDocs hooks that turn pages written for a repository browser into a site.
 
-The README is the home page, and its table of pages is the navigation. Files outside docs/ that a page links to are
+The README is the home page, and docs/contents.md is the navigation. Files outside docs/ that a page links to are
 copied into the site, so that MkDocs checks those links too.
 """
 
@@ -14,6 +14,7 @@ from mkdocs.structure.files import File  # type: ignore[import-not-found]
 TOP = Path(__file__).resolve().parents[3]
 DOCS = TOP / "docs"
 README = TOP / "README.md"
+CONTENTS = DOCS / "contents.md"
 RELATIVE_LINK = re.compile(r"(?<=\]\()(?![a-z]+:)[^)#\s]+")
 SECTIONS = {"guides": "Operate", "reference": "Look up", "internals": "Design"}
 
@@ -29,15 +30,15 @@ def site_path(source: Path) -> str:
 
 
 def on_config(config: Any) -> None:
-    """A page that the README does not list goes to the section of its directory."""
-    table = README.read_text().split("## Documentation")[1]
+    """A page that the contents do not list goes to the section of its directory."""
+    table = CONTENTS.read_text()
     sections = {
-        title: re.findall(r"\(docs/([^)#]+)\)", row)
+        title: re.findall(r"\]\(([^)#]+)\)", row)
         for title, row in re.findall(r"^\| ([^|]+) \| (\[.*)", table, re.MULTILINE)
     }
     listed = {page for pages in sections.values() for page in pages}
     for page in sorted(DOCS.rglob("*.md")):
-        if site_path(page) not in listed:
+        if page != CONTENTS and site_path(page) not in listed:
             sections[SECTIONS.get(page.parent.name, "Develop")].append(site_path(page))
     config.nav = ["index.md", *({title: pages} for title, pages in sections.items())]
 
