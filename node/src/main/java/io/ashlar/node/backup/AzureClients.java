@@ -4,6 +4,7 @@ import com.azure.core.http.HttpClient;
 import com.azure.core.http.jdk.httpclient.JdkHttpClientBuilder;
 import com.azure.core.util.ConfigurationBuilder;
 import com.azure.core.util.ConfigurationSource;
+import com.azure.core.util.SharedExecutorService;
 import com.azure.storage.blob.BlobServiceClientBuilder;
 import com.azure.storage.blob.BlobServiceVersion;
 import com.azure.storage.common.StorageSharedKeyCredential;
@@ -22,6 +23,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -48,6 +51,19 @@ final class AzureClients {
   /** Shared, because each has threads and the SDK cannot close it. */
   private static final Cache<List<String>, HttpClient> HTTP =
       CacheBuilder.newBuilder().maximumSize(16).build();
+
+  private static final int THREADS = 16;
+
+  static {
+    // The SDK stops its own executor in a shutdown hook, while ours still has a lease to delete.
+    var executor =
+        new ScheduledThreadPoolExecutor(
+            THREADS, Thread.ofPlatform().name("azure-", 0).daemon().factory());
+    executor.setKeepAliveTime(1, TimeUnit.MINUTES);
+    executor.allowCoreThreadTimeOut(true);
+    executor.setRemoveOnCancelPolicy(true);
+    SharedExecutorService.getInstance().setExecutorService(executor);
+  }
 
   private AzureClients() {}
 

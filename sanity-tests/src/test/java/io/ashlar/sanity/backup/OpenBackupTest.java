@@ -80,6 +80,7 @@ final class OpenBackupTest {
     assertThat(site.ashlar("backup ls ext4 docs")).isEqualTo(listing);
     assertThat(site.onNode("grep -c open/mounts /proc/self/mounts")).isEqualTo("1");
     drillInPlace();
+    mountAsADevice();
     mountWithoutTheCluster(xfs);
   }
 
@@ -110,23 +111,42 @@ final class OpenBackupTest {
     site.unschedule("drilled");
   }
 
-  private void mountWithoutTheCluster(Path original) throws Exception {
-    Path at = Files.createDirectory(work.resolve("mnt"));
-    Path log = work.resolve("mount.log");
+  private void mountAsADevice() throws Exception {
+    startMount("ext4 device --device --server unix://" + site.cluster.apiSocket());
+    assertThat(
+            site.onNode(
+                "e2fsck -p %1$s/device || [ $? = 1 ]; debugfs -R 'ls docs' %1$s/device", work))
+        .contains("nothing");
+    mount.descendants().forEach(ProcessHandle::destroy);
+    assertThat(mount.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(Files.isSymbolicLink(work.resolve("device"))).isFalse();
+  }
+
+  private void startMount(String arguments) throws Exception {
     String command =
-        "cd %s; exec %s/deploy/launch backup mount xfs mnt --url azure://backups/production --endpoint http://%s:10000/test --secret secret --key-file secret"
-            .formatted(work, Site.TOP, HOST);
+        "cd %s; exec %s/deploy/launch backup mount %s --secret secret --key-file secret"
+            .formatted(work, Site.TOP, arguments);
     mount =
         new ProcessBuilder(site.cluster.execCommand("node1", List.of("sh", "-ec", command)))
             .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
+            .redirectOutput(work.resolve("mount.log").toFile())
             .start();
     Site.await(
         "the backup is mounted",
         () -> {
-          assertThat(mount.isAlive()).as("%s", Files.readString(log)).isTrue();
-          return Files.readString(log).contains("is open at");
+          assertThat(mount.isAlive()).as("%s", mountLog()).isTrue();
+          return mountLog().contains("is open at");
         });
+  }
+
+  private String mountLog() throws Exception {
+    return Files.readString(work.resolve("mount.log"));
+  }
+
+  private void mountWithoutTheCluster(Path original) throws Exception {
+    Path at = Files.createDirectory(work.resolve("mnt"));
+    startMount(
+        "xfs mnt --url azure://backups/production --endpoint http://%s:10000/test".formatted(HOST));
     site.ashlar("backup delete xfs --yes --no-wait");
     site.awaitField("/backups/xfs", "message", ".*is open.*");
     site.onNode("diff -r --no-dereference %s/docs %s/docs", original, at);
@@ -137,7 +157,7 @@ final class OpenBackupTest {
     site.assertFails("cannot read azure://", "backup cp ext4 large %s", work);
     assertThat(work.resolve("large")).doesNotExist();
     site.onNode("umount %s", at);
-    assertThat(mount.waitFor()).as("%s", Files.readString(log)).isEqualTo(1);
+    assertThat(mount.waitFor()).as("%s", mountLog()).isEqualTo(1);
     assertThat(site.onNode("cat /proc/self/mounts")).doesNotContain("ashlar:mount-");
   }
 
