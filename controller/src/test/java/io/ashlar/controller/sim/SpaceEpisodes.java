@@ -31,6 +31,7 @@ record SpaceEpisodes(ModelSite site, Timeline timeline) {
     long token = site.write(volume);
     String snapshot = site.snapshot(volume);
     var _ = site.write(volume);
+    timeline.run(Duration.ofSeconds(3)); // no disk writes a third of itself between two heartbeats
     site.stopPod(volume);
     String refusal =
         site.refusal(() -> site.client().rewind(volume, snapshot))
