@@ -52,6 +52,13 @@ public final class FileDisk implements Disk {
   public static final int REPLAY_THREADS = 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(FileDisk.class);
+
+  /** Without the kernel's queue, the threads are the device's queue depth. */
+  private static final int THREADS_MAX = 32;
+
+  /** A read that takes longer waits for the device, so another thread gains more than it costs. */
+  private static final long SLOW_READ_NANOS = TimeUnit.MICROSECONDS.toNanos(300);
+
   private static final int ALIGNMENT_BYTES = 4096;
   private static final int S_IFMT = 0170000;
   private static final int S_IFBLK = 0060000;
@@ -107,10 +114,23 @@ public final class FileDisk implements Disk {
     this.readiness = readiness;
     replayThreads.allowCoreThreadTimeOut(true);
     for (int i = 0; i < threads; i++) {
-      Thread thread = new Thread(this::work, "disk-" + path.getFileName() + "-" + i);
-      thread.setDaemon(true);
-      this.threads.add(thread);
-      thread.start();
+      addThread();
+    }
+  }
+
+  private synchronized void addThread() {
+    if (!closed) {
+      threads.add(
+          Thread.ofPlatform()
+              .name("disk-" + path.getFileName() + "-" + threads.size())
+              .daemon()
+              .start(this::work));
+    }
+  }
+
+  private synchronized void addThreadForBacklog() {
+    if (threads.size() < THREADS_MAX && calls.size() > threads.size() / 2) {
+      addThread();
     }
   }
 
@@ -393,9 +413,18 @@ public final class FileDisk implements Disk {
       calls.add(() -> complete(now(operation, offset, buffer), done));
     }
 
+    private int read(long offset, ByteBuffer buffer) {
+      long begun = System.nanoTime();
+      int errno = FileDescriptorIo.read(fd, buffer, offset);
+      if (System.nanoTime() - begun > SLOW_READ_NANOS) {
+        addThreadForBacklog();
+      }
+      return errno;
+    }
+
     private int now(Operation operation, long offset, ByteBuffer buffer) {
       return switch (operation) {
-        case READ -> FileDescriptorIo.read(fd, buffer, offset);
+        case READ -> read(offset, buffer);
         case WRITE -> FileDescriptorIo.write(fd, buffer, offset);
         case SYNCED_WRITE -> {
           int errno = FileDescriptorIo.write(fd, buffer, offset);
@@ -490,7 +519,9 @@ public final class FileDisk implements Disk {
     if (closed) {
       return;
     }
-    closed = true;
+    synchronized (this) {
+      closed = true; // no thread is added from here on
+    }
     replayThreads.close();
     offloaded.ifPresent(OffloadedTransfers::close);
     transfers.ifPresent(AsyncTransfers::close);
