@@ -455,8 +455,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 value: 1000000000
 preemptionPolicy: Never
@@ -473,8 +473,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 spec:
   hard: {pods: "1G"}
   scopeSelector:
@@ -491,8 +491,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 spec:
   maxUnavailable: 1
   selector:
@@ -510,8 +510,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 spec:
   minAvailable: 99%
   selector:
@@ -529,8 +529,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 
 ---
 # Source: ashlar/templates/device-holder.yaml
@@ -544,8 +544,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 automountServiceAccountToken: false
 
 ---
@@ -558,8 +558,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 automountServiceAccountToken: false
 
@@ -574,8 +574,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 automountServiceAccountToken: false
 
 ---
@@ -589,8 +589,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 automountServiceAccountToken: false
 
 ---
@@ -605,8 +605,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 
 ---
 # Source: ashlar/templates/authority.yaml
@@ -618,8 +618,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 
 ---
 # Source: ashlar/templates/driver.yaml
@@ -630,8 +630,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
     # The controllers mark it as the default unless the cluster has one.
     ashlar.io/default-class: auto
 provisioner: csi.ashlar.io
@@ -652,8 +652,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 rules:
   # The role itself, which the controllers check with a SubjectAccessReview.
   - apiGroups: [ashlar.io]
@@ -682,8 +682,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 rules:
   # kubectl ashlar finds the controllers, proves the user's identity, and connects.
   - apiGroups: [storage.k8s.io]
@@ -708,8 +708,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 rules:
   # The role itself, which the controllers check with a SubjectAccessReview.
   - apiGroups: [ashlar.io]
@@ -737,8 +737,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 rules:
   - apiGroups: [admissionregistration.k8s.io]
@@ -756,8 +756,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 rules:
   - apiGroups: [""]
@@ -778,8 +778,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 rules:
   # Records.
   - apiGroups: [ashlar.io]
@@ -904,8 +904,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 rules:
   # Only the claims of expired branches are deleted.
@@ -939,8 +939,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-drain-guard}
 subjects:
@@ -955,8 +955,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-controller}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -970,8 +970,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ashlar-undo}
 subjects:
@@ -987,8 +987,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 rules:
   - apiGroups: [""]
     resources: [podtemplates]
@@ -1016,8 +1016,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 rules:
   - apiGroups: [security.openshift.io]
     resources: [securitycontextconstraints]
@@ -1035,8 +1035,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 rules:
   - apiGroups: [security.openshift.io]
     resources: [securitycontextconstraints]
@@ -1053,8 +1053,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 rules:
   # Who leads, among the controllers and among each kind of sidecar.
   - apiGroups: [coordination.k8s.io]
@@ -1105,8 +1105,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 rules:
   # An upgrade leaves device holders and NFS gateways running. The controllers label them as up to date, or "helm --wait"
@@ -1133,8 +1133,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-drain-guard}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -1149,8 +1149,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-scc-nonroot-v2}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -1166,8 +1166,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-scc-privileged}
 subjects:
   - {kind: ServiceAccount, name: ashlar-node, namespace: ashlar}
@@ -1184,8 +1184,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-controller}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
@@ -1200,8 +1200,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-upgrade}
 subjects:
@@ -1218,8 +1218,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   ports:
@@ -1236,8 +1236,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   # Nodes try until one answers; that the pod counts as ready is seconds later.
@@ -1257,8 +1257,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 spec:
   selector: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: controller}
   ports:
@@ -1274,8 +1274,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: device-holder}
@@ -1286,8 +1286,8 @@ spec:
         app.kubernetes.io/component: device-holder
         app.kubernetes.io/instance: ashlar
         app.kubernetes.io/name: ashlar
-        app.kubernetes.io/version: 0.4.0
-        ashlar.io/supported-feature-level: "4"
+        app.kubernetes.io/version: 0.5.0
+        ashlar.io/supported-feature-level: "5"
     spec:
       serviceAccountName: ashlar-device-holder
       automountServiceAccountToken: false
@@ -1321,7 +1321,7 @@ spec:
         - operator: Exists
       containers:
         - name: device-holder
-          image: ashlar.io/ashlar:0.4.0
+          image: ashlar.io/ashlar:0.5.0
           imagePullPolicy: IfNotPresent
           args: [device-holder, --socket, /run/ashlar/holder.sock]
           securityContext:
@@ -1350,8 +1350,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: nfs-gateway}
@@ -1362,8 +1362,8 @@ spec:
         app.kubernetes.io/component: nfs-gateway
         app.kubernetes.io/instance: ashlar
         app.kubernetes.io/name: ashlar
-        app.kubernetes.io/version: 0.4.0
-        ashlar.io/supported-feature-level: "4"
+        app.kubernetes.io/version: 0.5.0
+        ashlar.io/supported-feature-level: "5"
     spec:
       serviceAccountName: ashlar-nfs-gateway
       automountServiceAccountToken: false
@@ -1395,7 +1395,7 @@ spec:
         - operator: Exists
       containers:
         - name: nfs-gateway
-          image: ashlar.io/ashlar:0.4.0
+          image: ashlar.io/ashlar:0.5.0
           imagePullPolicy: IfNotPresent
           args:
             - nfs-gateway
@@ -1446,8 +1446,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ashlar, app.kubernetes.io/component: node}
@@ -1461,8 +1461,8 @@ spec:
         app.kubernetes.io/component: node
         app.kubernetes.io/instance: ashlar
         app.kubernetes.io/name: ashlar
-        app.kubernetes.io/version: 0.4.0
-        ashlar.io/supported-feature-level: "4"
+        app.kubernetes.io/version: 0.5.0
+        ashlar.io/supported-feature-level: "5"
     spec:
       serviceAccountName: ashlar-node
       automountServiceAccountToken: false
@@ -1496,7 +1496,7 @@ spec:
         - operator: Exists
       containers:
         - name: node
-          image: ashlar.io/ashlar:0.4.0
+          image: ashlar.io/ashlar:0.5.0
           imagePullPolicy: IfNotPresent
           args:
             - node
@@ -1607,8 +1607,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 spec:
   replicas: 2
   selector:
@@ -1619,8 +1619,8 @@ spec:
         app.kubernetes.io/component: controller
         app.kubernetes.io/instance: ashlar
         app.kubernetes.io/name: ashlar
-        app.kubernetes.io/version: 0.4.0
-        ashlar.io/supported-feature-level: "4"
+        app.kubernetes.io/version: 0.5.0
+        ashlar.io/supported-feature-level: "5"
     spec:
       serviceAccountName: ashlar-controller
       priorityClassName: system-cluster-critical
@@ -1663,7 +1663,7 @@ spec:
         - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
       containers:
         - name: controller
-          image: ashlar.io/ashlar:0.4.0
+          image: ashlar.io/ashlar:0.5.0
           imagePullPolicy: IfNotPresent
           args:
             - controller
@@ -1834,8 +1834,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 webhooks:
   - name: pod-placement.ashlar.io
     admissionReviewVersions: [v1]
@@ -1868,8 +1868,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 webhooks:
   - name: drain-guard.ashlar.io
@@ -1898,8 +1898,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 spec:
   attachRequired: true
   podInfoOnMount: false
@@ -1921,8 +1921,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
   annotations:
     ashlar.io/eviction-webhook: ashlar-drain-guard
 template:
@@ -1931,8 +1931,8 @@ template:
       app.kubernetes.io/component: drain-guard
       app.kubernetes.io/instance: ashlar
       app.kubernetes.io/name: ashlar
-      app.kubernetes.io/version: 0.4.0
-      ashlar.io/supported-feature-level: "4"
+      app.kubernetes.io/version: 0.5.0
+      ashlar.io/supported-feature-level: "5"
   spec:
     serviceAccountName: ashlar-drain-guard
     automountServiceAccountToken: false
@@ -1950,7 +1950,7 @@ template:
       seccompProfile: {type: RuntimeDefault}
     containers:
       - name: guard
-        image: ashlar.io/ashlar:0.4.0
+        image: ashlar.io/ashlar:0.5.0
         imagePullPolicy: IfNotPresent
         command: [sleep, infinity]
         securityContext:
@@ -1969,8 +1969,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
   annotations: {helm.sh/resource-policy: keep}
 spec:
   # It cannot be evaluated once the definition of volumes is gone.
@@ -2002,8 +2002,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -2041,8 +2041,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -2074,8 +2074,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   # Without the level, nothing is known to be too old.
@@ -2122,8 +2122,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   failurePolicy: Fail
@@ -2155,8 +2155,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: ashlar-definitions.ashlar.ashlar
@@ -2174,8 +2174,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 spec:
   policyName: ashlar-drain-guard
   validationActions: [Deny]
@@ -2189,8 +2189,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
 spec:
   policyName: ashlar-records
   validationActions: [Deny]
@@ -2204,8 +2204,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-rollback
@@ -2221,8 +2221,8 @@ metadata:
   labels:
     app.kubernetes.io/name: ashlar
     app.kubernetes.io/instance: ashlar
-    app.kubernetes.io/version: 0.4.0
-    ashlar.io/supported-feature-level: "4"
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
   annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
 spec:
   policyName: ashlar-upgrade

@@ -21,7 +21,7 @@ final class NodeDaemon implements AutoCloseable {
   /** How long the rest of start-up yields the CPU to resuming attachments. */
   private static final Duration RESUME_TIMEOUT = Duration.ofSeconds(2);
 
-  private static final String VERSION = "0.4.0";
+  private static final String VERSION = "0.5.0";
 
   private final NodeResources node;
   private final ClusterConnections cluster;
