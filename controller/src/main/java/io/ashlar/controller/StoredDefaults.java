@@ -9,6 +9,7 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.internal.labels.EphemeralNodes;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.StoredAs;
+import io.ashlar.model.internal.Feature;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +24,6 @@ import java.util.Optional;
  */
 record StoredDefaults(@StoredAs("avoidEphemeralNodes") boolean avoidEphemeralNodes) {
   private static final String KEY = "defaults";
-  private static final int LEVEL = 3;
 
   /** That of {@link ClusterIdentity}, which every release writes at its first start. */
   private static final String IDENTITY_KEY = "cluster";
@@ -36,7 +36,8 @@ record StoredDefaults(@StoredAs("avoidEphemeralNodes") boolean avoidEphemeralNod
   static StoredDefaults open(ClusterStore store, int maxFeatureLevel) {
     Records<StoredDefaults> records =
         new Records<>(store, Collection.CLUSTER, StoredDefaults.class);
-    if (maxFeatureLevel >= LEVEL && store.get(Collection.CLUSTER, IDENTITY_KEY).isEmpty()) {
+    if (Feature.STORED_DEFAULTS.enabledAt(maxFeatureLevel)
+        && store.get(Collection.CLUSTER, IDENTITY_KEY).isEmpty()) {
       var _ = records.create(KEY, new StoredDefaults(true));
     }
     return records.get(KEY).map(Versioned::value).orElseGet(() -> new StoredDefaults(false));

@@ -1,7 +1,6 @@
 package io.ashlar.controller;
 
 import io.ashlar.controller.internal.trust.Authorities;
-import io.ashlar.controller.internal.trust.Revocations;
 import io.ashlar.controller.internal.trust.TrustStore;
 import io.ashlar.controller.nodes.NodeTokens;
 import io.ashlar.controller.nodes.SignedNames;
@@ -34,7 +33,7 @@ record StoredTrust(
     @StoredAs("certificate") String certificate,
     @StoredAs("key") String key,
     @StoredAs("tokenSecret") String tokenSecret,
-    @StoredAs(value = "rotation", since = Revocations.LEVEL) Map<String, String> rotation) {
+    @StoredAs(value = "rotation", since = 3) Map<String, String> rotation) {
   private static final String KEY = "authority";
 
   StoredTrust {

@@ -5,6 +5,7 @@ import io.ashlar.control.v1.HeartbeatRequest;
 import io.ashlar.env.Clock;
 import io.ashlar.internal.memory.NodeSizing;
 import io.ashlar.internal.progress.DependencyProblem;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.node.agent.HeartbeatListener;
 import io.ashlar.node.pool.DiskSettings;
 import io.ashlar.store.internal.NodeBudget;
@@ -34,8 +35,6 @@ final class NodeMemory implements NodeBudget, HeartbeatListener {
   private static final long REPLICA_BYTES = 64 << 10;
 
   private static final int WARNING_PERCENT = 85;
-
-  private static final int LEVEL = 4;
 
   private record Usage(int disks, long bytes) {}
 
@@ -147,6 +146,6 @@ final class NodeMemory implements NodeBudget, HeartbeatListener {
 
   @Override
   public boolean mayDowngrade() {
-    return featureLevel.getAsInt() < LEVEL;
+    return !Feature.MEMORY_BUDGETS.enabledAt(featureLevel.getAsInt());
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.node;
 
 import io.ashlar.model.internal.DiskClass;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.pool.DiskOpening;
 import io.ashlar.node.pool.NodeDisks;
@@ -70,7 +71,7 @@ final class PendingDisks {
       // A class that has a disk proves the level, even if the state directory was lost.
       if (!name.equals(DiskClass.DEFAULT)
           && each.getValue().isNew()
-          && node.level.current() < DiskClass.LEVEL) {
+          && !Feature.DISK_CLASSES.enabledAt(node.level.current())) {
         postponed.put(name, each.getValue());
       } else {
         node.directories.create(name);

@@ -1,6 +1,7 @@
 package io.ashlar.node;
 
 import io.ashlar.model.internal.DiskClass;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.disk.Remedies;
 import io.ashlar.node.loop.internal.LocalReplicas;
@@ -114,9 +115,12 @@ final class Pools implements DiskClasses, AutoCloseable {
   }
 
   private void openPostponed() {
-    LOG.info("event=classes_wait classes={} feature_level={}", postponed.keySet(), DiskClass.LEVEL);
+    LOG.info(
+        "event=classes_wait classes={} feature_level={}",
+        postponed.keySet(),
+        Feature.DISK_CLASSES.level());
     try {
-      while (node.level.current() < DiskClass.LEVEL && !closed) {
+      while (!Feature.DISK_CLASSES.enabledAt(node.level.current()) && !closed) {
         Thread.sleep(LEVEL_POLL);
       }
       for (String diskClass : postponed.keySet()) {
@@ -175,13 +179,13 @@ final class Pools implements DiskClasses, AutoCloseable {
     if (closed) {
       throw new DiskRefusal(DiskRefusal.Kind.WRONG_STATE, "the node daemon is ending");
     }
-    if (node.level.current() < DiskClass.LEVEL) {
+    if (!Feature.DISK_CLASSES.enabledAt(node.level.current())) {
       throw new DiskRefusal(
           DiskRefusal.Kind.WRONG_STATE,
           "disk class %s needs feature level %d; \"ashlar cluster get\" shows what the level waits"
               + " for",
           diskClass,
-          DiskClass.LEVEL);
+          Feature.DISK_CLASSES.level());
     }
     if (running.size() >= CLASSES_MAX) {
       throw new DiskRefusal(

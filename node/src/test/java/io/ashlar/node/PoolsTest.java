@@ -15,7 +15,7 @@ import io.ashlar.control.v1.ReplicaInfo;
 import io.ashlar.disk.DiskImage;
 import io.ashlar.model.View;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.DiskClass;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.net.DataLoop;
 import io.ashlar.node.attach.Coordinators;
 import io.ashlar.node.disk.NoDeviceException;
@@ -56,7 +56,7 @@ final class PoolsTest {
   @BeforeEach
   void createState() throws IOException {
     Files.createDirectory(folder.resolve("state"));
-    setLevel(DiskClass.LEVEL);
+    setLevel(Feature.DISK_CLASSES.level());
   }
 
   private void setLevel(int level) throws IOException {

@@ -41,10 +41,9 @@ public record Manifest(
     @StoredAs(value = "role", since = 3) @JsonInclude(JsonInclude.Include.NON_EMPTY) String role,
     @StoredAs(value = "sameAs", since = 3) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         String sameAs,
-    @StoredAs(value = "lineage", since = Lineage.LEVEL) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "lineage", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         Optional<Lineage> lineage,
-    @StoredAs(value = "intervalSeconds", since = Lineage.LEVEL)
-        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "intervalSeconds", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         Optional<Long> intervalSeconds,
     @StoredAs(value = "hookFailure", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         String hookFailure) {
@@ -149,8 +148,7 @@ public record Manifest(
       @StoredAs("wrappedKey") String wrappedKey,
       @StoredAs("keyCheck") String keyCheck,
       @StoredAs("origins") List<Origin> origins,
-      @StoredAs(value = "claimMetadata", since = ClaimMetadata.LEVEL)
-          @JsonInclude(JsonInclude.Include.NON_EMPTY)
+      @StoredAs(value = "claimMetadata", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
           Optional<ClaimMetadata> claimMetadata) {
     public Volume {
       id = new VolumeId(id).value();

@@ -6,6 +6,7 @@ import io.ashlar.backup.internal.RepositoryKeys;
 import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.seal.DataKey;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -24,8 +25,6 @@ public final class Repository {
   /** Releases up to 0.3.0 refuse it. */
   private static final int ENCRYPTED_FORMAT = 2;
 
-  private static final int CHECKS_LEVEL = 4;
-  private static final int EXTENTS_LEVEL = 4;
   private static final String MARKER = "ashlar-repository.json";
   private static final int MARKER_BYTES_MAX = 64 << 10;
 
@@ -195,11 +194,12 @@ public final class Repository {
   }
 
   private boolean usesChecks(int sections) {
-    return featureLevel >= CHECKS_LEVEL && sections >= CheckRecord.SECTIONS_MIN;
+    return Feature.BACKUP_CHECK_RECORDS.enabledAt(featureLevel)
+        && sections >= CheckRecord.SECTIONS_MIN;
   }
 
   boolean recordsExtents() {
-    return featureLevel >= EXTENTS_LEVEL;
+    return Feature.BACKUP_EXTENTS.enabledAt(featureLevel);
   }
 
   VolumeObjects of(String volume) {

@@ -34,10 +34,8 @@ public record Membership(
     @StoredAs("members") List<Member> members,
     @StoredAs("snapshots") List<Snapshot> snapshots,
     @StoredAs("rollback") Integer rollback,
-    @StoredAs(value = "rollbackUnstarted", since = Membership.CANCEL_ROLLBACK_LEVEL)
-        Optional<Boolean> rollbackUnstarted,
-    @StoredAs(value = "multiAttachments", since = MultiAttachment.LEVEL)
-        List<MultiAttachment> multiAttachments) {
+    @StoredAs(value = "rollbackUnstarted", since = 2) Optional<Boolean> rollbackUnstarted,
+    @StoredAs(value = "multiAttachments", since = 3) List<MultiAttachment> multiAttachments) {
 
   /** See {@link #generationOf}. */
   public static final long NOT_ATTACHED = -1;

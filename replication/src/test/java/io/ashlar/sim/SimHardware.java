@@ -2,6 +2,7 @@ package io.ashlar.sim;
 
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.internal.Probe;
 import io.ashlar.wire.internal.Sweep;
@@ -62,7 +63,8 @@ final class SimHardware {
   }
 
   static void requireKnown(Message message, int featureLevel) {
-    if (featureLevel < Sweep.LEVEL && (message instanceof Sweep || message instanceof Probe)) {
+    if (!Feature.SWEEPS.enabledAt(featureLevel)
+        && (message instanceof Sweep || message instanceof Probe)) {
       throw new SimFailure("0.3.0 cannot decode " + message);
     }
   }

@@ -10,6 +10,7 @@ import io.ashlar.controller.state.backup.TargetRecord;
 import io.ashlar.controller.store.CachedRecords;
 import io.ashlar.controller.store.ClusterStore.Subscription;
 import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,6 @@ import java.util.function.Predicate;
 
 /** Runs the reconcilers of this package while this controller leads. */
 public final class BackupLoops implements AutoCloseable {
-  private static final int FEATURE_LEVEL = 2;
   private static final Duration SNAPSHOT_WAIT = Duration.ofSeconds(10);
 
   private static final Predicate<VolumeRecord> MAY_NEED_STEP =
@@ -110,7 +110,7 @@ public final class BackupLoops implements AutoCloseable {
         catalog.targets.cached().all().stream().filter(targets::wanted).toList();
     List<Versioned<ScheduleRecord>> schedules = catalog.schedules.cached().all();
     // Custom resources can be written before the nodes are upgraded.
-    if (!(due.isEmpty() && schedules.isEmpty()) && catalog.targets.allowsLevel(FEATURE_LEVEL)) {
+    if (!(due.isEmpty() && schedules.isEmpty()) && catalog.targets.allows(Feature.BACKUPS)) {
       due.forEach(it -> targetLoop.kick(it.key()));
       schedules.forEach(it -> scheduleLoop.kick(it.key()));
     }

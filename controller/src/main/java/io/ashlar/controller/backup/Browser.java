@@ -12,6 +12,7 @@ import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -20,7 +21,6 @@ import java.util.stream.Stream;
 /** Sends each point's queries to the same node, so that every controller finds it mounted. */
 record Browser(Catalog catalog, Movers movers, TargetCredentials credentials)
     implements PointFiles {
-  static final int LEVEL = 4;
 
   /** Below the time that the API's server gives a request. */
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
@@ -70,9 +70,11 @@ record Browser(Catalog catalog, Movers movers, TargetCredentials credentials)
       Optional<NodeId> candidate,
       ReadFilesRequest.Builder request,
       Consumer<ReadFilesRequest.Builder> open) {
-    if (!catalog.targets.allowsLevel(LEVEL)) {
+    if (!catalog.targets.allows(Feature.FILE_BROWSING)) {
       throw new RefusedException(
-          Kind.WRONG_STATE, "reading files needs feature level %d: finish the upgrade", LEVEL);
+          Kind.WRONG_STATE,
+          "reading files needs feature level %d: finish the upgrade",
+          Feature.FILE_BROWSING.level());
     }
     NodeId node =
         candidate.orElseThrow(

@@ -29,6 +29,7 @@ import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.VolumeParameter;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -53,7 +54,6 @@ record ClaimRestores(
     VolumeService volumeService,
     SnapshotBackups snapshotBackups,
     Targets targets) {
-  private static final int LEVEL = 3;
 
   /** How long the trash outlasts the last request of a pending claim. */
   private static final Duration TRASH_EXTENSION = Duration.ofDays(1);
@@ -116,12 +116,12 @@ record ClaimRestores(
   }
 
   private VolumeRecord begin(RestoreFrom from, VolumeRequest request, Deadline deadline) {
-    if (!cluster.volumes().allowsLevel(LEVEL)) {
+    if (!cluster.volumes().allows(Feature.RESTORE_FROM)) {
       throw new RefusedException(
           Kind.WRONG_STATE,
           "%s needs cluster feature level %d: finish the upgrade",
           VolumeParameter.RESTORE_FROM.key(),
-          LEVEL);
+          Feature.RESTORE_FROM.level());
     }
     String name = from.target();
     TargetRecord target = awaitListing(name, request, deadline);

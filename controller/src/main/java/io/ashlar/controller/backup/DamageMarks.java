@@ -4,6 +4,7 @@ import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.store.Records;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -15,7 +16,7 @@ import java.util.stream.Collectors;
 /** Records which backups cannot be restored. Only a verification that passes removes the mark. */
 record DamageMarks(Catalog catalog, Movers movers, Events events) {
   BackupRecord marked(BackupRecord backup, String why) {
-    return backup.damagedBy(why, records().allowsLevel(BackupRecord.DAMAGE_LEVEL));
+    return backup.damagedBy(why, records().allows(Feature.DAMAGE_MARKS));
   }
 
   /** Marks what a backup's job has found, except that backup. */

@@ -12,6 +12,7 @@ import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.controller.state.backup.internal.Drill;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -122,7 +123,7 @@ record Drills(Cluster cluster, Catalog catalog, Events events) {
   }
 
   void begin(BackupRecord backup, String mode) {
-    if (mode.equals(Drill.MOUNT) && !catalog.backups.allowsLevel(Browser.LEVEL)) {
+    if (mode.equals(Drill.MOUNT) && !catalog.backups.allows(Feature.FILE_BROWSING)) {
       return;
     }
     catalog.update(

@@ -11,6 +11,7 @@ import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.Attempt;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -32,7 +33,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Hooks {
   private static final Logger log = LoggerFactory.getLogger(Hooks.class);
-  private static final int LEVEL = 4;
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(20);
 
   /** How long an application waits for its snapshot. */
@@ -66,7 +66,7 @@ final class Hooks {
 
   /** Empty if no pod of these volumes has a hook. */
   Optional<Run> of(List<VolumeRecord> volumes) {
-    if (port.isEmpty() || !cluster.volumes().allowsLevel(LEVEL)) {
+    if (port.isEmpty() || !cluster.volumes().allows(Feature.HOOKS)) {
       return Optional.empty();
     }
     Run run = new Run(volumes);

@@ -28,6 +28,7 @@ import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.csi.v1.CreateVolumeRequest;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -176,7 +177,7 @@ public record Restores(BackupContext context) {
     VolumeRecord done = context.histories().restored(RestoreChanges.finished(reverted), true);
     // The half-applied blocks are in no snapshot, so their rollback needs no space.
     return done.membership().rollback() != 0
-            && context.cluster().volumes().allowsLevel(RollbackJob.LEVEL)
+            && context.cluster().volumes().allows(Feature.ROLLBACK_JOBS)
         ? RollbackJob.begun(done, 0)
         : done;
   }

@@ -16,13 +16,13 @@ import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /** Requests about schedules, and which volumes they select. */
 public record Schedules(BackupContext context) {
-  private static final int OFFSETS_LEVEL = 3;
 
   public List<Versioned<ScheduleRecord>> list() {
     return records().cached().all();
@@ -36,12 +36,12 @@ public record Schedules(BackupContext context) {
   public Versioned<ScheduleRecord> put(String name, ScheduleSpec spec) {
     Catalog.requireName("schedule", name);
     spec.validate();
-    if (spec.timeZone().matches("[-+].*") && !records().allowsLevel(OFFSETS_LEVEL)) {
+    if (spec.timeZone().matches("[-+].*") && !records().allows(Feature.TIME_ZONE_OFFSETS)) {
       throw new RefusedException(
           Kind.WRONG_STATE,
           "an offset as time zone needs cluster feature level %d: name a zone, or finish the"
               + " upgrade",
-          OFFSETS_LEVEL);
+          Feature.TIME_ZONE_OFFSETS.level());
     }
     if (!spec.target().isEmpty()) {
       new Targets(context).requireWritable(spec.target());
@@ -56,7 +56,7 @@ public record Schedules(BackupContext context) {
 
   /** See {@link RetentionState#observed}. */
   ScheduleRecord observed(ScheduleRecord schedule) {
-    return records().allowsLevel(RetentionState.LEVEL)
+    return records().allows(Feature.RETENTION_STATE)
         ? RetentionState.observed(
             schedule,
             context.cluster().clock().age().era(),

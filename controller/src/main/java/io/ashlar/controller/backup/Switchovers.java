@@ -17,6 +17,7 @@ import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.TargetRecord;
 import io.ashlar.controller.state.internal.Exclusion;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,17 +42,16 @@ record Switchovers(
     Restores restores,
     Succession succession,
     Targets targets) {
-  static final int LEVEL = 3;
 
   private static final Duration WITNESS_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration WITNESS_POLL = Duration.ofMillis(100);
 
   private void requireLevel() {
-    if (!cluster.volumes().allowsLevel(LEVEL)) {
+    if (!cluster.volumes().allows(Feature.SWITCHOVERS)) {
       throw new RefusedException(
           Kind.WRONG_STATE,
           "a switchover needs cluster feature level %d: finish the upgrade",
-          LEVEL);
+          Feature.SWITCHOVERS.level());
     }
   }
 

@@ -16,6 +16,7 @@ import io.ashlar.controller.state.backup.TargetSpec;
 import io.ashlar.keys.KeyException;
 import io.ashlar.keys.Keyring;
 import io.ashlar.keys.WrappedKey;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.seal.DataKey;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -105,11 +106,11 @@ record TargetCredentials(Catalog catalog, BackupEnvironment environment, Wrappin
 
   TargetAccess withoutKey(TargetSpec spec) {
     spec.validate();
-    if (spec.needsLevel() && !catalog.targets.allowsLevel(TargetSpec.LEVEL)) {
+    if (spec.needsLevel() && !catalog.targets.allows(Feature.TARGET_OPTIONS)) {
       throw new RefusedException(
           Kind.WRONG_STATE,
           "this target needs feature level %d: finish the upgrade",
-          TargetSpec.LEVEL);
+          Feature.TARGET_OPTIONS.level());
     }
     Map<String, String> secret = secret(spec.secret());
     TargetAccess access =

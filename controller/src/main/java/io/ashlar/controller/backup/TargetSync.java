@@ -1,7 +1,6 @@
 package io.ashlar.controller.backup;
 
 import io.ashlar.backup.Manifest;
-import io.ashlar.backup.internal.Lineage;
 import io.ashlar.control.v1.ListManifestsRequest;
 import io.ashlar.control.v1.ManifestRef;
 import io.ashlar.control.v1.ManifestText;
@@ -13,9 +12,9 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.BackupRecord.Phase;
 import io.ashlar.controller.state.backup.TargetRecord;
-import io.ashlar.controller.state.backup.TargetSpec;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -139,7 +138,7 @@ final class TargetSync {
             });
     List<String> open =
         found.values().stream()
-            .filter(it -> it.getOpen() && catalog.targets.allowsLevel(TargetSpec.LEVEL))
+            .filter(it -> it.getOpen() && catalog.targets.allows(Feature.TARGET_OPTIONS))
             .map(ManifestRef::getBackupId)
             .toList();
     Map<String, String> lost = new TreeMap<>();
@@ -172,14 +171,14 @@ final class TargetSync {
         warning = text.getDamage() + "; repair or remove that object";
       } else if (!text.getJson().isEmpty() && catalog.byId(ref.getBackupId()).isEmpty()) {
         Manifest manifest = Manifest.parse(text.getJson());
-        if (!catalog.backups.allowsLevel(Lineage.LEVEL)) {
+        if (!catalog.backups.allows(Feature.LINEAGE)) {
           manifest = manifest.withHistory(Optional.empty(), Optional.empty()).withHookFailure("");
         }
         catalog.backups.create(
             ref.getBackupId(),
             BackupRecord.discovered(
                 name,
-                catalog.backups.allowsLevel(Switchovers.LEVEL)
+                catalog.backups.allows(Feature.SWITCHOVERS)
                     ? manifest
                     : manifest.withSwitchover("", "")));
       }

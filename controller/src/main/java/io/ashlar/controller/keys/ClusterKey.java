@@ -7,6 +7,7 @@ import io.ashlar.controller.store.Records;
 import io.ashlar.keys.KeyException;
 import io.ashlar.keys.Keyring;
 import io.ashlar.keys.WrappedKey;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.seal.DataKey;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -19,7 +20,6 @@ import java.util.function.Function;
  * a cached copy would wrap new volumes with a key that is no longer stored. Thread-safe.
  */
 public final class ClusterKey {
-  private static final int FEATURE_LEVEL = 2;
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final String REMEDY =
       "Restore it from your backup: see 'Restore the cluster key' in docs/guides/encryption.md";
@@ -42,12 +42,12 @@ public final class ClusterKey {
   }
 
   WrappedKey newKey() {
-    if (!volumes.allowsLevel(FEATURE_LEVEL)) {
+    if (!volumes.allows(Feature.CLUSTER_KEY)) {
       throw new RefusedException(
           Kind.WRONG_STATE,
           "encryption with the cluster key needs feature level %d: finish the upgrade ('ashlar"
               + " cluster get' shows what it waits for), or name a Secret in the StorageClass",
-          FEATURE_LEVEL);
+          Feature.CLUSTER_KEY.level());
     }
     return use(store.read().orElseGet(this::generate), Keyring::newKey);
   }

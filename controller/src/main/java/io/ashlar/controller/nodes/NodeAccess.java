@@ -4,6 +4,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records;
 import io.ashlar.grpc.PeerCheck;
 import io.ashlar.model.Member;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.VolumeNodes;
 import io.ashlar.tls.TlsNames;
 import java.util.Set;
@@ -25,7 +26,7 @@ final class NodeAccess {
 
   /** In the call's thread. */
   static boolean isEnforced(Records<VolumeRecord> volumes) {
-    return PeerCheck.caller().isPresent() && volumes.allowsLevel(VolumeNodes.LEVEL);
+    return PeerCheck.caller().isPresent() && volumes.allows(Feature.VOLUME_ACCESS);
   }
 
   /** The certificate names of the volume's nodes, and of one that is getting a replica. */

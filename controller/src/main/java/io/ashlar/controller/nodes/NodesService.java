@@ -15,7 +15,7 @@ import io.ashlar.controller.store.StoreClock;
 import io.ashlar.controller.upgrade.FeatureGate;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
-import io.ashlar.model.internal.VolumeNodes;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.tls.TlsNames;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -177,7 +177,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
         .filter(record -> record.id().value().equals(volumeId))
         .filter(
             record ->
-                features.filter(gate -> gate.level() >= VolumeNodes.LEVEL).isEmpty()
+                features.filter(gate -> Feature.VOLUME_ACCESS.enabledAt(gate.level())).isEmpty()
                     || NodeAccess.names(record).contains(TlsNames.node(caller.value())))
         .flatMap(record -> record.spec().claim())
         .map(it -> ClaimName.newBuilder().setNamespace(it.namespace()).setName(it.name()).build());

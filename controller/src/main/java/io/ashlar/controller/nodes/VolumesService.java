@@ -29,6 +29,7 @@ import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.ReadRouting;
 import io.ashlar.model.internal.VolumeNodes;
 import io.ashlar.tls.TlsNames;
@@ -350,7 +351,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
         ControlMapping.volume(
             new Versioned<>(volume.key(), volume.value(), revision(volume)),
             this::replicationAddress);
-    return volumes.allowsLevel(ReadRouting.LEVEL) ? withReadRouting(view, volume.value()) : view;
+    return volumes.allows(Feature.READ_ROUTING) ? withReadRouting(view, volume.value()) : view;
   }
 
   private VolumeView withReadRouting(VolumeView view, VolumeRecord volume) {

@@ -25,6 +25,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -170,7 +171,7 @@ public final class RecordRecovery {
     }
     VolumeRecord next =
         RecordRecovered.of(old, known, copies, era, cluster.platform().epochMillis());
-    return cluster.volumes().allowsLevel(RecoveredRollback.LEVEL)
+    return cluster.volumes().allows(Feature.RECOVERED_ROLLBACKS)
         ? RecoveredRollback.carriedOver(old, next)
         : next;
   }

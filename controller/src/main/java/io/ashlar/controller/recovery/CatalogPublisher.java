@@ -11,6 +11,7 @@ import io.ashlar.controller.store.internal.ChangeFeed;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +23,6 @@ import java.util.stream.Stream;
  * Sends changed volume records to the catalogs of their replicas' nodes. One thread of the leader.
  */
 public final class CatalogPublisher {
-  private static final int FEATURE_LEVEL = 2;
   private static final int BATCH_BYTES = 1 << 20;
 
   /** A restarting node fails a few attempts; a warning needs this many in a row. */
@@ -55,7 +55,7 @@ public final class CatalogPublisher {
   }
 
   public void step() {
-    if (!cluster.volumes().allowsLevel(FEATURE_LEVEL) || !cluster.nodes().haveSpoken()) {
+    if (!cluster.volumes().allows(Feature.RECOVERY_CATALOG) || !cluster.nodes().haveSpoken()) {
       return;
     }
     noteChanges();
@@ -81,7 +81,7 @@ public final class CatalogPublisher {
    * Any thread.
    */
   public static void publishNow(Cluster cluster, Versioned<VolumeRecord> volume) {
-    if (cluster.volumes().allowsLevel(FEATURE_LEVEL)) {
+    if (cluster.volumes().allows(Feature.RECOVERY_CATALOG)) {
       List<CatalogEntry> entry = batch(List.of(volume));
       var _ =
           cluster.toAll(

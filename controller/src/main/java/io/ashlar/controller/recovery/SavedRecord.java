@@ -2,9 +2,9 @@ package io.ashlar.controller.recovery;
 
 import io.ashlar.control.v1.CatalogEntry;
 import io.ashlar.controller.state.RecordCodec;
-import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.model.internal.Feature;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +60,6 @@ record SavedRecord(VolumeRecord record, long revision) {
   int requiredLevel() {
     return Math.max(
         CODEC.requiredLevel(record),
-        record.membership().rollback() == 0 ? 1 : RecoveredRollback.LEVEL);
+        record.membership().rollback() == 0 ? 1 : Feature.RECOVERED_ROLLBACKS.level());
   }
 }

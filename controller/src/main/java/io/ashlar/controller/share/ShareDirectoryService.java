@@ -13,6 +13,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.grpc.PeerCheck;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.VolumeNodes;
 import io.ashlar.tls.TlsNames;
 import io.grpc.stub.StreamObserver;
@@ -59,6 +60,6 @@ public final class ShareDirectoryService extends ShareDirectoryGrpc.ShareDirecto
                             Share.of(record).clients().stream().map(Publication::node))
                         .anyMatch(it -> TlsNames.node(it.value()).equals(caller)))
             .orElse(true)
-        || !cluster.volumes().allowsLevel(VolumeNodes.LEVEL);
+        || !cluster.volumes().allows(Feature.VOLUME_ACCESS);
   }
 }

@@ -3,6 +3,7 @@ package io.ashlar.controller.state;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.VolumeParameter;
+import io.ashlar.model.internal.Feature;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,7 +20,7 @@ public record ClaimState(
     @StoredAs("namespace") String namespace,
     @StoredAs("name") String name,
     @StoredAs("labels") Map<String, String> labels,
-    @StoredAs(value = "metadata", since = ClaimMetadata.LEVEL) Optional<ClaimMetadata> metadata) {
+    @StoredAs(value = "metadata", since = 4) Optional<ClaimMetadata> metadata) {
   public ClaimState {
     labels = new TreeMap<>(labels);
     labels.keySet().removeIf(key -> !VolumeParameter.hasPrefix(key));
@@ -36,7 +37,7 @@ public record ClaimState(
 
   /** Without what the cluster's feature level does not allow in a record. */
   public ClaimState storable(IntPredicate levelReached) {
-    return metadata.isEmpty() || levelReached.test(ClaimMetadata.LEVEL)
+    return metadata.isEmpty() || levelReached.test(Feature.CLAIM_METADATA.level())
         ? this
         : withMetadata(Optional.empty());
   }

@@ -18,7 +18,7 @@ public record Operations(
     @StoredAs("fencing") Optional<Fencing> fencing,
     @StoredAs("adding") Optional<Adding> adding,
     @StoredAs("expanding") Optional<Expanding> expanding,
-    @StoredAs(value = "moving", since = Moving.LEVEL) Optional<Moving> moving) {
+    @StoredAs(value = "moving", since = 2) Optional<Moving> moving) {
 
   public static final Operations NONE =
       new Operations(

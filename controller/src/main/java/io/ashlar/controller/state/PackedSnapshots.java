@@ -25,7 +25,6 @@ import java.util.zip.InflaterInputStream;
  * this release does not know. Pure.
  */
 final class PackedSnapshots {
-  static final int LEVEL = 4;
 
   /** Shorter lists stay readable. */
   static final int ROWS_MIN = 16;

@@ -17,6 +17,7 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +100,7 @@ public final class RecordCodec<T> {
   public String packed(T record, String text, IntPredicate levelReached) {
     return record instanceof VolumeRecord volume
             && volume.snapshots().all().size() >= PackedSnapshots.ROWS_MIN
-            && levelReached.test(PackedSnapshots.LEVEL)
+            && levelReached.test(Feature.PACKED_SNAPSHOTS.level())
         ? PackedSnapshots.pack(text)
         : text;
   }

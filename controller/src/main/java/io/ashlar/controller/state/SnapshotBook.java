@@ -24,9 +24,8 @@ public record SnapshotBook(
     @StoredAs("all") List<VolumeSnapshot> all,
     @StoredAs("sourceDeleted") boolean sourceDeleted,
     @StoredAs("deletionUntold") boolean deletionUntold,
-    @StoredAs(value = "rollbackInDoubt", since = RecoveredRollback.LEVEL)
-        Optional<Boolean> rollbackInDoubt,
-    @StoredAs(value = "bookmarks", since = SnapshotBook.BOOKMARKS_LEVEL) List<Snapshot> bookmarks) {
+    @StoredAs(value = "rollbackInDoubt", since = 2) Optional<Boolean> rollbackInDoubt,
+    @StoredAs(value = "bookmarks", since = 3) List<Snapshot> bookmarks) {
   /** The feature level at which bookmarks can be stored. */
   public static final int BOOKMARKS_LEVEL = 3;
 

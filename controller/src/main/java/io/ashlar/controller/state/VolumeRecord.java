@@ -59,13 +59,13 @@ public record VolumeRecord(
     @StoredAs("snapshots") SnapshotBook snapshots,
     @StoredAs("source") Optional<ContentSource> source,
     @StoredAs("era") Integer era,
-    @StoredAs(value = "share", since = Share.LEVEL) Optional<Share> share,
-    @StoredAs(value = "loss", since = DataLoss.LEVEL) Optional<DataLoss> loss,
-    @StoredAs(value = "trash", since = TrashEntry.LEVEL) Optional<TrashEntry> trash,
-    @StoredAs(value = "rewind", since = Rewind.LEVEL) Optional<Rewind> rewind,
-    @StoredAs(value = "history", since = VolumeHistory.LEVEL) Optional<VolumeHistory> history,
-    @StoredAs(value = "rollbackJob", since = RollbackJob.LEVEL) Optional<RollbackJob> rollbackJob,
-    @StoredAs(value = "replacement", since = Replacement.LEVEL) Optional<Replacement> replacement)
+    @StoredAs(value = "share", since = 2) Optional<Share> share,
+    @StoredAs(value = "loss", since = 3) Optional<DataLoss> loss,
+    @StoredAs(value = "trash", since = 3) Optional<TrashEntry> trash,
+    @StoredAs(value = "rewind", since = 3) Optional<Rewind> rewind,
+    @StoredAs(value = "history", since = 4) Optional<VolumeHistory> history,
+    @StoredAs(value = "rollbackJob", since = 4) Optional<RollbackJob> rollbackJob,
+    @StoredAs(value = "replacement", since = 4) Optional<Replacement> replacement)
     implements Indexed {
 
   public VolumeRecord {

@@ -7,6 +7,7 @@ import io.ashlar.model.FailureMode;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.VolumeParameter;
+import io.ashlar.model.internal.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,9 +49,6 @@ public record VolumeSpec(
     @StoredAs(value = "restore", since = 2) Optional<Restore> restore) {
   /** The feature level that settings, allowed topologies and the claim need. */
   public static final int SETTINGS_LEVEL = 2;
-
-  /** Older controllers would neither expand by rule nor enforce locks. */
-  private static final int RULES_LEVEL = 3;
 
   public VolumeSpec {
     compression = Objects.requireNonNullElse(compression, Compression.NONE);
@@ -254,7 +252,7 @@ public record VolumeSpec(
     boolean expands =
         settings.keySet().stream().anyMatch(it -> it.startsWith(VolumeParameter.AUTO_EXPAND.key()));
     return expands || settings.containsKey(VolumeParameter.LOCKED.key())
-        ? RULES_LEVEL
+        ? Feature.VOLUME_RULES.level()
         : FeatureLevel.FIRST;
   }
 

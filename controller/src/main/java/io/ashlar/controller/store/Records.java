@@ -7,6 +7,7 @@ import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.ClusterStore.Entry;
 import io.ashlar.controller.store.ClusterStore.Subscription;
 import io.ashlar.model.FeatureLevel;
+import io.ashlar.model.internal.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +88,11 @@ public final class Records<T> {
       highestAllowed = level;
     }
     return reached;
+  }
+
+  /** Whether the cluster has reached the level of {@code feature}. */
+  public boolean allows(Feature feature) {
+    return allowsLevel(feature.level());
   }
 
   /**

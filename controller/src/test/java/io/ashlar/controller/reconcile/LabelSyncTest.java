@@ -10,6 +10,7 @@ import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -155,7 +156,7 @@ final class LabelSyncTest {
     sync.step();
     assertThat(bench.volume().value().spec().claimMetadata()).isEmpty();
 
-    bench.featureLevel = ClaimMetadata.LEVEL;
+    bench.featureLevel = Feature.CLAIM_METADATA.level();
     sync.step();
 
     assertThat(bench.volume().value().spec().claimMetadata()).contains(metadata);

@@ -4,6 +4,7 @@ import io.ashlar.control.v1.VolumeProblem;
 import io.ashlar.control.v1.VolumeProblem.Kind;
 import io.ashlar.env.Clock;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +24,6 @@ public final class VolumeProblems {
 
   private static final Duration RETENTION = Duration.ofSeconds(75);
 
-  /** From this feature level the controller records a loss, and verifies its repair. */
-  private static final int LOSS_RECORDED_LEVEL = 3;
-
   private static final Duration UNRECORDED_LOSS_RETENTION = Duration.ofMinutes(15);
 
   private record Report(VolumeProblem problem, long expiresAt) {}
@@ -42,7 +40,7 @@ public final class VolumeProblems {
   }
 
   void featureLevel(int level) {
-    lossRetention = level >= LOSS_RECORDED_LEVEL ? RETENTION : UNRECORDED_LOSS_RETENTION;
+    lossRetention = Feature.LOSS_RECORDS.enabledAt(level) ? RETENTION : UNRECORDED_LOSS_RETENTION;
   }
 
   void outOfSpace(VolumeId volume, String detail) {

@@ -1,5 +1,6 @@
 package io.ashlar.node.frontend;
 
+import io.ashlar.model.internal.Feature;
 import io.ashlar.node.frontend.KernelSupport.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,8 +13,6 @@ import java.util.function.Function;
  * @param warning what the operator should know; empty if the front-end has no limitation
  */
 public record FrontEndChoice(FrontEndKind kind, boolean usable, String warning) {
-  /** The release before this level cannot take over an NBD or ublk device after a rollback. */
-  private static final int DRIVER_FEATURE_LEVEL = 2;
 
   private static final List<FrontEndKind> AUTOMATIC =
       List.of(FrontEndKind.UBLK, FrontEndKind.NBD, FrontEndKind.FUSE);
@@ -27,7 +26,7 @@ public record FrontEndChoice(FrontEndKind kind, boolean usable, String warning) 
       Optional<FrontEndKind> override,
       int featureLevel,
       Function<FrontEndKind, KernelSupport> probe) {
-    if (featureLevel < DRIVER_FEATURE_LEVEL) {
+    if (!Feature.DRIVER_FRONT_ENDS.enabledAt(featureLevel)) {
       return whileRollbackIsPossible(override, probe.apply(FrontEndKind.FUSE));
     }
     List<FrontEndKind> candidates = override.map(List::of).orElse(AUTOMATIC);

@@ -1,6 +1,7 @@
 package io.ashlar.node.pool;
 
 import io.ashlar.guard.RareLog;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.node.disk.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +25,6 @@ import org.slf4j.LoggerFactory;
 final class DiskHistoryFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskHistoryFile.class);
   private static final RareLog RARE = new RareLog(LOG);
-  private static final int FEATURE_LEVEL = 3;
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final int INTERVALS_PER_READ = 30;
 
@@ -71,7 +71,9 @@ final class DiskHistoryFile implements AutoCloseable {
 
   synchronized void change(UnaryOperator<DiskHistory> step) {
     now = step.apply(now);
-    if (now.equals(stored) || featureLevel.getAsInt() < FEATURE_LEVEL || closed.getCount() == 0) {
+    if (now.equals(stored)
+        || !Feature.DISK_HISTORY.enabledAt(featureLevel.getAsInt())
+        || closed.getCount() == 0) {
       return;
     }
     try {

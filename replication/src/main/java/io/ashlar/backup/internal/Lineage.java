@@ -27,7 +27,6 @@ public record Lineage(
     @StoredAs("promoted") boolean promoted,
     @StoredAs("forkedFrom") String forkedFrom,
     @StoredAs("supersedes") List<Superseded> supersedes) {
-  public static final int LEVEL = 4;
 
   /** As a snapshot number: all that the volume holds or will hold. */
   public static final int EVERYTHING = Integer.MAX_VALUE;

@@ -21,7 +21,6 @@ public record ClaimMetadata(
     @StoredAs("owner") String owner,
     @StoredAs("spec") String spec,
     @StoredAs("requestedBytes") long requestedBytes) {
-  public static final int LEVEL = 4;
 
   /**
    * For the labels, the annotations and the spec each: every write of a volume's record repeats

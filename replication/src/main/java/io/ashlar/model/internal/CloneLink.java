@@ -11,9 +11,6 @@ public enum CloneLink {
   /** A linked clone that copies its source. It never becomes {@link #KEPT} again. */
   FLATTENING;
 
-  /** The feature level that introduced linked clones. */
-  public static final int LEVEL = 4;
-
   /** Whether the replica is a linked clone that still reads its source. */
   public static boolean isIn(ReplicaMeta meta) {
     return meta.source().filter(it -> it.link() != NONE).isPresent();

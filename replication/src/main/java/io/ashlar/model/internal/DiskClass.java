@@ -8,9 +8,6 @@ public final class DiskClass {
   /** The class of every disk and volume that names none, and of all from earlier releases. */
   public static final String DEFAULT = "default";
 
-  /** The feature level that other classes need. */
-  public static final int LEVEL = 3;
-
   public static final String EXPECTED = "a disk class: up to 63 letters, digits and inner hyphens";
 
   private DiskClass() {}

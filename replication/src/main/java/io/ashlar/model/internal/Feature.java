@@ -2,6 +2,90 @@ package io.ashlar.model.internal;
 
 /** What each cluster feature level enables. */
 public enum Feature {
+  /** Backup targets, backups and schedules. */
+  BACKUPS(2),
+  /** The cluster key wraps volume keys. */
+  CLUSTER_KEY(2),
+  /** Nodes keep copies of volume records, for recovery. */
+  RECOVERY_CATALOG(2),
+  /** A volume's record tracks the move of a replica. */
+  REBALANCING(2),
+  /** A recovered record can mark a rollback as in doubt. */
+  RECOVERED_ROLLBACKS(2),
+  /** Shared file system volumes. */
+  SHARES(2),
+  /** A volume's record holds its settings and the state of its claim. */
+  VOLUME_SETTINGS(2),
+  /** A rollback can be cancelled until it starts. */
+  ROLLBACK_CANCELLATION(2),
+  /** NBD and ublk devices, which the previous release cannot take over after a rollback. */
+  DRIVER_FRONT_ENDS(2),
+  /** A new cluster records the defaults that it was created with. */
+  STORED_DEFAULTS(3),
+  /** A new claim is restored from its backups. */
+  RESTORE_FROM(3),
+  /** A schedule's time zone may be an offset. */
+  TIME_ZONE_OFFSETS(3),
+  /** Demotion and promotion of volumes between clusters. */
+  SWITCHOVERS(3),
+  /** Revocation of nodes and rotation of the certificate authority. */
+  REVOCATIONS(3),
+  /** A deleted snapshot can remain as the base of incremental backups. */
+  BOOKMARKS(3),
+  /** Automatic expansion and parameter locks, which older controllers would ignore. */
+  VOLUME_RULES(3),
+  /** A backup's record says why it is corrupt. */
+  DAMAGE_MARKS(3),
+  /** A volume's record keeps a data loss until it is acknowledged. */
+  LOSS_RECORDS(3),
+  /** Rewinding a volume that is in use. */
+  REWINDS(3),
+  /** Deleted volumes can stay in the trash. */
+  TRASH(3),
+  /** Nodes persist the health history of their disks. */
+  DISK_HISTORY(3),
+  /** A node has one pool for each disk class. */
+  DISK_CLASSES(3),
+  /** A block volume can be attached on several nodes. */
+  MULTI_ATTACHMENT(3),
+  /** A node may access only the volumes that concern it. */
+  VOLUME_ACCESS(3),
+  /** Nodes mount restore points, to read files and for drills. */
+  FILE_BROWSING(4),
+  /** Commands run in pods before and after a snapshot. */
+  HOOKS(4),
+  /** A revocation records that its node has rejoined. */
+  REJOIN_RECORDS(4),
+  /** Long lists of snapshots are stored in a compact form. */
+  PACKED_SNAPSHOTS(4),
+  /** Encrypted targets, views of a target's past, and further kinds of object store. */
+  TARGET_OPTIONS(4),
+  /** A schedule's record tracks changes of its retention. */
+  RETENTION_STATE(4),
+  /** A restore can replace the volume of a claim. */
+  REPLACEMENTS(4),
+  /** Several volumes are rewound together. */
+  GROUP_REWINDS(4),
+  /** Rollbacks run as jobs of the data mover. */
+  ROLLBACK_JOBS(4),
+  /** Volumes and backups record their place in a claim's history. */
+  LINEAGE(4),
+  /** The controller admits work by each node's memory budget. */
+  MEMORY_BUDGETS(4),
+  /** A repository records which parts of a backup were checked. */
+  BACKUP_CHECK_RECORDS(4),
+  /** Backup indexes may describe extents. */
+  BACKUP_EXTENTS(4),
+  /** Volumes and backups keep the metadata of their claims. */
+  CLAIM_METADATA(4),
+  /** Clones share the blocks of their source. */
+  LINKED_CLONES(4),
+  /** Read policies. */
+  READ_ROUTING(4),
+  /** A coordinator probes its replicas. */
+  REPLICA_PROBES(4),
+  /** Resyncs and rollbacks find changed blocks with sweep messages. */
+  SWEEPS(4),
   /** Nodes probe the quality of their links, and the controller acts on their reports. */
   LINK_REPORTS(5);
 

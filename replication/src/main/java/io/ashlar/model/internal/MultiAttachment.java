@@ -19,9 +19,6 @@ public record MultiAttachment(
     @StoredAs("readOnly") boolean readOnly,
     @StoredAs("leaving") boolean leaving) {
 
-  /** The feature level of the record field and of the forwarding messages. */
-  public static final int LEVEL = 3;
-
   /** Each one costs its coordinator a connection and memory for its requests in flight. */
   public static final int NODES_MAX = 32;
 

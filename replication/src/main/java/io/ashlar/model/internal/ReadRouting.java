@@ -9,8 +9,6 @@ import java.util.Map;
  * @param zones of the volume's nodes; those without one form a zone together
  */
 public record ReadRouting(Policy policy, Map<NodeId, String> zones) {
-  /** The feature level that introduced it. */
-  public static final int LEVEL = 4;
 
   public static final String ZONE_LABEL = "topology.kubernetes.io/zone";
 

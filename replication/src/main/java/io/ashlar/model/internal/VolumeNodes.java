@@ -7,8 +7,6 @@ import java.util.TreeSet;
 
 /** The nodes that may read a volume's record and connect to its replicas. Pure. */
 public final class VolumeNodes {
-  /** The feature level from which all other nodes are refused. */
-  public static final int LEVEL = 3;
 
   private VolumeNodes() {}
 

@@ -9,6 +9,7 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.protocol.CoordinatorEffects;
 import io.ashlar.protocol.Timing;
 import io.ashlar.wire.Message;
@@ -18,7 +19,6 @@ import io.ashlar.wire.Message.Hello;
 import io.ashlar.wire.Message.Refused;
 import io.ashlar.wire.Message.Renew;
 import io.ashlar.wire.Message.Welcome;
-import io.ashlar.wire.internal.Probe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -196,7 +196,7 @@ public final class Members {
       if (member.stalledFor(now, timing) >= 2 * timing.memberTimeout()) {
         disconnect(member, now);
       }
-      if (allSupport(Probe.LEVEL)) {
+      if (allSupport(Feature.REPLICA_PROBES.level())) {
         member.probeIfDue(requestIds, now, timing);
       }
       boolean useful = member.member().state() != ReplicaState.FAILED;

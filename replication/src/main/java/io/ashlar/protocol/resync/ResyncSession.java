@@ -6,6 +6,7 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.Member;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.model.internal.ResumeToken;
 import io.ashlar.protocol.io.WritePipeline;
 import io.ashlar.protocol.peer.MemberLink;
@@ -97,7 +98,7 @@ public final class ResyncSession {
     this.connection = target.connection();
     this.requests = new StepRequests(context, this::abort);
     this.startedAt = context.now();
-    this.sweeps = context.members().allSupport(Sweep.LEVEL);
+    this.sweeps = context.members().allSupport(Feature.SWEEPS.level());
     this.rate = new RecentRate(startedAt);
   }
 

@@ -6,6 +6,7 @@ import io.ashlar.model.Blocks;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.internal.BlockSpan;
 import io.ashlar.model.internal.ChangedExtents;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.ResponseHandler;
 import io.ashlar.protocol.state.CoordinatorContext;
@@ -80,7 +81,7 @@ final class RollbackScan {
   private void list(MemberLink member) {
     long id = context.members().nextRequest();
     Message request =
-        context.members().allSupport(Sweep.LEVEL)
+        context.members().allSupport(Feature.SWEEPS.level())
             ? new Sweep.ListChanges(id, context.epoch(), snapshot.version(), nextToList)
             : new Message.ListExtents(id, context.epoch(), snapshot.version(), nextToList);
     send(

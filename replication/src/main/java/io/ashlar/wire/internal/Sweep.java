@@ -9,8 +9,6 @@ import java.util.List;
 
 /** The messages of a resumable resync; see docs/internals/protocol.md. */
 public sealed interface Sweep extends Message {
-  /** The feature level that introduced them. */
-  int LEVEL = 4;
 
   /** Fenced like a {@link Message.Ordered}. */
   sealed interface Request extends Sweep {

@@ -12,6 +12,7 @@ import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.internal.Feature;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -37,7 +38,7 @@ public record Histories(Cluster cluster, Backups backups) {
   }
 
   public boolean recordsLineage() {
-    return cluster.volumes().allowsLevel(Lineage.LEVEL);
+    return cluster.volumes().allows(Feature.LINEAGE);
   }
 
   public Lineage lineageOf(VolumeRecord volume) {

@@ -7,6 +7,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Member;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +35,7 @@ public final class LossRecorder implements AutoCloseable {
   }
 
   public void step() {
-    if (cluster.nodes().isLivenessKnown() && cluster.volumes().allowsLevel(DataLoss.LEVEL)) {
+    if (cluster.nodes().isLivenessKnown() && cluster.volumes().allows(Feature.LOSS_RECORDS)) {
       changes.forEach(
           (key, record) ->
               record

@@ -2,9 +2,8 @@ package io.ashlar.controller.internal.request;
 
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
-import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeUse;
-import io.ashlar.model.internal.MultiAttachment;
+import io.ashlar.model.internal.Feature;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
@@ -62,7 +61,7 @@ public final class VolumeUses {
 
   /** Access from several nodes needs a feature level that the cluster may not have reached. */
   public static void requireLevel(VolumeUse use, IntPredicate reached) {
-    int level = use.block() ? MultiAttachment.LEVEL : Share.LEVEL;
+    int level = use.block() ? Feature.MULTI_ATTACHMENT.level() : Feature.SHARES.level();
     if (use.multiNode() && !reached.test(level)) {
       throw new RefusedException(
           Kind.WRONG_STATE,

@@ -10,7 +10,6 @@ import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
-import io.ashlar.controller.state.SnapshotBook;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
@@ -22,6 +21,7 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -263,7 +263,7 @@ public final class SnapshotService {
 
   /** Like {@link #delete}, but the snapshot remains usable as the base of a delta. */
   public void deleteKeepingBookmark(String snapshotId) {
-    delete(snapshotId, cluster.volumes().allowsLevel(SnapshotBook.BOOKMARKS_LEVEL));
+    delete(snapshotId, cluster.volumes().allows(Feature.BOOKMARKS));
   }
 
   private static VolumeRecord bookmarked(VolumeRecord record, int number) {
@@ -487,8 +487,7 @@ public final class SnapshotService {
     VolumeId volume = snapshot.volume().id();
     int number = snapshot.info().number();
     // Every node then knows base versions, so the base may even be deleted between two pages.
-    boolean byVersion =
-        base.isPresent() && cluster.volumes().allowsLevel(SnapshotBook.BOOKMARKS_LEVEL);
+    boolean byVersion = base.isPresent() && cluster.volumes().allows(Feature.BOOKMARKS);
     String failure = "no in-sync replica is reachable";
     for (NodeId node : snapshot.nodes()) {
       if (cluster.nodes().isReachable(node)) {

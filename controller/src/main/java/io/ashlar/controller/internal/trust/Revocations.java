@@ -12,9 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The record of revoked nodes. Pure. Times are in seconds since 1970; 0 is never. */
-public record Revocations(@StoredAs(value = "nodes", since = Revocations.LEVEL) List<Entry> nodes) {
-  public static final int LEVEL = 3;
-  static final int REJOINED_LEVEL = 4;
+public record Revocations(@StoredAs(value = "nodes", since = 3) List<Entry> nodes) {
   static final Revocations NONE = new Revocations(List.of());
 
   /** Also covers what a controller issues whose clock is ahead, or that has yet to hear of it. */
@@ -32,7 +30,7 @@ public record Revocations(@StoredAs(value = "nodes", since = Revocations.LEVEL) 
       @StoredAs(value = "node", identity = true) String node,
       @StoredAs("certificates") long certificates,
       @StoredAs("tokens") long tokens,
-      @StoredAs(value = "rejoined", since = REJOINED_LEVEL) Optional<Boolean> rejoined) {}
+      @StoredAs(value = "rejoined", since = 4) Optional<Boolean> rejoined) {}
 
   public Revocations {
     nodes = nodes == null ? List.of() : List.copyOf(nodes);

@@ -7,6 +7,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.tls.CertificateAuthority;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Feature;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +95,7 @@ public final class TrustService {
         .forEach(
             (node, revoked) -> {
               long issued = issuedAt(new NodeId(node));
-              if (issued > revoked && cluster.volumes().allowsLevel(Revocations.REJOINED_LEVEL)) {
+              if (issued > revoked && cluster.volumes().allows(Feature.REJOIN_RECORDS)) {
                 trust.noteRejoined(node, issued);
               }
             });
@@ -141,19 +142,19 @@ public final class TrustService {
 
   /** Below the feature level of revocations, deleting a node revokes nothing. */
   public void revokeDeleted(NodeId node) {
-    if (cluster.volumes().allowsLevel(Revocations.LEVEL)) {
+    if (cluster.volumes().allows(Feature.REVOCATIONS)) {
       trust.revoke(node, false);
     }
   }
 
   private void requireLevel(String what) {
-    if (!cluster.volumes().allowsLevel(Revocations.LEVEL)) {
+    if (!cluster.volumes().allows(Feature.REVOCATIONS)) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "%s needs feature level %d: finish the upgrade; 'ashlar cluster get' shows what it waits"
               + " for",
           what,
-          Revocations.LEVEL);
+          Feature.REVOCATIONS.level());
     }
   }
 

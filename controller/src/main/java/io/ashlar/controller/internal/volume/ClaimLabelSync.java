@@ -10,8 +10,8 @@ import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
-import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,7 +49,7 @@ public final class ClaimLabelSync {
   }
 
   public void step() {
-    if (!cluster.volumes().allowsLevel(VolumeSpec.SETTINGS_LEVEL)) {
+    if (!cluster.volumes().allows(Feature.VOLUME_SETTINGS)) {
       return;
     }
     refusedAtNanos.values().removeIf(at -> clock.nanos() - at > RETRY_DELAY.toNanos());
@@ -97,7 +97,7 @@ public final class ClaimLabelSync {
             .filter(it -> it.isSameClaim(claim) && !it.metadata().equals(claim.metadata()))
             .isPresent()
         && !metadataWrittenAtNanos.containsKey(volume.id())
-        && cluster.volumes().allowsLevel(ClaimMetadata.LEVEL);
+        && cluster.volumes().allows(Feature.CLAIM_METADATA);
   }
 
   private void recordMetadata(Versioned<VolumeRecord> volume, ClaimState claim) {
@@ -147,9 +147,7 @@ public final class ClaimLabelSync {
   private void adopt(Versioned<VolumeRecord> volume, ClaimState claim) {
     VolumeRecord record = volume.value();
     VolumeRecord left =
-        cluster.volumes().allowsLevel(VolumeHistory.LEVEL)
-            ? VolumeHistory.leavingClaim(record)
-            : record;
+        cluster.volumes().allows(Feature.LINEAGE) ? VolumeHistory.leavingClaim(record) : record;
     if (cluster
         .volumes()
         .swap(volume, left.withSpec(record.spec().withClaim(claim, Map.of())))

@@ -6,7 +6,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.store.Records.Versioned;
-import io.ashlar.model.internal.CloneLink;
+import io.ashlar.model.internal.Feature;
 
 /** Decides whether a new clone is linked. One that cannot be becomes a full clone. */
 final class CloneModes {
@@ -20,12 +20,12 @@ final class CloneModes {
   }
 
   static void requireLevel(Cluster cluster) {
-    if (!cluster.volumes().allowsLevel(CloneLink.LEVEL)) {
+    if (!cluster.volumes().allows(Feature.LINKED_CLONES)) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "linked clones need feature level %d: finish the upgrade ('ashlar cluster get' shows what"
               + " it waits for)",
-          CloneLink.LEVEL);
+          Feature.LINKED_CLONES.level());
     }
   }
 

@@ -7,7 +7,7 @@ import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.model.VolumeParameter;
 import io.ashlar.model.internal.DiskClass;
-import io.ashlar.model.internal.ReadRouting;
+import io.ashlar.model.internal.Feature;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -20,12 +20,12 @@ final class DiskClassChecks {
   static void requireLevel(Cluster cluster, VolumeSpec spec) {
     requireReadPolicy(cluster, spec);
     if (!spec.diskClass().equals(DiskClass.DEFAULT)
-        && !cluster.volumes().allowsLevel(DiskClass.LEVEL)) {
+        && !cluster.volumes().allows(Feature.DISK_CLASSES)) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "disk classes need feature level %d: finish the upgrade ('ashlar cluster get' shows what"
               + " it waits for)",
-          DiskClass.LEVEL);
+          Feature.DISK_CLASSES.level());
     }
   }
 
@@ -42,12 +42,12 @@ final class DiskClassChecks {
 
   private static void requireReadPolicy(Cluster cluster, VolumeSpec spec) {
     if (spec.settings().containsKey(VolumeParameter.READ_POLICY.key())
-        && !cluster.volumes().allowsLevel(ReadRouting.LEVEL)) {
+        && !cluster.volumes().allows(Feature.READ_ROUTING)) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "read-policy needs feature level %d: finish the upgrade ('ashlar cluster get' shows what"
               + " it waits for)",
-          ReadRouting.LEVEL);
+          Feature.READ_ROUTING.level());
     }
   }
 

@@ -6,6 +6,7 @@ import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.model.VolumeParameter;
+import io.ashlar.model.internal.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +87,7 @@ final class NewVolumeSettings {
   }
 
   VolumeSpec spec(long sizeBytes, Optional<SnapshotContent> source, IntPredicate levelReached) {
-    boolean upgraded = levelReached.test(VolumeSpec.SETTINGS_LEVEL);
+    boolean upgraded = levelReached.test(Feature.VOLUME_SETTINGS.level());
     return new VolumeSpec(
             request.name(),
             sizeBytes,

@@ -12,6 +12,7 @@ import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.model.VolumeParameter;
+import io.ashlar.model.internal.Feature;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,12 +41,12 @@ public record ReplaceService(
 
   /** Refuses if a volume with this use cannot take the displaced one's place now. */
   public Replacement.Binding requireReplaceable(VolumeRecord displaced, VolumeUse use) {
-    if (!cluster.volumes().allowsLevel(Replacement.LEVEL)) {
+    if (!cluster.volumes().allows(Feature.REPLACEMENTS)) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "replacing a claim's data needs feature level %d: finish the upgrade ('ashlar cluster"
               + " get' shows what it waits for)",
-          Replacement.LEVEL);
+          Feature.REPLACEMENTS.level());
     }
     VolumeHolds holds = new VolumeHolds(cluster, claims);
     Exclusion.require(displaced, Exclusion.Request.REPLACE);

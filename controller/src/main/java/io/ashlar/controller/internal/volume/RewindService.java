@@ -20,6 +20,7 @@ import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.ScaledWorkload;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeParameter;
+import io.ashlar.model.internal.Feature;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,7 +157,8 @@ public final class RewindService {
    * snapshot, and replaces one to another that is rolling back.
    */
   public VolumeRecord begin(List<String> volumeIds, String to, boolean safetySnapshot) {
-    int level = Set.copyOf(volumeIds).size() > 1 ? Rewind.Group.LEVEL : Rewind.LEVEL;
+    int level =
+        Set.copyOf(volumeIds).size() > 1 ? Feature.GROUP_REWINDS.level() : Feature.REWINDS.level();
     if (!cluster.volumes().allowsLevel(level)) {
       throw new RefusedException(
           Kind.WRONG_STATE,

@@ -13,7 +13,7 @@ import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
-import io.ashlar.model.Membership;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,8 +37,8 @@ record Rollbacks(Cluster cluster) {
       Duration listingTime,
       boolean committed,
       Function<UnaryOperator<VolumeRecord>, Optional<Versioned<VolumeRecord>>> write) {
-    boolean tracksStart = cluster.volumes().allowsLevel(Membership.CANCEL_ROLLBACK_LEVEL);
-    boolean hasJobs = cluster.volumes().allowsLevel(RollbackJob.LEVEL);
+    boolean tracksStart = cluster.volumes().allows(Feature.ROLLBACK_CANCELLATION);
+    boolean hasJobs = cluster.volumes().allows(Feature.ROLLBACK_JOBS);
     if (RollbackTransitions.request(volume, to, tracksStart).equals(volume)
         && (!hasJobs || RollbackJob.isRunning(volume))) {
       var _ = write.apply(UnaryOperator.identity());

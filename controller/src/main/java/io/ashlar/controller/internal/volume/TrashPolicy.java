@@ -11,6 +11,7 @@ import io.ashlar.controller.state.internal.TrashEntry;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.Durations;
 import io.ashlar.model.VolumeParameter;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -36,13 +37,13 @@ public record TrashPolicy(Duration keepDeleted, Optional<ClaimObjects> claims) {
         || RestoreChanges.active(volume).filter(it -> !it.wasPrimary()).isPresent()) {
       return Optional.empty();
     }
-    if (!cluster.volumes().allowsLevel(TrashEntry.LEVEL)) {
+    if (!cluster.volumes().allows(Feature.TRASH)) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "volume %s belongs in the trash, which needs feature level %d: finish the upgrade"
               + " ('ashlar cluster get' shows what it waits for), or set its keep-deleted to 0",
           volume.id(),
-          TrashEntry.LEVEL);
+          Feature.TRASH.level());
     }
     Optional<ClaimTemplate> claim = claims.flatMap(it -> it.templateOf(volume));
     if (isTemporary(volume, claim)) {

@@ -1,6 +1,5 @@
 package io.ashlar.controller.internal.volume;
 
-import io.ashlar.backup.internal.Lineage;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Reconciliation;
@@ -29,6 +28,7 @@ import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeParameter;
+import io.ashlar.model.internal.Feature;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -273,7 +273,7 @@ final class VolumeCreator {
             wanted
                 .request
                 .lineage()
-                .filter(_ -> cluster.volumes().allowsLevel(Lineage.LEVEL))
+                .filter(_ -> cluster.volumes().allows(Feature.LINEAGE))
                 .map(it -> VolumeHistory.withLineage(record, it))
                 .orElse(record))
         .map(Versioned::value);

@@ -8,10 +8,10 @@ import io.ashlar.controller.state.Operations.Expanding;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.controller.state.VolumeSpec;
 import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Feature;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
@@ -38,7 +38,7 @@ final class VolumeUpdater {
     requireHeadroom(before, update.applied(before.spec()).sizeBytes() - before.spec().sizeBytes());
     DiskClassChecks.requireChange(cluster, before.spec(), update.applied(before.spec()));
     CloneModes.requireLevel(cluster, update.applied(before.spec()));
-    boolean upgraded = cluster.volumes().allowsLevel(VolumeSpec.SETTINGS_LEVEL);
+    boolean upgraded = cluster.volumes().allows(Feature.VOLUME_SETTINGS);
     Versioned<VolumeRecord> changed =
         records
             .update(

@@ -22,6 +22,7 @@ import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -132,7 +133,7 @@ public final class Rebalancer {
     if (running.entrySet().removeIf(it -> hasEnded(it.getKey(), it.getValue()))) {
       nextSearchNanos = clock.nanos();
     }
-    if (clock.nanos() - nextSearchNanos < 0 || !cluster.volumes().allowsLevel(Moving.LEVEL)) {
+    if (clock.nanos() - nextSearchNanos < 0 || !cluster.volumes().allows(Feature.REBALANCING)) {
       return;
     }
     List<VolumeRecord> volumes = cluster.volumes().cached().values();

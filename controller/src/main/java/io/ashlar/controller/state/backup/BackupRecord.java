@@ -31,7 +31,7 @@ public record BackupRecord(
     @StoredAs("attempt") Attempt attempt,
     @StoredAs("doneBytes") long doneBytes,
     @StoredAs("totalBytes") long totalBytes,
-    @StoredAs(value = "damage", since = BackupRecord.DAMAGE_LEVEL) String damage,
+    @StoredAs(value = "damage", since = 3) String damage,
     @StoredAs(value = "drill", since = 3) Optional<Drill> drill)
     implements Indexed {
   /** Below this feature level, only {@code verification} says that a backup is damaged. */

@@ -24,8 +24,7 @@ public record ScheduleRecord(
     @StoredAs(value = "lastRun", since = 2) String lastRun,
     @StoredAs(value = "message", since = 2) String message,
     @StoredAs(value = "deletedMillis", since = 3) Map<String, Long> deletedMillis,
-    @StoredAs(value = "retention", since = RetentionState.LEVEL)
-        Optional<RetentionState> retention) {
+    @StoredAs(value = "retention", since = 4) Optional<RetentionState> retention) {
   public ScheduleRecord {
     lastRun = requireNonNullElse(lastRun, "");
     message = requireNonNullElse(message, "");

@@ -21,8 +21,8 @@ public record TargetRecord(
     @StoredAs(value = "initialized", since = 2) String initialized,
     @StoredAs("available") Boolean available,
     @StoredAs(value = "message", since = 2) String message,
-    @StoredAs(value = "key", since = TargetSpec.LEVEL) Optional<WrappedKey> key,
-    @StoredAs(value = "open", since = TargetSpec.LEVEL) List<String> open) {
+    @StoredAs(value = "key", since = 4) Optional<WrappedKey> key,
+    @StoredAs(value = "open", since = 4) List<String> open) {
   public TargetRecord {
     observed = requireNonNullElse(observed, "");
     initialized = requireNonNullElse(initialized, "");

@@ -24,19 +24,15 @@ public record TargetSpec(
     @StoredAs("readOnly") Boolean readOnly,
     @StoredAs("allowCrossNamespaceRestore") Boolean allowCrossNamespaceRestore,
     @StoredAs("pollSeconds") Integer pollSeconds,
-    @StoredAs(value = "encrypted", since = TargetSpec.LEVEL)
-        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "encrypted", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         Optional<Boolean> encrypted,
-    @StoredAs(value = "keySecret", since = TargetSpec.LEVEL)
-        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "keySecret", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         Optional<String> keySecret,
-    @StoredAs(value = "serverSideEncryption", since = TargetSpec.LEVEL)
-        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "serverSideEncryption", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         Optional<String> serverSideEncryption,
-    @StoredAs(value = "kmsKeyId", since = TargetSpec.LEVEL)
-        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "kmsKeyId", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         Optional<String> kmsKeyId,
-    @StoredAs(value = "asOf", since = TargetSpec.LEVEL) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @StoredAs(value = "asOf", since = 4) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         Optional<String> asOf) {
   /** The feature level of Azure targets, and of the fields from {@code encrypted} on. */
   public static final int LEVEL = 4;

@@ -25,8 +25,6 @@ public record DataLoss(
     @StoredAs("blocks") List<Long> blocks,
     @StoredAs("blockCount") long blockCount,
     @StoredAs("acknowledged") boolean acknowledged) {
-  /** The feature level from which a loss is recorded. */
-  public static final int LEVEL = 3;
 
   public static final int BLOCKS_MAX = 64;
   public static final DataLoss NONE = new DataLoss("", "", List.of(), 0, false);

@@ -23,7 +23,6 @@ public record Replacement(
     @StoredAs("before") Binding before,
     @StoredAs("after") ClaimTemplate after,
     @StoredAs("failure") String failure) {
-  public static final int LEVEL = 4;
 
   /** In this order. A failure skips to RELEASING, and cannot occur from SWITCHING on. */
   public enum Phase {

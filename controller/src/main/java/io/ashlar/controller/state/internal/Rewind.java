@@ -30,9 +30,8 @@ public record Rewind(
     @StoredAs("generation") long generation,
     @StoredAs("workloads") List<ScaledWorkload> workloads,
     @StoredAs("failure") String failure,
-    @StoredAs(value = "unsaved", since = RollbackJob.LEVEL) Optional<Boolean> unsaved,
-    @StoredAs(value = "group", since = Rewind.Group.LEVEL) Optional<Group> group) {
-  public static final int LEVEL = 3;
+    @StoredAs(value = "unsaved", since = 4) Optional<Boolean> unsaved,
+    @StoredAs(value = "group", since = 4) Optional<Group> group) {
 
   /** The failure of a rewind or a replacement that a user has cancelled. */
   public static final String CANCELLED = "it was cancelled";
@@ -55,7 +54,6 @@ public record Rewind(
    * @param volumes the record of the first decides the outcome
    */
   public record Group(@StoredAs("id") String id, @StoredAs("volumes") List<VolumeId> volumes) {
-    public static final int LEVEL = 4;
 
     public Group {
       volumes = List.copyOf(volumes);

@@ -19,7 +19,6 @@ public record RollbackJob(
     @StoredAs("generation") long generation,
     @StoredAs("attempt") Attempt attempt,
     @StoredAs("deferred") boolean deferred) {
-  public static final int LEVEL = 4;
 
   public static VolumeRecord begun(VolumeRecord volume, long finalBytes) {
     return volume.withRollbackJob(Optional.of(new RollbackJob(finalBytes, 0, Attempt.NONE, false)));

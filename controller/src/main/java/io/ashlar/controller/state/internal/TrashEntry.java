@@ -18,7 +18,6 @@ public record TrashEntry(
     @StoredAs("expiresMillis") long expiresMillis,
     @StoredAs("held") boolean held,
     @StoredAs("claim") Optional<ClaimTemplate> claim) {
-  public static final int LEVEL = 3;
 
   /** The index term of the volumes in the trash. */
   public static final String TERM = "trash/";

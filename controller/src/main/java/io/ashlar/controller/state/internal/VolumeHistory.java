@@ -20,7 +20,6 @@ public record VolumeHistory(
     @StoredAs("lineage") Optional<Lineage> lineage,
     @StoredAs("reversions") List<Reversion> reversions,
     @StoredAs("formerClaim") Optional<FormerClaim> formerClaim) {
-  public static final int LEVEL = Lineage.LEVEL;
   public static final VolumeHistory NONE =
       new VolumeHistory(Optional.empty(), List.of(), Optional.empty());
   private static final int REVERSIONS_MAX = 32;

@@ -1,6 +1,7 @@
 package io.ashlar.node.pool.internal;
 
 import io.ashlar.model.internal.DiskClass;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.node.pool.DiskChanges;
 import io.ashlar.node.pool.DiskChanges.State;
 import io.ashlar.node.pool.DiskChanges.View;
@@ -52,7 +53,7 @@ public final class DiskRouter {
   private static Listed postponed(Path path, String diskClass) {
     String reason =
         "class %s needs feature level %d; \"ashlar cluster get\" shows what the level waits for"
-            .formatted(diskClass, DiskClass.LEVEL);
+            .formatted(diskClass, Feature.DISK_CLASSES.level());
     return new Listed("", new View("", path, State.LEFT_OUT, 0, 0, 0, reason));
   }
 

@@ -6,7 +6,7 @@ import io.ashlar.control.v1.PeerNames;
 import io.ashlar.control.v1.VolumePeers;
 import io.ashlar.guard.RareLog;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.VolumeNodes;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.net.internal.ReplicaGate;
 import io.ashlar.node.disk.SmallFile;
 import java.io.IOException;
@@ -96,7 +96,7 @@ public final class PeerGate implements ReplicaGate, AutoCloseable {
 
   @Override
   public synchronized boolean enter(Visit visit) {
-    if (featureLevel.getAsInt() < VolumeNodes.LEVEL || isListed(visit)) {
+    if (!Feature.VOLUME_ACCESS.enabledAt(featureLevel.getAsInt()) || isListed(visit)) {
       admitted.add(visit);
       return true;
     }
@@ -150,7 +150,7 @@ public final class PeerGate implements ReplicaGate, AutoCloseable {
 
   /** Learns of new peers before they connect, and disconnects those that have lost the volume. */
   void refresh() {
-    if (featureLevel.getAsInt() < VolumeNodes.LEVEL) {
+    if (!Feature.VOLUME_ACCESS.enabledAt(featureLevel.getAsInt())) {
       return;
     }
     Set<String> volumes = replicas.get().stream().map(VolumeId::value).collect(Collectors.toSet());

@@ -6,7 +6,7 @@ import io.ashlar.control.v1.ListPeersRequest;
 import io.ashlar.control.v1.PeerNames;
 import io.ashlar.control.v1.VolumePeers;
 import io.ashlar.model.VolumeId;
-import io.ashlar.model.internal.VolumeNodes;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.net.internal.ReplicaGate;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ final class PeerGateTest {
   private static final VolumeId VOLUME = new VolumeId("vol-a");
 
   @TempDir Path folder;
-  private final AtomicInteger level = new AtomicInteger(VolumeNodes.LEVEL);
+  private final AtomicInteger level = new AtomicInteger(Feature.VOLUME_ACCESS.level());
 
   /** Empty while the controllers are down. */
   private volatile Optional<List<String>> recorded = Optional.of(List.of("member"));
@@ -121,13 +121,13 @@ final class PeerGateTest {
 
   @Test
   void aRisingLevelDisconnectsOnlyStrangers() throws Exception {
-    level.set(VolumeNodes.LEVEL - 1);
+    level.set(Feature.VOLUME_ACCESS.level() - 1);
     Visit member = visit("member");
     Visit stranger = visit("stranger");
     assertThat(List.of(connect(member), connect(stranger))).containsOnly("admitted at once");
     gate.refresh();
     assertThat(folder).isEmptyDirectory();
-    level.set(VolumeNodes.LEVEL);
+    level.set(Feature.VOLUME_ACCESS.level());
     gate.refresh();
     assertThat(stranger.decisions.take()).isEqualTo("expelled");
     assertThat(member.decisions).isEmpty();

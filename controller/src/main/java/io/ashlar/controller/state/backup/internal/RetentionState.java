@@ -20,7 +20,6 @@ public record RetentionState(
     @StoredAs("former") Optional<RetentionRules> former,
     @StoredAs("changedMillis") long changedMillis,
     @StoredAs("untilMillis") long untilMillis) {
-  public static final int LEVEL = 4;
   public static final Duration GRACE = Duration.ofHours(24);
 
   /** Notices a change in a valid schedule, which may have been written as a custom resource. */
