@@ -275,11 +275,11 @@ public enum FindingCode {
   RETENTION_REDUCED(
       "A schedule deletes older restore points when its grace period ends.",
       "Raise its retention again, or confirm with `ashlar schedule expire`.",
-      "history.md#undo-an-edit-of-a-schedule"),
+      "schedules.md#undo-an-edit-of-a-schedule"),
   ROLLBACK_PENDING(
       "A rollback waits for a pod's key, for space, for a replica or for a decision.",
       "Read the cause in `ashlar volume get`, and remove it.",
-      "snapshots.md#roll-a-volume-back"),
+      "rewind.md#roll-a-volume-back"),
   SCHEDULE_FAILED(
       "A schedule's last run had a problem.",
       "Fix the cause that `ashlar schedule list` gives.",
@@ -312,15 +312,15 @@ public enum FindingCode {
   TRASH(
       "Deleted volumes are in the trash, and use pool space.",
       "None. Purge them to free the space sooner.",
-      "volumes.md#the-trash"),
+      "trash.md"),
   TRASH_DAMAGED(
       "A volume in the trash has lost data, or has no reachable in-sync replica.",
       "Bring back its nodes or disks before you restore it.",
-      "volumes.md#the-trash"),
+      "trash.md"),
   TRASH_HELD(
       "A volume is held in the trash, and is never purged automatically.",
       "Restore or purge it.",
-      "volumes.md#the-trash"),
+      "trash.md"),
   UNRECORDED_REPLICAS(
       "The disks hold replicas that the metadata store does not know.",
       "Get the volumes back with `ashlar cluster recover`, or discard them.",

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A schedule of backups, or of snapshots if it has no target. docs/guides/schedules.md describes
- * the fields.
+ * A schedule of backups, or of snapshots if it has no target. docs/reference/data-protection.md
+ * describes the fields.
  */
 public record ScheduleSpec(
     @StoredAs(value = "cron", since = 2) String cron,

@@ -11,7 +11,9 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Where backups go, as the user wrote it. docs/guides/backup.md describes the fields. */
+/**
+ * Where backups go, as the user wrote it. docs/reference/data-protection.md describes the fields.
+ */
 public record TargetSpec(
     @StoredAs(value = "url", since = 2) String url,
     @StoredAs(value = "endpoint", since = 2) String endpoint,
