@@ -12,8 +12,8 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /**
- * Prints counts for one of the eight disks of the reference node (docs/reference/limits.md), and
- * for a tenth of it. Disk time is virtual.
+ * Prints counts for one of the eight disks of the reference node (docs/internals/scale.md), and for
+ * a tenth of it. Disk time is virtual.
  */
 final class NodeScaleBenchmark {
   /** Divides both sizes, for a quick run. */

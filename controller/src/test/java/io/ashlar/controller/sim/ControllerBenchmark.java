@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 /**
  * The leader's cost in a simulated cluster, idle and after losing a zone: {@code NODES...}, with
  * 100 volumes for each node. Name the largest size first, so that the JVM's warm-up does not
- * flatter the ratios. The method is in docs/reference/limits.md.
+ * flatter the ratios. The method is in docs/internals/scale.md.
  */
 public final class ControllerBenchmark {
   /** Includes one reload of the caches. */
