@@ -13,6 +13,10 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get]
+  # Under a storage quota, a claim gets no more data than it requests.
+  - apiGroups: [""]
+    resources: [resourcequotas]
+    verbs: [list]
   # A rewind or a replacement deletes the claim's pods, and the attachments that they leave behind.
   - apiGroups: [""]
     resources: [pods]

@@ -1,6 +1,7 @@
 package io.ashlar.controller.backup;
 
 import io.ashlar.controller.backup.internal.RestoreToClaim;
+import io.ashlar.controller.internal.tenancy.DataAccess;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import java.util.function.Predicate;
@@ -55,7 +56,8 @@ record BackupWiring(BackupContext context) {
         context.services().records(),
         context.services().volumes(),
         snapshotBackups(),
-        new Targets(context));
+        new Targets(context),
+        new DataAccess(context.services().claimObjects()));
   }
 
   DamageMarks damageMarks() {

@@ -9,6 +9,9 @@ import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.history.RestorePoint;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.internal.tenancy.DataAccess;
+import io.ashlar.controller.internal.tenancy.DataRoute;
+import io.ashlar.controller.internal.tenancy.VolumeShape;
 import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.internal.volume.RestoreFrom;
 import io.ashlar.controller.internal.volume.VolumeRequest;
@@ -53,7 +56,8 @@ record ClaimRestores(
     VolumeRecords records,
     VolumeService volumeService,
     SnapshotBackups snapshotBackups,
-    Targets targets) {
+    Targets targets,
+    DataAccess access) {
 
   /** How long the trash outlasts the last request of a pending claim. */
   private static final Duration TRASH_EXTENSION = Duration.ofDays(1);
@@ -254,6 +258,7 @@ record ClaimRestores(
   private VolumeRecord fill(
       VolumeRequest request, ClaimChoice choice, RestorePoint point, Deadline deadline) {
     if (point.backup().isPresent()) {
+      admit(request, VolumeShape.of(point.backup().get().manifest()));
       return snapshotBackups.restore(
           atLeast(request, point.backup().get().manifest().snapshot().sizeBytes()),
           point.id(),
@@ -261,6 +266,7 @@ record ClaimRestores(
     }
     VolumeRecord source =
         choice.history().branch(point.volume()).flatMap(Branch::record).orElseThrow();
+    admit(request, VolumeShape.of(source));
     DataLoss loss = DataLoss.of(source);
     if (!loss.replicas().isEmpty() || (loss.hasLostBlocks() && !loss.acknowledged())) {
       throw choice.undecided("its last volume has lost data");
@@ -286,6 +292,15 @@ record ClaimRestores(
                               .formatted(source.id())
                           : ""));
     }
+  }
+
+  private void admit(VolumeRequest request, VolumeShape data) {
+    access.admit(
+        DataRoute.RESTORE_FROM,
+        data,
+        request.claimNamespace(),
+        request.claimName(),
+        request.shape());
   }
 
   /** Once the volume has a record, which a later request joins. */

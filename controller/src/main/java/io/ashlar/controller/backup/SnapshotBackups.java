@@ -4,6 +4,9 @@ import io.ashlar.backup.Manifest;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.internal.tenancy.DataAccess;
+import io.ashlar.controller.internal.tenancy.DataRoute;
+import io.ashlar.controller.internal.tenancy.VolumeShape;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.internal.volume.VolumeService;
 import io.ashlar.controller.state.RefusedException;
@@ -139,16 +142,9 @@ record SnapshotBackups(
 
   private VolumeRecord beginRestore(VolumeRequest request, BackupRecord backup, Deadline deadline) {
     Manifest.Volume source = backup.manifest().volume();
-    String namespace = request.claimNamespace();
-    if (!source.namespace().isEmpty()
-        && !source.namespace().equals(namespace)
-        && !target(backup).allowCrossNamespaceRestore()) {
-      throw new RefusedException(
-          Kind.FORBIDDEN,
-          "backup %s belongs to another namespace than '%s', and its target does not set"
-              + " allowCrossNamespaceRestore",
-          backup.id(),
-          namespace);
+    DataAccess.authorizeClaim(backup.manifest(), target(backup), request.claimNamespace());
+    if (!request.claimName().isEmpty()) {
+      DataAccess.requireMode(DataRoute.CLONE, VolumeShape.of(backup.manifest()), request.shape());
     }
     Restore restore =
         Restore.begin(

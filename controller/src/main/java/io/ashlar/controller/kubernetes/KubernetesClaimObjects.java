@@ -123,6 +123,22 @@ final class KubernetesClaimObjects implements ClaimObjects {
         });
   }
 
+  @Override
+  public Optional<Long> storageQuota(String namespace, String claim) {
+    String storageClass =
+        Optional.ofNullable(
+                call(client.persistentVolumeClaims().inNamespace(namespace).withName(claim)::get))
+            .map(it -> it.getSpec().getStorageClassName())
+            .orElse("");
+    Set<String> counted =
+        Set.of("requests.storage", storageClass + ".storageclass.storage.k8s.io/requests.storage");
+    return call(client.resourceQuotas().inNamespace(namespace)::list).getItems().stream()
+        .flatMap(it -> it.getSpec().getHard().entrySet().stream())
+        .filter(it -> counted.contains(it.getKey()))
+        .map(it -> it.getValue().getNumericalAmount().longValue())
+        .min(Long::compare);
+  }
+
   private static void requireReserved(PersistentVolume existing, ClaimTemplate claim) {
     String name = existing.getMetadata().getName();
     boolean released =
@@ -191,6 +207,9 @@ final class KubernetesClaimObjects implements ClaimObjects {
         () -> {
           PersistentVolume existing = client.persistentVolumes().withName(name).get();
           if (existing == null) {
+            // If the quota then refused the claim, a smaller claim could take the PersistentVolume.
+            requireBindable(
+                claim, volume.spec().name(), volume.spec().requestedBytes().orElse(sizeBytes));
             client
                 .persistentVolumes()
                 .resource(manifest.volume(name, volume.id(), sizeBytes))

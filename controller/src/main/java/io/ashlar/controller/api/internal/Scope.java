@@ -7,6 +7,8 @@ import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.tenancy.DataAccess;
+import io.ashlar.controller.internal.tenancy.DataRoute;
 import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.internal.volume.TrashService;
 import io.ashlar.controller.internal.volume.VolumeLookup;
@@ -190,10 +192,10 @@ public final class Scope {
     return backup;
   }
 
-  /** Refuses a tenant who may not create claims there. The namespace need not have volumes yet. */
-  public void requireClaimsIn(String namespace) {
+  /** Refuses a tenant who may not take the volume's data to that namespace. */
+  public void authorize(DataRoute way, VolumeRecord source, String namespace) {
     if (isTenant()) {
-      requireRight(namespace);
+      DataAccess.authorize(way, caller, namespaceOf(source).orElseThrow(), Optional.of(namespace));
     }
   }
 
@@ -201,31 +203,23 @@ public final class Scope {
   public BackupRecord backupData(String reference) {
     BackupRecord backup = backup(reference);
     if (isTenant()) {
-      requireDataRight(namespaceOf(backup));
+      DataAccess.authorize(DataRoute.FILES, caller, namespaceOf(backup), Optional.empty());
     }
     return backup;
   }
 
   /** The same for a snapshot. */
-  public TakenSnapshot snapshotData(String reference) {
+  public TakenSnapshot snapshotData(DataRoute way, String reference) {
     TakenSnapshot snapshot = snapshot(reference);
     if (isTenant()) {
       String id = snapshot.volume().id().value();
-      requireDataRight(
-          namespaceOf(snapshot.volume().trashed() ? trashed(id) : volume(id).value())
-              .orElseThrow());
+      DataAccess.authorize(
+          way,
+          caller,
+          namespaceOf(snapshot.volume().trashed() ? trashed(id) : volume(id).value()).orElseThrow(),
+          Optional.empty());
     }
     return snapshot;
-  }
-
-  private void requireDataRight(String namespace) {
-    if (!caller.claims().mayReadData(namespace)) {
-      throw new RefusedException(
-          RefusedException.Kind.FORBIDDEN,
-          "user %s has neither the admin role nor the right to create pods in namespace %s",
-          caller.user(),
-          namespace);
-    }
   }
 
   private boolean changes() {
@@ -233,13 +227,8 @@ public final class Scope {
   }
 
   private void requireRight(String namespace) {
-    if (changes() && !caller.claims().mayChange(namespace)) {
-      throw new RefusedException(
-          RefusedException.Kind.FORBIDDEN,
-          "user %s has neither the admin role nor the right to create and update claims in"
-              + " namespace %s",
-          caller.user(),
-          namespace);
+    if (changes()) {
+      DataAccess.requireClaimRights(caller, namespace);
     }
   }
 
@@ -247,20 +236,19 @@ public final class Scope {
    * The claim to create for the data of a volume. A tenant's stays in the source's namespace, and
    * is returned as {@code NAMESPACE/NAME}.
    */
-  public String newClaim(String claim, VolumeRecord source) {
-    return isTenant() ? within(namespaceOf(source).orElseThrow(), claim) : claim;
+  public String newClaim(DataRoute way, String claim, VolumeRecord source) {
+    return isTenant() ? within(way, namespaceOf(source).orElseThrow(), claim) : claim;
   }
 
   /** The same for the data of a backup. */
-  public String newClaim(String claim, BackupRecord source) {
-    return isTenant() ? within(namespaceOf(source), claim) : claim;
+  public String newClaim(DataRoute way, String claim, BackupRecord source) {
+    return isTenant() ? within(way, namespaceOf(source), claim) : claim;
   }
 
-  private String within(String namespace, String claim) {
+  private String within(DataRoute way, String namespace, String claim) {
     String qualified =
         claim.matches(".*[/:].*") ? claim.replace(':', '/') : namespace + "/" + claim;
-    requireAdminFor(
-        !qualified.startsWith(namespace + "/"), "a claim outside namespace " + namespace);
+    DataAccess.authorize(way, caller, namespace, Optional.of(qualified.split("/", 2)[0]));
     return qualified;
   }
 

@@ -52,7 +52,11 @@ public record RestoreOverClaim(
                 .findFirst()
                 .orElse(uses.getFirst())
                 .accessMode());
-    ClaimTemplate before = replacements.requireReplaceable(displaced, use).claim();
+    ClaimTemplate before =
+        replacements
+            .requireReplaceable(displaced, use, backup.manifest().snapshot().sizeBytes())
+            .claim();
+    replacements.requireTrashSpace(claim);
     ClaimClass chosen =
         environment.claimClass(
             new ClaimClass.Request(

@@ -6,6 +6,7 @@ import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.internal.tenancy.DataAccess;
 import io.ashlar.controller.internal.volume.LabelParameters;
 import io.ashlar.controller.internal.volume.ParameterLocks;
 import io.ashlar.controller.internal.volume.VolumeRequest;
@@ -107,7 +108,8 @@ public record RestoreToClaim(
                 backup.flatMap(it -> OriginalClaim.of(it, claim))));
     ParameterLocks.requireKeptInClass(chosen.parameters(), request.parameters());
     ClaimObjects claims = objects.orElseThrow();
-    claims.requireBindable(chosen.template(), request.name(), request.size().requiredBytes());
+    new DataAccess(objects)
+        .admitNewClaim(chosen.template(), request.name(), request.size().requiredBytes());
     Map<String, String> parameters = new TreeMap<>(chosen.parameters());
     backup.ifPresent(
         it ->

@@ -23,6 +23,11 @@ public interface ClaimObjects {
   /** Refuses if {@link #bind} would, as far as that can be known. Changes nothing. */
   void requireBindable(ClaimTemplate claim, String volumeName, long sizeBytes);
 
+  /** The smallest quota, in bytes, that counts this claim's request. Empty if none does. */
+  default Optional<Long> storageQuota(String namespace, String claim) {
+    return Optional.empty();
+  }
+
   /** Creates a PersistentVolume and its claim. Idempotent. */
   void bind(ClaimTemplate claim, VolumeRecord volume);
 

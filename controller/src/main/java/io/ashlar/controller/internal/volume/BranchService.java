@@ -6,6 +6,9 @@ import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.snapshot.GroupSnapshotService;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.tenancy.DataAccess;
+import io.ashlar.controller.internal.tenancy.DataRoute;
+import io.ashlar.controller.internal.tenancy.VolumeShape;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.ContentSource;
 import io.ashlar.controller.state.RefusedException;
@@ -181,7 +184,8 @@ public final class BranchService {
     if (parts.stream().allMatch(it -> boundTo(it.claim).isPresent())) {
       throw exists(parts.getFirst());
     }
-    parts.forEach(it -> claims.requireBindable(it.claim, it.name, it.source.spec().sizeBytes()));
+    DataAccess access = new DataAccess(Optional.of(claims));
+    parts.forEach(it -> access.admitNewClaim(it.claim, it.name, it.source.spec().sizeBytes()));
   }
 
   private static RefusedException exists(Part part) {
@@ -238,6 +242,8 @@ public final class BranchService {
 
   private VolumeRecord cloneOf(
       Part part, TakenSnapshot point, Map<String, String> secrets, Deadline deadline) {
+    DataAccess.requireMode(
+        DataRoute.BRANCH, VolumeShape.of(point.volume()), VolumeShape.of(part.source));
     boolean locked =
         ParameterLocks.lockedIn(point.volume().spec().settings())
             .contains(VolumeParameter.CLONE_MODE);

@@ -3,6 +3,9 @@ package io.ashlar.controller.internal.volume;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.internal.tenancy.DataAccess;
+import io.ashlar.controller.internal.tenancy.DataRoute;
+import io.ashlar.controller.internal.tenancy.VolumeShape;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
@@ -11,6 +14,8 @@ import io.ashlar.controller.state.internal.ClaimTemplate;
 import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.Rewind;
+import io.ashlar.controller.state.internal.TrashEntry;
+import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.VolumeParameter;
 import io.ashlar.model.internal.Feature;
 import java.util.List;
@@ -39,8 +44,9 @@ public record ReplaceService(
                     claim));
   }
 
-  /** Refuses if a volume with this use cannot take the displaced one's place now. */
-  public Replacement.Binding requireReplaceable(VolumeRecord displaced, VolumeUse use) {
+  /** Refuses if a volume with this use and size cannot take the displaced one's place now. */
+  public Replacement.Binding requireReplaceable(
+      VolumeRecord displaced, VolumeUse use, long sizeBytes) {
     if (!cluster.volumes().allows(Feature.REPLACEMENTS)) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
@@ -51,8 +57,7 @@ public record ReplaceService(
     VolumeHolds holds = new VolumeHolds(cluster, claims);
     Exclusion.require(displaced, Exclusion.Request.REPLACE);
     holds.requireNoMigration(displaced, Exclusion.Request.REPLACE);
-    if (use.block() != displaced.spec().uses().getFirst().block()
-        || use.overNfs() != displaced.shared()) {
+    if (use.overNfs() != displaced.shared()) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "the data is for %s, but the claim for %s: restore it to another claim",
@@ -60,14 +65,34 @@ public record ReplaceService(
           displaced.spec().uses().getFirst());
     }
     holds.requireDeletablePods(displaced);
-    return claims
-        .orElseThrow()
-        .bindingOf(displaced)
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    RefusedException.Kind.WRONG_STATE,
-                    "the claim is being deleted: delete its pods, and repeat the command"));
+    Replacement.Binding binding =
+        claims
+            .orElseThrow()
+            .bindingOf(displaced)
+            .orElseThrow(
+                () ->
+                    new RefusedException(
+                        RefusedException.Kind.WRONG_STATE,
+                        "the claim is being deleted: delete its pods, and repeat the command"));
+    new DataAccess(claims)
+        .admit(
+            DataRoute.REPLACE,
+            new VolumeShape(use.block(), sizeBytes),
+            binding.claim().namespace(),
+            binding.claim().name(),
+            VolumeShape.of(displaced));
+    return binding;
+  }
+
+  /** Refuses if the claim's namespace may leave no further volume in the trash. */
+  public void requireTrashSpace(ClaimName claim) {
+    new DataAccess(claims)
+        .admitDisplacement(
+            claim.namespace(),
+            claim.name(),
+            cluster.volumes().cached().withTerm(TrashEntry.TERM).stream()
+                .map(Versioned::value)
+                .toList());
   }
 
   /**
@@ -84,7 +109,8 @@ public record ReplaceService(
     Replacement.Binding before =
         requireReplaceable(
             displaced,
-            uses.stream().filter(VolumeUse::overNfs).findFirst().orElse(uses.getFirst()));
+            uses.stream().filter(VolumeUse::overNfs).findFirst().orElse(uses.getFirst()),
+            incoming.spec().sizeBytes());
     if (incoming.trashed()) {
       Exclusion.require(incoming, Exclusion.Request.REPLACE);
     }

@@ -7,6 +7,9 @@ import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.tenancy.DataAccess;
+import io.ashlar.controller.internal.tenancy.DataRoute;
+import io.ashlar.controller.internal.tenancy.VolumeShape;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
@@ -332,7 +335,8 @@ public final class RewindService {
                     "rewind-" + Sha256.hex(it.qualifiedName() + " " + target.id()).substring(0, 32))
             .orElse(name);
     long sizeBytes = target.snapshot().sizeBytes();
-    claim.ifPresent(it -> claims.orElseThrow().requireBindable(it, volumeName, sizeBytes));
+    DataAccess.requireMode(DataRoute.COPY, VolumeShape.of(target.volume()), VolumeShape.of(source));
+    claim.ifPresent(it -> new DataAccess(claims).admitNewClaim(it, volumeName, sizeBytes));
     VolumeRequest request =
         new VolumeRequest(
             volumeName,

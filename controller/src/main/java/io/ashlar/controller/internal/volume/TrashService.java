@@ -5,6 +5,7 @@ import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
+import io.ashlar.controller.internal.tenancy.DataAccess;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
@@ -88,9 +89,8 @@ public final class TrashService {
     VolumeRecord volume = trashed(volumeId);
     Optional<ClaimTemplate> claim = claimFor(volume, as);
     if (claim.isPresent()) {
-      claims
-          .orElseThrow()
-          .requireBindable(
+      new DataAccess(claims)
+          .admitNewClaim(
               claim.get(),
               volume.spec().name(),
               volume.spec().requestedBytes().orElse(volume.spec().sizeBytes()));

@@ -7,6 +7,9 @@ import io.ashlar.controller.internal.request.VolumeUses;
 import io.ashlar.controller.internal.snapshot.SnapshotContent;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.internal.space.SpaceAdmission;
+import io.ashlar.controller.internal.tenancy.DataAccess;
+import io.ashlar.controller.internal.tenancy.DataRoute;
+import io.ashlar.controller.internal.tenancy.VolumeShape;
 import io.ashlar.controller.internal.volume.VolumeRequest.Empty;
 import io.ashlar.controller.internal.volume.VolumeRequest.FromSnapshot;
 import io.ashlar.controller.internal.volume.VolumeRequest.FromVolume;
@@ -137,6 +140,12 @@ final class VolumeCreator {
         source
             .map(it -> Sizes.forClone(request.size(), request.uses(), it.info()))
             .orElseGet(() -> Sizes.forNew(request.size(), request.uses()));
+    if (source.isPresent() && !request.claimName().isEmpty()) {
+      DataAccess.requireMode(
+          DataRoute.CLONE,
+          VolumeShape.of(source.get().volume()),
+          VolumeShape.of(request.uses(), sizeBytes));
+    }
     VolumeSpec spec = settings.spec(sizeBytes, source, cluster.volumes()::allowsLevel);
     DiskClassChecks.requireLevel(cluster, spec);
     CloneModes.requireLevel(cluster, spec);

@@ -1,6 +1,7 @@
 package io.ashlar.controller.internal.volume;
 
 import io.ashlar.backup.internal.Lineage;
+import io.ashlar.controller.internal.tenancy.VolumeShape;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeUse;
@@ -126,6 +127,11 @@ public record VolumeRequest(
     all.putAll(more);
     return new VolumeRequest(
         name, size, uses, parameters, mutableParameters, all, source, topology, lineage);
+  }
+
+  /** That of the volume which this request would get without a source. */
+  public VolumeShape shape() {
+    return VolumeShape.of(uses, Sizes.forNew(size, uses));
   }
 
   /** Empty without a claim. */

@@ -12,6 +12,7 @@ import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.tenancy.DataRoute;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
@@ -86,7 +87,8 @@ public record FilesResource(Backups backups) implements Resource {
   }
 
   private void ofSnapshot(Context exchange) {
-    TakenSnapshot snapshot = Scope.of(exchange).snapshotData(exchange.pathParam("snapshot"));
+    TakenSnapshot snapshot =
+        Scope.of(exchange).snapshotData(DataRoute.FILES, exchange.pathParam("snapshot"));
     read(exchange, (query, keySecret) -> backups.files().read(snapshot, query, keySecret));
   }
 

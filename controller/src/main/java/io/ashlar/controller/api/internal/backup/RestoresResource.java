@@ -13,6 +13,7 @@ import io.ashlar.controller.api.internal.volume.VolumeJson;
 import io.ashlar.controller.api.internal.volume.VolumeRequests;
 import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.internal.RestoreToClaim;
+import io.ashlar.controller.internal.tenancy.DataRoute;
 import io.ashlar.controller.internal.volume.VolumeRequest;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
@@ -91,7 +92,11 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
     Scope scope = Scope.of(exchange);
     BackupRecord backup = scope.backup(wanted.backup());
     requireSelfService(wanted, scope);
-    String claim = wanted.claim() == null ? null : scope.newClaim(wanted.claim(), backup);
+    String claim =
+        wanted.claim() == null
+            ? null
+            : scope.newClaim(
+                wanted.standby() ? DataRoute.STANDBY : DataRoute.RESTORE, wanted.claim(), backup);
     require(wanted.claim() != null || wanted.storageClass() == null, "storageClass needs a claim");
     String fileSystem = backup.manifest().volume().fileSystem();
     String keySecret = requireNonNullElse(wanted.keySecret(), "");
@@ -127,7 +132,6 @@ public record RestoresResource(ApiServices api, Restores restores) implements Re
   private static void requireSelfService(NewRestore wanted, Scope scope) {
     scope.requireAdminFor(wanted.claim() == null, "a restore without a claim");
     scope.requireAdminFor(wanted.name() != null, "naming the volume");
-    scope.requireAdminFor(wanted.standby(), "a standby");
     scope.requireAdminFor(!requireNonNullElse(wanted.keySecret(), "").isEmpty(), "a key Secret");
     scope.requireAdminFor(
         wanted.parameters() != null && !wanted.parameters().isEmpty(), "setting parameters");

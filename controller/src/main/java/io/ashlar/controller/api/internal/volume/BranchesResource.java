@@ -8,6 +8,7 @@ import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.api.internal.http.Resource.Route;
 import io.ashlar.controller.internal.request.Checks;
+import io.ashlar.controller.internal.tenancy.DataRoute;
 import io.ashlar.controller.internal.volume.BranchService;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Durations;
@@ -57,7 +58,7 @@ public record BranchesResource(ApiServices context) implements Resource {
         Optional.ofNullable(wanted.expiresIn()).map(BranchesResource::lifetime);
     Scope scope = Scope.of(exchange);
     List<VolumeRecord> sources = sources(scope, wanted);
-    scope.requireClaimsIn(into);
+    sources.forEach(it -> scope.authorize(DataRoute.BRANCH, it, into));
     if (into.equals(wanted.namespace())) {
       throw Checks.invalid(
           "a branch needs another namespace: within one, use 'ashlar volume rewind --as'");

@@ -11,6 +11,7 @@ import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.backup.internal.RestoreOverClaim;
 import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.request.Checks;
+import io.ashlar.controller.internal.tenancy.DataRoute;
 import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
@@ -66,7 +67,8 @@ public record ReplacementsResource(ApiServices context) implements Resource {
         .trash()
         .replace(
             volume.id().value(),
-            Optional.ofNullable(wanted.claim()).map(it -> scope.newClaim(it, volume)));
+            Optional.ofNullable(wanted.claim())
+                .map(it -> scope.newClaim(DataRoute.REPLACE, it, volume)));
   }
 
   private VolumeRecord fromBackup(NewReplacement wanted, Scope scope) {
@@ -80,7 +82,8 @@ public record ReplacementsResource(ApiServices context) implements Resource {
     }
     ClaimName claim =
         ClaimName.parse(
-            scope.newClaim(wanted.claim(), backup), backup.manifest().volume().namespace());
+            scope.newClaim(DataRoute.REPLACE, wanted.claim(), backup),
+            backup.manifest().volume().namespace());
     return new RestoreOverClaim(
             new Restores(backups),
             context.services().replacements(),

@@ -10,6 +10,7 @@ import io.ashlar.controller.api.internal.http.Resource.Route;
 import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.tenancy.DataRoute;
 import io.ashlar.controller.internal.volume.RewindService;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.state.RefusedException;
@@ -219,7 +220,7 @@ public record RewindResource(ApiServices context) implements Resource {
             .copy(
                 source.id().value(),
                 required("to", wanted.to()),
-                Scope.of(exchange).newClaim(wanted.name(), source),
+                Scope.of(exchange).newClaim(DataRoute.COPY, wanted.name(), source),
                 Optional.ofNullable(wanted.cloneMode()),
                 context
                     .claims()

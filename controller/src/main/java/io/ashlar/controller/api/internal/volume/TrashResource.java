@@ -9,6 +9,7 @@ import io.ashlar.controller.api.internal.http.Resource;
 import io.ashlar.controller.api.internal.http.Resource.Route;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.space.ReplicaSizes;
+import io.ashlar.controller.internal.tenancy.DataRoute;
 import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.internal.volume.TrashService;
 import io.ashlar.controller.state.VolumeRecord;
@@ -81,7 +82,8 @@ public record TrashResource(ApiServices context) implements Resource {
     Restoration wanted = Json.read(exchange, Restoration.class);
     VolumeRecord volume = require(exchange);
     Optional<String> as =
-        Optional.ofNullable(wanted.claim()).map(it -> Scope.of(exchange).newClaim(it, volume));
+        Optional.ofNullable(wanted.claim())
+            .map(it -> Scope.of(exchange).newClaim(DataRoute.TRASH, it, volume));
     Json.respond(
         exchange,
         200,
