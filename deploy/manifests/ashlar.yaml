@@ -926,6 +926,10 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [volumeattachments]
     verbs: [delete]
+  # A Job's pod is deleted only if the Job has retries left.
+  - apiGroups: [batch]
+    resources: [jobs]
+    verbs: [get]
   # A rewind scales a workload only to have an encrypted volume staged again. The scale subresource cannot change what a workload runs.
   - apiGroups: [apps]
     resources: [deployments, replicasets, statefulsets]

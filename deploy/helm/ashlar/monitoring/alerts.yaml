@@ -183,6 +183,15 @@ groups:
             Requests of volume {{ if $labels.claim }}{{ $labels.namespace }}/{{ $labels.claim }}{{ else }}{{ $labels.volume }}{{ end }}
             wait, or a disk under an in-sync replica hangs.
           runbook_url: docs/reference/findings.md#volumestalled
+      - alert: AshlarOperationStalled
+        expr: max by (operation, phase) (ashlar_operation_stalled)
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: An operation makes no progress
+          description: >-
+            Operation {{ $labels.operation }} is stalled in the phase {{ $labels.phase }}. 'ashlar status' says what it waits for.
+          runbook_url: docs/reference/findings.md#operationstalled
       - alert: AshlarDiskStalled
         expr: max by (node, name) (ashlar_dependency_problem{code="DiskStalled"})
         for: 1m

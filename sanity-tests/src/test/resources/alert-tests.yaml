@@ -30,6 +30,7 @@ tests:
     input_series:
       - {series: 'ashlar_leader', values: '1x20'}
       - {series: 'ashlar_volume_problem{volume="v", problem="Stalled"}', values: '1x20'}
+      - {series: 'ashlar_operation_stalled{operation="o", phase="p"}', values: '1x20'}
       - {series: 'ashlar_dependency_problem{code="DiskStalled", node="a", name="n"}', values: '1x20'}
       - {series: 'ashlar_dependency_problem{code="DiskFailing", node="a", name="n"}', values: '1x20'}
       - {series: 'ashlar_dependency_problem{code="DiskSlow", node="a", name="n"}', values: '1x20'}
@@ -43,6 +44,7 @@ tests:
         eval_time: 16m
         exp_samples:
           - {labels: '{alertname="AshlarVolumeStalled"}', value: 1}
+          - {labels: '{alertname="AshlarOperationStalled"}', value: 1}
           - {labels: '{alertname="AshlarDiskStalled"}', value: 1}
           - {labels: '{alertname="AshlarDiskFailing"}', value: 1}
           - {labels: '{alertname="AshlarDiskSlow"}', value: 1}

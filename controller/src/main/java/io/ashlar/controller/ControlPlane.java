@@ -8,6 +8,8 @@ import io.ashlar.controller.backup.Catalog;
 import io.ashlar.controller.failover.Fencer;
 import io.ashlar.controller.http.ControllerMetrics;
 import io.ashlar.controller.internal.history.Histories;
+import io.ashlar.controller.internal.operation.OperationService;
+import io.ashlar.controller.internal.operation.StallDetector;
 import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.internal.request.VolumeWatch;
@@ -184,7 +186,24 @@ final class ControlPlane {
             tasks.unguarded()::overdue,
             tasks.fileSystems()::overdue);
     reportDependencies();
+    reportStalls(claims);
     backend.orchestrator().map(Orchestrator::machines).ifPresent(this::reportRegistrations);
+  }
+
+  private void reportStalls(Optional<Claims> claims) {
+    StallDetector detector =
+        new StallDetector(
+            () ->
+                OperationService.of(
+                    services,
+                    new VolumeLookup(cluster, services.records(), claims),
+                    Optional.of(backups).filter(it -> it.catalog().isLoaded())),
+            platform);
+    parts
+        .add(new Periodic(platform))
+        .every(StallDetector.INTERVAL, "stalled-operations", detector::step);
+    status.includeStalls(detector::stalled);
+    metrics.showStalls(detector::stalled);
   }
 
   private void reportRegistrations(Machines machines) {

@@ -1,6 +1,7 @@
 package io.ashlar.controller.http;
 
 import io.ashlar.controller.failover.FenceObserver;
+import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.space.SpaceGauges;
 import io.ashlar.controller.internal.space.SpaceView;
 import io.ashlar.controller.internal.status.DependencyFindings;
@@ -56,6 +57,11 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
           .description("1 while a dependency is slow, hangs or fails, with the code of its finding")
           .register(registry);
   private volatile Supplier<List<DependencyFindings.Observed>> dependencies = List::of;
+  private final MultiGauge stalledOperations =
+      MultiGauge.builder("ashlar.operation.stalled")
+          .description("1 while an operation has made no progress for five minutes")
+          .register(registry);
+  private volatile Supplier<List<Operation>> stalls = List::of;
   private final NodeDirectory nodes;
   private final VolumeGauges volumeGauges;
   private volatile List<VolumeRecord> volumes = List.of();
@@ -100,6 +106,11 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
   /** Exports the problems that this controller and the nodes observe. */
   public void showDependencies(Supplier<List<DependencyFindings.Observed>> problems) {
     dependencies = problems;
+  }
+
+  /** Exports the operations that make no progress. */
+  public void showStalls(Supplier<List<Operation>> operations) {
+    stalls = operations;
   }
 
   /** Exports the space that rebuilds lack. */
@@ -171,6 +182,12 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
                         "code", it.code().text(), "node", it.node(), "name", it.problem().name()))
             .distinct()
             .<Row<?>>map(it -> Row.of(it, 1))
+            .toList(),
+        true);
+    stalledOperations.register(
+        stalls.get().stream()
+            .<Row<?>>map(
+                it -> Row.of(Tags.of("operation", it.id(), "phase", it.status().phase()), 1))
             .toList(),
         true);
     nodeReachable.register(

@@ -3,6 +3,8 @@ package io.ashlar.controller.kubernetes;
 import io.ashlar.controller.state.internal.ClaimDocuments;
 import io.ashlar.controller.state.internal.ClaimTemplate;
 import io.ashlar.model.VolumeId;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
@@ -47,5 +49,27 @@ record ClaimManifest(ClaimTemplate template) {
   PersistentVolumeClaim claim(String volumeName, long sizeBytes) {
     return JSON.convertValue(
         new ClaimDocuments(template).claim(volumeName, sizeBytes), PersistentVolumeClaim.class);
+  }
+
+  /**
+   * For a successor under the same name. Kubernetes and the sidecars add their finalizers again.
+   */
+  ClaimTemplate withMetadataOf(PersistentVolume volume) {
+    ObjectMeta old = volume.getMetadata();
+    PersistentVolume kept = JSON.unmarshal(template.persistentVolume(), PersistentVolume.class);
+    kept.setMetadata(
+        new ObjectMetaBuilder()
+            .withLabels(old.getLabels())
+            .withAnnotations(old.getAnnotations())
+            .removeFromAnnotations("pv.kubernetes.io/bound-by-controller")
+            .withOwnerReferences(old.getOwnerReferences())
+            .withFinalizers(
+                old.getFinalizers().stream()
+                    .filter(
+                        it ->
+                            !it.contains("kubernetes.io/") && !it.startsWith("external-attacher/"))
+                    .toList())
+            .build());
+    return template.withPersistentVolume(JSON.asJson(kept));
   }
 }

@@ -63,33 +63,48 @@ record ClaimPods(String claim, List<Pod> all) {
                 .anyMatch(it -> it.getContainerID() != null));
   }
 
-  ClaimObjects.Users users() {
+  ClaimObjects.Users users(PodOwners owners) {
     return new ClaimObjects.Users(
         names(),
         where(ClaimPods::hasStarted).names(),
-        all.stream().flatMap(it -> obstacle(it).stream()).toList());
+        obstacles(owners, 1),
+        all.stream().flatMap(it -> PodOwners.note(it).stream()).toList());
   }
 
-  private Optional<String> obstacle(Pod pod) {
-    String name = pod.getMetadata().getName();
-    if (volume(pod, claim).orElseThrow().getEphemeral() != null) {
-      return Optional.of("the claim is ephemeral, and would be deleted with pod " + name);
-    }
-    return pod.isMarkedForDeletion()
-            || pod.getMetadata().getOwnerReferences().stream()
-                .anyMatch(it -> Boolean.TRUE.equals(it.getController()))
-        ? Optional.empty()
-        : Optional.of(
-            "pod %s has no controller that would create it again: delete it first".formatted(name));
+  /**
+   * @param times how often each pod, or its successor, is deleted
+   */
+  List<String> obstacles(PodOwners owners, int times) {
+    return all.stream().flatMap(it -> obstacle(it, owners, times).stream()).toList();
   }
 
-  /** Gracefully, and by uid, since a StatefulSet reuses the name. */
-  void delete(KubernetesClient client) {
-    List<String> obstacles = users().obstacles();
+  ClaimPods deletable(PodOwners owners) {
+    return where(it -> !it.isMarkedForDeletion() && obstacle(it, owners, 1).isEmpty());
+  }
+
+  void requireDeletable(PodOwners owners, int times) {
+    List<String> obstacles = obstacles(owners, times);
     if (!obstacles.isEmpty()) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE, "%s", String.join("; ", obstacles));
     }
+  }
+
+  private Optional<String> obstacle(Pod pod, PodOwners owners, int times) {
+    String name = pod.getMetadata().getName();
+    if (volume(pod, claim).orElseThrow().getEphemeral() != null) {
+      return Optional.of("the claim is ephemeral, and would be deleted with pod " + name);
+    }
+    long siblings =
+        all.stream()
+            .filter(it -> !it.isMarkedForDeletion() && PodOwners.of(it).equals(PodOwners.of(pod)))
+            .count();
+    return pod.isMarkedForDeletion() ? Optional.empty() : owners.obstacle(pod, times * siblings);
+  }
+
+  /** Gracefully, and by uid, since a StatefulSet reuses the name. */
+  void delete(KubernetesClient client) {
+    requireDeletable(PodOwners.in(client), 1);
     all.stream()
         .filter(it -> !it.isMarkedForDeletion())
         .map(Pod::getMetadata)

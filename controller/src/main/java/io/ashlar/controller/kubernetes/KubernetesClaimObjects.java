@@ -1,6 +1,7 @@
 package io.ashlar.controller.kubernetes;
 
 import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.internal.ports.StalePods;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
@@ -249,7 +250,7 @@ final class KubernetesClaimObjects implements ClaimObjects {
 
   @Override
   public Users usersOf(VolumeRecord volume) {
-    return call(() -> podsOf(volume).map(ClaimPods::users).orElse(Users.NONE));
+    return call(() -> podsOf(volume).map(it -> it.users(PodOwners.in(client))).orElse(Users.NONE));
   }
 
   @Override
@@ -335,14 +336,20 @@ final class KubernetesClaimObjects implements ClaimObjects {
                             .map(
                                 it ->
                                     new Replacement.Binding(
-                                        templateOf(object, volume.spec().claim()),
+                                        new ClaimManifest(templateOf(object, volume.spec().claim()))
+                                            .withMetadataOf(object),
                                         it.getUid(),
                                         object.getMetadata().getName()))));
   }
 
   @Override
-  public Optional<String> rebind(Replacement replacement, long sizeBytes) {
-    return call(() -> new VolumeSwap(client, replacement).step(sizeBytes));
+  public Optional<String> rebind(Replacement replacement, long sizeBytes, StalePods stale) {
+    return call(() -> new VolumeSwap(client, replacement).step(sizeBytes, stale));
+  }
+
+  @Override
+  public void requireRebindable(Replacement replacement, long sizeBytes) {
+    run(() -> new VolumeSwap(client, replacement).dryRun(sizeBytes));
   }
 
   @Override

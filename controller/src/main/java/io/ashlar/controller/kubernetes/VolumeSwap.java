@@ -1,5 +1,6 @@
 package io.ashlar.controller.kubernetes;
 
+import io.ashlar.controller.internal.ports.StalePods;
 import io.ashlar.controller.state.internal.ClaimTemplate;
 import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.model.NodeId;
@@ -8,9 +9,12 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeSpec;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Gives a claim another volume by replacing its PersistentVolume under the same name. The claim is
@@ -20,44 +24,110 @@ import java.util.Optional;
 record VolumeSwap(KubernetesClient client, Replacement replacement) {
   private static final String NO_FINALIZERS = "{\"metadata\":{\"uid\":\"%s\",\"finalizers\":null}}";
 
+  /** Admission runs before the API server finds that the name is taken. */
+  void dryRun(long sizeBytes) {
+    // The hold deletes each pod, and the switch its successor.
+    pods().requireDeletable(PodOwners.in(client), 2);
+    try {
+      client.persistentVolumes().resource(successor(sizeBytes)).dryRun().create();
+    } catch (KubernetesClientException refused) {
+      if (refused.getCode() != 409) {
+        throw refused;
+      }
+    }
+  }
+
   /** Returns what it waits for. */
-  Optional<String> step(long sizeBytes) {
+  Optional<String> step(long sizeBytes, StalePods stale) {
     String name = replacement.before().volumeName();
+    Optional<String> replacing =
+        Optional.of("PersistentVolume %s is being replaced".formatted(name));
     Resource<PersistentVolume> resource = client.persistentVolumes().withName(name);
     PersistentVolume existing = resource.get();
     if (existing != null) {
-      if (KubernetesClaimObjects.isOf(existing, replacement.incoming())) {
+      boolean wanted = KubernetesClaimObjects.isOf(existing, replacement.incoming());
+      if (wanted && !isReversal()) {
         return Optional.empty();
       }
-      if (!KubernetesClaimObjects.isOf(existing, replacement.displaced())) {
-        return Optional.of("PersistentVolume %s belongs to another volume".formatted(name));
+      if (wanted
+          && !existing.isMarkedForDeletion()) { // an interrupted removal may have left it at Retain
+        setPolicy(
+            resource,
+            existing.getMetadata().getUid(),
+            successor(sizeBytes).getSpec().getPersistentVolumeReclaimPolicy());
+        return Optional.empty();
       }
+      if (!wanted && !KubernetesClaimObjects.isOf(existing, replacement.displaced())) {
+        return Optional.of("PersistentVolume %s belongs to another volume".formatted(name))
+            .filter(_ -> !isReversal());
+      }
+      stale.reset();
       remove(resource, existing.getMetadata().getUid());
+      return replacing;
     }
-    // Kubernetes has resolved the volume of a scheduled pod, and does not do so again.
-    ClaimTemplate claim = replacement.before().claim();
-    ClaimPods scheduled =
-        ClaimPods.read(client, claim.namespace(), claim.name())
-            .where(it -> it.getSpec().getNodeName() != null);
-    scheduled.delete(client);
-    if (!scheduled.all().isEmpty()) {
-      return Optional.of("pod %s has not stopped".formatted(scheduled.names().getFirst()));
+    // Once the claim is Lost, neither the kubelet nor the attach/detach controller resolves it.
+    if (claim().filter(it -> "Bound".equals(it.getStatus().getPhase())).isPresent()) {
+      return replacing;
+    }
+    ClaimPods pods = stalePods(stale);
+    pods.delete(client);
+    if (!pods.all().isEmpty()) {
+      return Optional.of("pod %s has not stopped".formatted(pods.names().getFirst()));
     }
     // The next step looks again, for what stale caches have let through.
-    if (removeAttachments(name) || existing != null) {
-      return Optional.of("PersistentVolume %s is being replaced".formatted(name));
+    if (removeAttachments(name)) {
+      return replacing;
     }
     client.persistentVolumes().resource(successor(sizeBytes)).create();
     return Optional.empty();
   }
 
+  private boolean isReversal() {
+    return !replacement.failure().isEmpty();
+  }
+
+  private ClaimPods pods() {
+    ClaimTemplate claim = replacement.before().claim();
+    return ClaimPods.read(client, claim.namespace(), claim.name());
+  }
+
+  /**
+   * Kubernetes resolves a scheduled pod's volume only once. A reversal waits for no pod to end,
+   * since none has mounted the other volume.
+   */
+  private ClaimPods stalePods(StalePods stale) {
+    ClaimPods scheduled = pods().where(it -> it.getSpec().getNodeName() != null);
+    Set<String> uids =
+        stale.among(
+            scheduled.all().stream()
+                .map(it -> it.getMetadata().getUid())
+                .collect(Collectors.toSet()));
+    ClaimPods pods = scheduled.where(it -> uids.contains(it.getMetadata().getUid()));
+    return isReversal() ? pods.deletable(PodOwners.in(client)) : pods;
+  }
+
+  private Optional<PersistentVolumeClaim> claim() {
+    Replacement.Binding before = replacement.before();
+    return Optional.ofNullable(
+            client
+                .persistentVolumeClaims()
+                .inNamespace(before.claim().namespace())
+                .withName(before.claim().name())
+                .get())
+        .filter(it -> it.getMetadata().getUid().equals(before.claimUid()));
+  }
+
+  private static PersistentVolume setPolicy(
+      Resource<PersistentVolume> resource, String uid, String policy) {
+    return resource.patch(
+        AttachmentHolds.MERGE,
+        "{\"metadata\":{\"uid\":\"%s\"},\"spec\":{\"persistentVolumeReclaimPolicy\":\"%s\"}}"
+            .formatted(uid, policy));
+  }
+
   /** Under Delete, the provisioner would ask for the displaced volume's deletion. */
   private static void remove(Resource<PersistentVolume> resource, String uid) {
-    PersistentVolume retained =
-        resource.patch(
-            AttachmentHolds.MERGE,
-            "{\"metadata\":{\"uid\":\"%s\"},\"spec\":{\"persistentVolumeReclaimPolicy\":\"Retain\"}}"
-                .formatted(uid));
+    PersistentVolume retained = setPolicy(resource, uid, "Retain");
     resource.lockResourceVersion(retained.getMetadata().getResourceVersion()).delete();
     resource.patch(AttachmentHolds.MERGE, NO_FINALIZERS.formatted(uid));
   }
@@ -99,15 +169,7 @@ record VolumeSwap(KubernetesClient client, Replacement replacement) {
     spec.setMountOptions(source.getMountOptions());
     spec.setNodeAffinity(source.getNodeAffinity());
     spec.getClaimRef().setUid(before.claimUid());
-    PersistentVolumeClaim claim =
-        client
-            .persistentVolumeClaims()
-            .inNamespace(before.claim().namespace())
-            .withName(before.claim().name())
-            .get();
-    if (claim == null
-        || claim.isMarkedForDeletion()
-        || !claim.getMetadata().getUid().equals(before.claimUid())) {
+    if (claim().filter(it -> !it.isMarkedForDeletion()).isEmpty()) {
       spec.setPersistentVolumeReclaimPolicy("Retain"); // its user deleted other data than this
     }
     return volume;

@@ -30,9 +30,10 @@ public final class RecordRecovered {
         Math.max(
             old.spec().sizeBytes(), copies.stream().mapToLong(Copy::sizeBytes).max().orElse(0));
     VolumeRecord formatted = formatted(old, copies);
+    long used = copies.stream().mapToLong(it -> it.view().generation()).max().orElse(0);
     VolumeRecord right =
         TrashEntry.recovered(
-            Replacement.recovered(Rewind.recovered(formatted))
+            Replacement.recovered(Rewind.recovered(formatted, membership, used))
                 .withSnapshots(book(formatted, membership.snapshots(), nowMillis))
                 .withEra(era)
                 .withMembership(membership));

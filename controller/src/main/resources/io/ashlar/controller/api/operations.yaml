@@ -16,7 +16,7 @@ paths:
       - {name: operation, in: path, required: true, description: Its id., schema: {type: string}}
     get:
       operationId: getOperation
-      summary: One operation. A rollback, snapshot, clone, resize, move or drill leaves no record when it ends.
+      summary: One operation. A rollback, snapshot, clone, resize, move, rebuild or drill leaves no record when it ends.
       responses:
         "200":
           description: The operation.
@@ -28,6 +28,8 @@ paths:
     post:
       operationId: cancelOperation
       summary: Cancels an operation that is cancellable. An unfinished backup, restore or import is deleted.
+      parameters:
+        - {name: force, in: query, description: "Stops a rollback that cannot be reversed, which can leave a mix of old and new blocks.", schema: {type: boolean}}
       responses:
         "204": {description: The cancellation is recorded.}
         default: {$ref: "#/components/responses/Problem"}
@@ -53,7 +55,7 @@ components:
       required: [id, kind, volumes, detail, state, doneBytes, totalBytes, cancellable]
       properties:
         id: {type: string}
-        kind: {type: string, enum: [rewind, rollback, replace, migrate, backup, verify, restore, import, drill, demote, snapshot, clone, resize, move]}
+        kind: {type: string, enum: [rewind, rollback, replace, migrate, backup, verify, restore, import, drill, demote, snapshot, clone, resize, move, rebuild]}
         volumes: {type: array, items: {$ref: "#/components/schemas/OperationVolume"}}
         detail: {type: string, description: "What it works from or towards, or empty."}
         state: {type: string, enum: [running, done, failed, cancelled]}

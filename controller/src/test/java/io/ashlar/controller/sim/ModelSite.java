@@ -87,15 +87,10 @@ final class ModelSite {
 
   OperationService operations() {
     Services services = services();
-    return new OperationService(
-        services.cluster(),
+    return OperationService.of(
+        services,
         new VolumeLookup(services.cluster(), services.records(), Optional.of(world.kubernetes)),
-        services.claimObjects(),
-        services.volumes(),
-        services.rewinds(),
-        services.replacements(),
-        Optional.of(new Backups(backups())),
-        Optional.of(restores()));
+        Optional.of(backups()));
   }
 
   long now() {

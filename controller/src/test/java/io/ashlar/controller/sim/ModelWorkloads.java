@@ -3,6 +3,7 @@ package io.ashlar.controller.sim;
 import io.ashlar.controller.backup.BackupEnvironment;
 import io.ashlar.controller.backup.internal.ClaimClass;
 import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.internal.ports.StalePods;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
@@ -24,6 +25,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +43,7 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
   final Map<String, VolumeId> elsewhere = new TreeMap<>();
 
   private final World world;
+  private int uids;
   private final Map<VolumeId, ModelNode> attachments = new TreeMap<>();
 
   /** The attachments whose status is not attached. */
@@ -49,6 +52,14 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
   final class Pod {
     final List<String> claims;
     boolean running;
+
+    /** As by nodeName: it skips the scheduler, and has its node even while a claim is Lost. */
+    Optional<ModelNode> pinned = Optional.empty();
+
+    /** It does not end when it is deleted. */
+    boolean hangs;
+
+    private int uid = ++uids;
     private ModelNode node;
 
     /** Resolved when it is scheduled. */
@@ -66,6 +77,9 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
     }
 
     private void step() {
+      if (node != null && !node.up && !volumes.isEmpty()) {
+        replace();
+      }
       if (running) {
         volumes.forEach(
             it ->
@@ -74,18 +88,27 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
                     "volume %s is taken from a pod that runs",
                     it));
       }
-      if (grace > 0 && --grace == 0) {
-        running = false;
-        volumes = List.of();
+      if (grace > 0 && !hangs && --grace == 0) {
+        replace();
       }
-      if (volumes.isEmpty() && bound.keySet().containsAll(claims)) {
+      List<ModelNode> nodes =
+          world.nodes.values().stream().filter(it -> it.up && pinned.orElse(it) == it).toList();
+      if (volumes.isEmpty() && bound.keySet().containsAll(claims) && !nodes.isEmpty()) {
         volumes = claims.stream().map(bound::get).toList();
-        node = world.pick(world.nodes.values());
+        node = world.pick(nodes);
       }
       if (!running && grace == 0 && !volumes.isEmpty()) {
         running = volumes.stream().filter(this::mount).count() == volumes.size();
       }
-      world.activity += running && grace == 0 ? 0 : 1;
+      world.activity += grace > 0 && !hangs ? 1 : 0;
+    }
+
+    private void replace() {
+      running = false;
+      volumes = List.of();
+      grace = 0;
+      uid = ++uids;
+      world.activity++;
     }
 
     private boolean mount(VolumeId volume) {
@@ -140,7 +163,7 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
     for (VolumeRecord member : Rewind.members(volume, id -> Optional.of(record(id)))) {
       Violation.require(
           member.rewind().filter(Rewind::precedesRollback).isEmpty()
-              && !RollbackJob.isRunning(member),
+              && !(RollbackJob.isRunning(member) && Rewind.isRollingBack(member)),
           "volume %s is attached before its group is rewound",
           volume.id());
     }
@@ -210,7 +233,10 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
   public ClaimObjects.Users usersOf(VolumeRecord volume) {
     List<Pod> users = podsOf(volume.id());
     return new ClaimObjects.Users(
-        names(users), names(users.stream().filter(it -> it.running).toList()), List.of());
+        names(users),
+        names(users.stream().filter(it -> it.running).toList()),
+        List.of(),
+        List.of());
   }
 
   @Override
@@ -262,18 +288,41 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
   }
 
   @Override
-  public Optional<String> rebind(Replacement replacement, long sizeBytes) {
+  public Optional<String> rebind(Replacement replacement, long sizeBytes, StalePods stale) {
     String claim = replacement.before().claim().name();
-    bound.remove(claim, replacement.displaced());
-    world.kubernetes.bindings.remove(replacement.displaced());
-    List<Pod> scheduled = podsOf(replacement.displaced());
-    scheduled.forEach(Pod::delete);
-    if (scheduled.isEmpty()) {
+    if (replacement.incoming().equals(bound.get(claim))) {
+      return Optional.empty();
+    }
+    if (bound.remove(claim, replacement.displaced())) {
+      world.kubernetes.bindings.remove(replacement.displaced());
+      stale.reset();
+      world.activity++;
+      return Optional.of("the PersistentVolume is being replaced");
+    }
+    List<Pod> scheduled =
+        pods.stream()
+            .filter(
+                it -> it.claims.contains(claim) && (it.pinned.isPresent() || !it.volumes.isEmpty()))
+            .toList();
+    Set<String> uids =
+        stale.among(scheduled.stream().map(it -> "" + it.uid).collect(Collectors.toSet()));
+    List<Pod> awaited =
+        scheduled.stream()
+            .filter(
+                it ->
+                    uids.contains("" + it.uid)
+                        && (replacement.failure().isEmpty() || it.grace == 0))
+            .toList();
+    awaited.forEach(Pod::delete);
+    if (awaited.isEmpty()) {
       attachments.remove(replacement.displaced());
       bind(claim, replacement.incoming());
     }
-    return names(scheduled).stream().findFirst();
+    return names(awaited).stream().findFirst().map(it -> "pod " + it + " has not stopped");
   }
+
+  @Override
+  public void requireRebindable(Replacement replacement, long sizeBytes) {}
 
   @Override
   public List<Migration> migrations() {

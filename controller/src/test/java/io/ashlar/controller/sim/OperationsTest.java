@@ -130,7 +130,9 @@ final class OperationsTest {
       }
       for (Operation operation : running) {
         assertThat(
-                site.refusal(() -> site.operations().cancel(operation, site.services().deadline()))
+                site.refusal(
+                        () ->
+                            site.operations().cancel(operation, false, site.services().deadline()))
                     .isPresent())
             .as(operation.id())
             .isEqualTo(late);

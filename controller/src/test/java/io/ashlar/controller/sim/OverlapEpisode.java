@@ -186,6 +186,7 @@ final class OverlapEpisode {
                 site.operations()
                     .cancel(
                         site.operations().begun(site.record(volume), kind),
+                        false,
                         site.services().deadline()))
         .isEmpty();
   }

@@ -38,7 +38,7 @@ final class RewindTest {
     @Override
     public ClaimObjects.Users usersOf(VolumeRecord volume) {
       List<String> names = claim.podNode == null ? List.of() : List.of("db-0");
-      return new ClaimObjects.Users(names, names, List.of());
+      return new ClaimObjects.Users(names, names, List.of(), List.of());
     }
 
     @Override

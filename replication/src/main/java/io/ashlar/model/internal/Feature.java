@@ -2,6 +2,9 @@ package io.ashlar.model.internal;
 
 /** What each cluster feature level enables. */
 public enum Feature {
+  /** A rewind that is rolling back, or a replacement that is switching, can be reversed. */
+  OPERATION_REVERSAL(5),
+
   /** Backup targets, backups and schedules. */
   BACKUPS(2),
   /** The cluster key wraps volume keys. */

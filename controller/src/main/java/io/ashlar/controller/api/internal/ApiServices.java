@@ -3,8 +3,6 @@ package io.ashlar.controller.api.internal;
 import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.controller.api.ClusterStatus;
 import io.ashlar.controller.backup.BackupContext;
-import io.ashlar.controller.backup.Backups;
-import io.ashlar.controller.backup.Restores;
 import io.ashlar.controller.internal.operation.OperationService;
 import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.status.StatusService;
@@ -55,14 +53,6 @@ public record ApiServices(
 
   /** For one request. */
   public OperationService operations() {
-    return new OperationService(
-        cluster(),
-        lookup(),
-        services.claimObjects(),
-        services.volumes(),
-        services.rewinds(),
-        services.replacements(),
-        backups.map(Backups::new),
-        backups.map(Restores::new));
+    return OperationService.of(services, lookup(), backups);
   }
 }

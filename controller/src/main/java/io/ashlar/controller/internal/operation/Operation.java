@@ -5,6 +5,7 @@ import io.ashlar.controller.state.internal.Rewind;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Long-running work on volumes. It is derived from their records, and not stored.
@@ -36,7 +37,8 @@ public record Operation(
     SNAPSHOT,
     CLONE,
     RESIZE,
-    MOVE;
+    MOVE,
+    REBUILD;
 
     public String text() {
       return name().toLowerCase(Locale.ROOT);
@@ -85,6 +87,10 @@ public record Operation(
           0);
     }
 
+    Status waitingFor(String next) {
+      return new Status(state, phase, next, cancellable, doneBytes, totalBytes);
+    }
+
     Status at(long done, long total) {
       return new Status(state, phase, message, cancellable, Math.min(done, total), total);
     }
@@ -98,6 +104,19 @@ public record Operation(
 
   public boolean isRunning() {
     return status.state == State.RUNNING;
+  }
+
+  /** Whether pods cannot start until it ends. */
+  public boolean holdsPods() {
+    return isRunning()
+        && (kind == Kind.REWIND || kind == Kind.REPLACE)
+        && !Set.of("restoring", "pending").contains(status.phase);
+  }
+
+  /** Whether it has a rollback, which a forced cancellation stops where it is. */
+  public boolean rollsBack() {
+    return (kind == Kind.REWIND || kind == Kind.ROLLBACK)
+        && Set.of("rolling-back", "pending").contains(status.phase);
   }
 
   Operation with(Status next) {

@@ -1,12 +1,15 @@
 package io.ashlar.controller.internal.operation;
 
 import io.ashlar.control.v1.JobStatus;
+import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Restores;
+import io.ashlar.controller.internal.health.Availability;
 import io.ashlar.controller.internal.operation.Operation.Kind;
 import io.ashlar.controller.internal.operation.Operation.Status;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.request.Deadline;
+import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.volume.ReplaceService;
 import io.ashlar.controller.internal.volume.RewindService;
 import io.ashlar.controller.internal.volume.VolumeLookup;
@@ -20,7 +23,9 @@ import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.CoordinatorRef;
+import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Feature;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -37,6 +42,19 @@ public record OperationService(
     ReplaceService replacements,
     Optional<Backups> backups,
     Optional<Restores> restores) {
+  public static OperationService of(
+      Services services, VolumeLookup lookup, Optional<BackupContext> backups) {
+    return new OperationService(
+        services.cluster(),
+        lookup,
+        services.claimObjects(),
+        services.volumes(),
+        services.rewinds(),
+        services.replacements(),
+        backups.map(Backups::new),
+        backups.map(Restores::new));
+  }
+
   /** What the caller may see. */
   public record Visibility(
       Predicate<VolumeRecord> volume, Predicate<BackupRecord> backup, Predicate<String> namespace) {
@@ -45,22 +63,49 @@ public record OperationService(
 
   /** With those that have ended, while a record tells of them. Lazy, and without live progress. */
   public Stream<Operation> all(Visibility visible) {
-    RecordedOperations recorded =
-        new RecordedOperations(
-            id -> cluster.cachedVolume(id.value()).filter(visible.volume), lookup::displayName);
+    return Stream.concat(
+        stored(visible),
+        claims.stream()
+            .flatMap(it -> it.migrations().stream())
+            .filter(it -> visible.namespace.test(it.claim().split("/", 2)[0]))
+            .map(RecordedOperations::ofMigration));
+  }
+
+  /** Those that the controller carries out. From the caches. */
+  Stream<Operation> stored(Visibility visible) {
     return Stream.concat(
         cluster.volumes().cached().values().stream()
             .filter(it -> sees(visible, it))
-            .flatMap(recorded::of),
-        Stream.concat(
-            backups.stream()
-                .flatMap(it -> it.list().stream())
-                .filter(visible.backup)
-                .flatMap(RecordedOperations::ofBackup),
-            claims.stream()
-                .flatMap(it -> it.migrations().stream())
-                .filter(it -> visible.namespace.test(it.claim().split("/", 2)[0]))
-                .map(RecordedOperations::ofMigration)));
+            .flatMap(recorded(visible)::of),
+        backups.stream()
+            .flatMap(it -> it.list().stream())
+            .filter(visible.backup)
+            .flatMap(RecordedOperations::ofBackup));
+  }
+
+  private RecordedOperations recorded(Visibility visible) {
+    return new RecordedOperations(
+        id -> cluster.cachedVolume(id.value()).filter(visible.volume),
+        lookup::displayName,
+        cluster.volumes().allows(Feature.OPERATION_REVERSAL));
+  }
+
+  /** The first of its volumes that cannot serve it, with the reason. */
+  Optional<String> unavailableVolume(Operation operation) {
+    return operation.volumes().stream()
+        .flatMap(
+            subject ->
+                cluster
+                    .cachedVolume(subject.id())
+                    .filter(VolumeRecord::visible)
+                    .flatMap(
+                        it ->
+                            cluster.isSure(it)
+                                ? Availability.blockingReason(it, cluster.health().of(it))
+                                : Optional.of("has an unverified record"))
+                    .map(it -> "volume %s, which %s".formatted(subject.name(), it))
+                    .stream())
+        .findFirst();
   }
 
   /** A displaced volume has no claim between the switch and the trash. */
@@ -79,7 +124,7 @@ public record OperationService(
 
   /** The one that a request has just written to this record. */
   public Operation begun(VolumeRecord volume, Kind kind) {
-    return new RecordedOperations(id -> cluster.cachedVolume(id.value()), lookup::displayName)
+    return recorded(Visibility.ALL)
         .of(volume)
         .filter(it -> it.kind() == kind)
         .findFirst()
@@ -110,7 +155,18 @@ public record OperationService(
                       .flatMap(it -> cluster.cachedVolume(it.incoming().value()))
                       .stream()
                       .toList());
-          case MOVE -> withResync(status, records.getFirst());
+          case MOVE ->
+              withResync(
+                  status,
+                  records.getFirst(),
+                  records.getFirst().operations().moving().map(it -> it.to()).stream().toList());
+          case REBUILD ->
+              withResync(
+                  status,
+                  records.getFirst(),
+                  RecordedOperations.rebuilding(records.getFirst()).stream()
+                      .map(Member::replica)
+                      .toList());
           case BACKUP, VERIFY, MIGRATE, SNAPSHOT, CLONE, RESIZE -> status;
         });
   }
@@ -131,7 +187,7 @@ public record OperationService(
         jobs.stream().mapToLong(JobStatus::getTotalBytes).sum());
   }
 
-  private Status withResync(Status status, VolumeRecord volume) {
+  private Status withResync(Status status, VolumeRecord volume, List<Long> replicas) {
     Optional<NodeId> node =
         volume
             .membership()
@@ -142,13 +198,7 @@ public record OperationService(
       return node.isEmpty()
           ? status
           : cluster.agents().resyncs(node.get(), volume.id()).stream()
-              .filter(
-                  it ->
-                      volume
-                          .operations()
-                          .moving()
-                          .filter(move -> move.to() == it.replica())
-                          .isPresent())
+              .filter(it -> replicas.contains(it.replica()))
               .findFirst()
               .map(it -> status.at(it.doneBytes(), it.doneBytes() + it.leftBytes()))
               .orElse(status);
@@ -157,12 +207,16 @@ public record OperationService(
     }
   }
 
-  /** Returns once the cancellation is recorded. Each kind checks again in its compare-and-set. */
-  public void cancel(Operation operation, Deadline deadline) {
+  /**
+   * Returns once the cancellation is recorded. Each kind checks again in its compare-and-set.
+   *
+   * @param force stop a rollback that cannot be reversed, and accept a mix of old and new blocks
+   */
+  public void cancel(Operation operation, boolean force, Deadline deadline) {
     if (operation.status().state() == Operation.State.CANCELLED) {
       return;
     }
-    if (!operation.status().cancellable()) {
+    if (!operation.status().cancellable() && !(force && operation.rollsBack())) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "operation %s %s%s",
@@ -170,7 +224,7 @@ public record OperationService(
           operation.isRunning()
               ? "cannot be cancelled in the phase " + operation.status().phase()
               : "has ended",
-          operation.undo().map(it -> ": undo it with 'ashlar " + it + "'").orElse(""));
+          alternative(operation).map(it -> ": " + it).orElse(""));
     }
     if (operation.kind() == Kind.BACKUP) {
       backups.orElseThrow().cancel(backups.orElseThrow().get(operation.key()));
@@ -179,8 +233,8 @@ public record OperationService(
     Versioned<VolumeRecord> stored = lookup.require(operation.volumes().getFirst().id());
     VolumeRecord volume = stored.value();
     switch (operation.kind()) {
-      case REWIND -> rewinds.cancel(volume);
-      case ROLLBACK -> volumes.cancelRollback(volume.id().value(), false, OptionalLong.empty());
+      case REWIND -> rewinds.cancel(volume, force);
+      case ROLLBACK -> volumes.cancelRollback(volume.id().value(), force, OptionalLong.empty());
       case REPLACE -> replacements.cancel(volume);
       case DEMOTE -> {
         var _ = restores.orElseThrow().cancelDemotion(volume);
@@ -188,6 +242,26 @@ public record OperationService(
       case RESTORE, IMPORT -> discard(stored, deadline);
       default -> throw new IllegalStateException(operation.kind() + " is never cancellable");
     }
+  }
+
+  private static Optional<String> alternative(Operation operation) {
+    Optional<String> undo = operation.undo().map(it -> "undo it with 'ashlar " + it + "'");
+    if (!operation.isRunning()) {
+      return undo;
+    }
+    if (operation.rollsBack()) {
+      return Optional.of(
+          "add --force to stop it where it is, which can leave a mix of old and new blocks"
+              + undo.map(it -> ", or " + it).orElse(""));
+    }
+    return switch (operation.kind()) {
+      case SNAPSHOT -> Optional.of("delete the snapshot instead");
+      case CLONE -> Optional.of("the clone is usable meanwhile; delete it to stop the copy");
+      case MOVE, REBUILD ->
+          Optional.of("drain its target node to have the replica placed elsewhere");
+      case RESIZE -> Optional.of("it ends when its replicas return or are replaced");
+      default -> undo;
+    };
   }
 
   /** At this revision only: once it is complete, an application may write to it. */

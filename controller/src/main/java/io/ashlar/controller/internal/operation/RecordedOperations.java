@@ -20,6 +20,7 @@ import io.ashlar.controller.state.internal.SnapshotTerms;
 import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.ReplicaState;
 import io.ashlar.model.VolumeId;
 import java.util.Comparator;
 import java.util.List;
@@ -34,9 +35,12 @@ import java.util.stream.Stream;
  * Reads operations off the records that drive them. Pure.
  *
  * @param records finds the other volumes of an operation
+ * @param reversible whether the feature level lets a committed operation be reversed
  */
 record RecordedOperations(
-    Function<VolumeId, Optional<VolumeRecord>> records, Function<VolumeRecord, String> names) {
+    Function<VolumeId, Optional<VolumeRecord>> records,
+    Function<VolumeRecord, String> names,
+    boolean reversible) {
   /** An operation on several volumes comes from one of them. */
   Stream<Operation> of(VolumeRecord volume) {
     Stream<Operation> replacement =
@@ -53,6 +57,7 @@ record RecordedOperations(
         Stream.of(
                 volume.rewind().flatMap(it -> rewind(volume, it)),
                 rollback(volume),
+                rebuild(volume),
                 volume
                     .spec()
                     .restore()
@@ -113,6 +118,33 @@ record RecordedOperations(
     return new Subject(volume.id().value(), names.apply(volume));
   }
 
+  /** The replicas that are catching up, other than the target of a move. */
+  static List<Member> rebuilding(VolumeRecord volume) {
+    return volume.membership().members().stream()
+        .filter(
+            it ->
+                it.state() == ReplicaState.SYNCING
+                    && volume
+                        .operations()
+                        .moving()
+                        .filter(move -> move.to() == it.replica())
+                        .isEmpty())
+        .toList();
+  }
+
+  private Optional<Operation> rebuild(VolumeRecord volume) {
+    List<NodeId> nodes = rebuilding(volume).stream().map(Member::node).toList();
+    return nodes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            on(
+                volume,
+                Kind.REBUILD,
+                "",
+                "on " + HealthReport.names(nodes),
+                Status.running("copying", "", false)));
+  }
+
   private Operation resize(VolumeRecord volume, Operations.Expanding expanding) {
     List<NodeId> nodes =
         volume.replicas().stream()
@@ -156,7 +188,8 @@ record RecordedOperations(
                 .filter(_ -> undoable)));
   }
 
-  private static Status rewindStatus(List<VolumeRecord> members) {
+  private Status rewindStatus(List<VolumeRecord> members) {
+    boolean reverses = reversible && Rewind.isReversible(members);
     List<Rewind> all = members.stream().map(it -> it.rewind().orElseThrow()).toList();
     Rewind.Phase phase =
         all.stream().map(Rewind::phase).min(Comparator.naturalOrder()).orElseThrow();
@@ -164,12 +197,16 @@ record RecordedOperations(
       return Status.running(
           phase == Rewind.Phase.STOPPING ? "stopping" : "saving",
           "",
-          all.getFirst().precedesRollback());
+          all.getFirst().precedesRollback() || reverses);
     }
-    List<VolumeRecord> rolling =
-        members.stream().filter(RecordedOperations::rollsBackForRewind).toList();
+    List<VolumeRecord> rolling = members.stream().filter(Rewind::isRollingBack).toList();
     if (!rolling.isEmpty()) {
-      return rollbackStatus(rolling, members.size() == 1);
+      return rollbackStatus(
+          rolling,
+          reverses || (members.size() == 1 && rolling.getFirst().membership().canCancelRollback()));
+    }
+    if (phase == Rewind.Phase.STARTING && members.stream().anyMatch(RollbackJob::isRunning)) {
+      return Status.running("reversing", "", false);
     }
     return phase == Rewind.Phase.STARTING
         ? Status.running(
@@ -179,31 +216,28 @@ record RecordedOperations(
                 : "unused attachments to end",
             false)
         : Status.ended(
-            all.stream().map(Rewind::failure).filter(it -> !it.isEmpty()).findFirst().orElse(""));
+            all.stream()
+                .map(Rewind::failure)
+                .filter(it -> !it.isEmpty())
+                .min(Comparator.comparing(Rewind.CANCELLED::equals))
+                .orElse(""));
   }
 
-  private static boolean rollsBackForRewind(VolumeRecord volume) {
-    return volume
-        .rewind()
-        .filter(it -> it.failure().isEmpty() && it.snapshot() == volume.membership().rollback())
-        .isPresent();
-  }
-
-  private static Status rollbackStatus(List<VolumeRecord> volumes, boolean alone) {
+  private static Status rollbackStatus(List<VolumeRecord> volumes, boolean cancellable) {
     return Status.running(
         volumes.stream().anyMatch(RollbackJob::isRunning) ? "rolling-back" : "pending",
         volumes.stream()
             .flatMap(it -> RollbackJob.blockingReason(it).stream())
             .findFirst()
             .orElse(""),
-        alone && volumes.getFirst().membership().canCancelRollback());
+        cancellable);
   }
 
   private Optional<Operation> rollback(VolumeRecord volume) {
     return volume
         .snapshots()
         .numbered(volume.membership().rollback())
-        .filter(_ -> !rollsBackForRewind(volume) && RestoreChanges.unfinished(volume).isEmpty())
+        .filter(_ -> !Rewind.isRollingBack(volume) && RestoreChanges.unfinished(volume).isEmpty())
         .map(
             it ->
                 on(
@@ -211,7 +245,7 @@ record RecordedOperations(
                     Kind.ROLLBACK,
                     Integer.toString(it.number()),
                     "to snapshot " + it.name(),
-                    rollbackStatus(List.of(volume), true)));
+                    rollbackStatus(List.of(volume), volume.membership().canCancelRollback())));
   }
 
   private Operation replacement(VolumeRecord displaced, Replacement state) {
@@ -227,7 +261,13 @@ record RecordedOperations(
                       .orElse(""),
                   true);
           case SWITCHING ->
-              Status.running("switching", "the claim's scheduled pods to be deleted", false);
+              state.failure().isEmpty()
+                  ? Status.running(
+                      "switching", "the claim's scheduled pods to be deleted", reversible)
+                  : Status.running(
+                      "reversing",
+                      "Kubernetes to accept PersistentVolume " + state.before().volumeName(),
+                      false);
           case STOPPING, RELEASING ->
               Status.running(text(state.phase()), "", state.precedesSwitch());
           case ENDED -> Status.ended(state.failure());

@@ -71,7 +71,13 @@ public interface ClaimObjects {
    * Makes the claim's PersistentVolume name the incoming volume. The displaced one must be held and
    * detached. Returns what that still waits for. Idempotent.
    */
-  Optional<String> rebind(Replacement replacement, long sizeBytes);
+  Optional<String> rebind(Replacement replacement, long sizeBytes, StalePods stale);
+
+  /**
+   * Refuses if {@link #rebind} would fail or end a workload, as far as that can be known. Changes
+   * nothing.
+   */
+  void requireRebindable(Replacement replacement, long sizeBytes);
 
   /** Those that the CLI has recorded. */
   List<Migration> migrations();
@@ -80,9 +86,11 @@ public interface ClaimObjects {
    * @param pods the names of those that have not ended
    * @param running those of them that have started
    * @param obstacles why some must not be deleted, with the remedy
+   * @param notes what the user should know before they are deleted
    */
-  record Users(List<String> pods, List<String> running, List<String> obstacles) {
-    public static final Users NONE = new Users(List.of(), List.of(), List.of());
+  record Users(
+      List<String> pods, List<String> running, List<String> obstacles, List<String> notes) {
+    public static final Users NONE = new Users(List.of(), List.of(), List.of(), List.of());
   }
 
   /**

@@ -199,6 +199,11 @@ public enum FindingCode {
       "The controller receives no heartbeats from a node.",
       "Check the machine, its network and its daemon.",
       "troubleshooting.md#a-node-is-unreachable"),
+  OPERATION_STALLED(
+      "An operation has made no progress for five minutes. This is critical if it keeps pods from"
+          + " starting.",
+      "Remove the cause that the finding names, or run `ashlar operation cancel`.",
+      "operations.md#when-an-operation-stalls"),
   OUT_OF_SPACE(
       "Writes fail because a pool with a replica is full.",
       "Add a disk, delete snapshots or volumes, or run `fstrim`.",

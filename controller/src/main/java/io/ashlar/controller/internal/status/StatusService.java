@@ -4,6 +4,7 @@ import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.controller.backup.BackupContext;
 import io.ashlar.controller.internal.attachment.PowerLossService;
 import io.ashlar.controller.internal.health.UnrecordedReplicas;
+import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.status.Finding.Severity;
 import io.ashlar.controller.internal.volume.VolumeLookup;
 import io.ashlar.controller.nodes.NodeStatus;
@@ -43,6 +44,7 @@ public final class StatusService {
   private final Supplier<List<VolumeRecord>> filling;
   private final List<Supplier<List<Finding>>> sources = new CopyOnWriteArrayList<>();
   private volatile Predicate<NodeId> lockedOut = _ -> false;
+  private volatile Supplier<List<Operation>> stalled = List::of;
 
   /**
    * @param lookups gives a new lookup for each report
@@ -74,6 +76,11 @@ public final class StatusService {
   /** Names the unreachable nodes whose absence an included finding explains. */
   public void explainLockouts(Predicate<NodeId> nodes) {
     lockedOut = nodes;
+  }
+
+  /** Names the operations that make no progress. */
+  public void includeStalls(Supplier<List<Operation>> operations) {
+    stalled = operations;
   }
 
   public Status report() {
@@ -121,6 +128,17 @@ public final class StatusService {
     backups.ifPresent(
         it -> findings.addAll(new HistoryFindings(cluster, it, records, name).ofVolumes()));
     findings.addAll(ManifestFindings.of(records, name));
+    findings.addAll(
+        OperationFindings.of(
+            stalled.get().stream()
+                .filter(
+                    operation ->
+                        operation.holdsPods()
+                            && operation.volumes().stream()
+                                .allMatch(
+                                    it ->
+                                        cluster.cachedVolume(it.id()).filter(visible).isPresent()))
+                .toList()));
     findings.sort(Comparator.comparing(Finding::severity));
     Severity worst = worst(findings);
     return new Status(
@@ -217,6 +235,7 @@ public final class StatusService {
         .forEach(
             node -> all.addAll(Findings.ofNode(node, !cluster.volumesOn(node.id()).isEmpty())));
     all.addAll(network.all());
+    all.addAll(OperationFindings.of(stalled.get()));
     sources.forEach(it -> all.addAll(it.get()));
     all.addAll(NodePoolFindings.of(nodes, unguarded.get(), this::holdsReplicas));
     samples.forEach(

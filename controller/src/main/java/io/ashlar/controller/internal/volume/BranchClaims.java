@@ -37,6 +37,7 @@ final class BranchClaims {
         .removeIf(
             key ->
                 VolumeParameter.hasPrefix(key)
+                    || key.equals("app.kubernetes.io/instance")
                     || key.contains("fluxcd.io/")
                     || key.contains("argoproj.io/"));
     return kept;

@@ -1,6 +1,7 @@
 package io.ashlar.controller.internal.volume;
 
 import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.internal.ports.StalePods;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
@@ -19,7 +20,9 @@ import io.ashlar.model.Durations;
 import io.ashlar.model.VolumeParameter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
@@ -38,6 +41,7 @@ public final class ReplaceReconciler {
   private final Duration keepDeleted;
   private final Events events;
   private final VolumeHolds holds;
+  private final Map<Replacement, StalePods> stalePods = new ConcurrentHashMap<>();
 
   public ReplaceReconciler(
       Cluster cluster, ClaimObjects claims, Duration keepDeleted, Events events) {
@@ -49,6 +53,14 @@ public final class ReplaceReconciler {
   }
 
   public List<String> active() {
+    stalePods
+        .keySet()
+        .removeIf(
+            it ->
+                cluster
+                    .cachedVolume(it.displaced().value())
+                    .flatMap(Replacement::unfinished)
+                    .isEmpty());
     return cluster.volumes().cached().where(ACTIVE).stream().map(Versioned::key).toList();
   }
 
@@ -77,6 +89,9 @@ public final class ReplaceReconciler {
     if (state.phase() == Replacement.Phase.RELEASING) {
       return release(volume, state, incoming);
     }
+    if (!state.failure().isEmpty()) {
+      return switchBack(volume, state);
+    }
     if (incoming.isEmpty()) {
       return advance(volume, state.failed("the restored volume was deleted"));
     }
@@ -88,7 +103,35 @@ public final class ReplaceReconciler {
             state.phase() == Replacement.Phase.WAITING ? now() : state.sinceMillis(),
             () -> prepare(volume, state, incoming.get()),
             it -> advance(volume, state.failed(it)))
-        : switchOver(volume, state, incoming.get());
+        : attemptSwitch(volume, state, incoming.get());
+  }
+
+  /** Gives up until the claim names the incoming volume. */
+  private Step attemptSwitch(
+      Versioned<VolumeRecord> volume, Replacement state, Versioned<VolumeRecord> incoming) {
+    if (!holds.allowsReversal()
+        || RollbackTransitions.isAttached(incoming.value())
+        || claims.templateOf(incoming.value()).isPresent()) {
+      return switchOver(volume, state, incoming);
+    }
+    return holds.attempt(
+        state.sinceMillis(),
+        () -> {
+          holds.requireIncoming(incoming.value());
+          return switchOver(volume, state, incoming);
+        },
+        it -> advance(volume, state.failed(it)));
+  }
+
+  private Step switchBack(Versioned<VolumeRecord> volume, Replacement state) {
+    return claims
+        .rebind(state.reversed(), volume.value().spec().sizeBytes(), stalePodsOf(state))
+        .map(VolumeHolds::waitFor)
+        .orElseGet(() -> advance(volume, state.in(Replacement.Phase.RELEASING, now())));
+  }
+
+  private StalePods stalePodsOf(Replacement state) {
+    return stalePods.computeIfAbsent(state, _ -> new StalePods());
   }
 
   private static boolean isReserved(VolumeRecord incoming, Replacement state) {
@@ -123,10 +166,12 @@ public final class ReplaceReconciler {
     if (claims.templateOf(incoming).isPresent()) {
       return advance(volume, state.failed("the volume was restored to another claim"));
     }
+    holds.requireIncoming(incoming);
     holds.requireNoMigration(volume.value(), Exclusion.Request.REPLACE);
-    // The switch also deletes pods that only wait, and cannot be given up.
+    // The switch also deletes pods that only wait.
     holds.requireDeletablePods(volume.value());
     if (state.phase() == Replacement.Phase.WAITING) {
+      claims.requireRebindable(state, incoming.spec().sizeBytes());
       return advance(volume, state.in(Replacement.Phase.STOPPING, now()));
     }
     return holds
@@ -139,23 +184,28 @@ public final class ReplaceReconciler {
       Versioned<VolumeRecord> volume, Replacement state, Versioned<VolumeRecord> stored) {
     VolumeRecord displaced = volume.value();
     VolumeRecord incoming = stored.value();
+    // Held too, so that a reversal discards no write.
+    if (!incoming.replacement().equals(Optional.of(state)) && isReserved(incoming, state)) {
+      return write(stored, incoming.withReplacement(Optional.of(state)));
+    }
     // A claim cannot shrink. The file system grows when it is next mounted.
     VolumeRecord ready =
         VolumeUpdate.ofSize(
                 SizeRange.atLeast(
                     Math.max(displaced.spec().sizeBytes(), incoming.spec().sizeBytes())))
             .applied(incoming.withTrash(Optional.empty()), true);
-    if (!ready.equals(incoming)) {
-      return write(stored, ready);
-    }
+
     // Only a recovered record can be in use here.
     Optional<String> waiting =
-        RollbackTransitions.isInUse(displaced)
+        RollbackTransitions.isAttached(displaced)
             ? holds.vacate(volume)
-            : claims.rebind(state, incoming.spec().sizeBytes());
-    return waiting
-        .map(VolumeHolds::waitFor)
-        .orElseGet(() -> advance(volume, state.in(Replacement.Phase.RELEASING, now())));
+            : claims.rebind(state, ready.spec().sizeBytes(), stalePodsOf(state));
+    if (waiting.isPresent()) {
+      return VolumeHolds.waitFor(waiting.get());
+    }
+    return ready.equals(incoming) || cluster.volumes().swap(stored, ready).isPresent()
+        ? advance(volume, state.in(Replacement.Phase.RELEASING, now()))
+        : Step.AGAIN;
   }
 
   private Step release(
@@ -188,6 +238,15 @@ public final class ReplaceReconciler {
                   "ReplaceFailed",
                   "The claim keeps its volume: %s.",
                   state.failure().isEmpty() ? "it was bound again" : state.failure()));
+      if (replaced && new ClaimDocuments(state.before().claim()).isManaged()) {
+        events.volume(
+            state.incoming(),
+            Events.warning(
+                "VolumeHandleChanged",
+                "PersistentVolume %s comes from a manifest. Set its volumeHandle there to %s.",
+                state.before().volumeName(),
+                state.incoming()));
+      }
     }
     return Step.AGAIN;
   }
@@ -210,7 +269,7 @@ public final class ReplaceReconciler {
         Math.max(
             KEEP_MIN.toMillis(), (own.isEmpty() ? keepDeleted : Durations.parse(own)).toMillis());
     long now = cluster.nodes().time().latestMillis();
-    ClaimTemplate claim = state.before().claim();
+    ClaimTemplate claim = new ClaimDocuments(state.before().claim()).withoutOwner();
     return new TrashEntry(
             now, now + keepMillis, new ClaimDocuments(claim).isRetained(), Optional.of(claim))
         .appliedTo(volume);

@@ -10,6 +10,7 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeUse;
+import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.ClaimTemplate;
 import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.Replacement;
@@ -132,6 +133,10 @@ public record ReplaceService(
             before,
             after.withoutMetadata(),
             "");
+    if (RestoreChanges.unfinished(incoming).isEmpty()) {
+      new VolumeHolds(cluster, claims).requireIncoming(incoming);
+    }
+    claims.orElseThrow().requireRebindable(wanted, incoming.spec().sizeBytes());
     return update(
         displaced,
         it -> {
@@ -168,21 +173,24 @@ public record ReplaceService(
   }
 
   public void cancel(VolumeRecord displaced) {
-    var _ =
-        update(
-            displaced,
-            now -> now.withReplacement(now.replacement().map(ReplaceService::cancelled)));
+    var _ = update(displaced, now -> now.withReplacement(now.replacement().map(this::cancelled)));
   }
 
-  private static Replacement cancelled(Replacement replacement) {
-    if (!replacement.precedesSwitch() && replacement.failure().isEmpty()) {
+  private Replacement cancelled(Replacement replacement) {
+    if (!replacement.failure().isEmpty()) {
+      return replacement;
+    }
+    boolean reversible =
+        replacement.phase() == Replacement.Phase.SWITCHING
+            && new VolumeHolds(cluster, claims).allowsReversal();
+    if (!replacement.precedesSwitch() && !reversible) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
           "the claim is already changing its volume: undo that afterwards with 'ashlar trash"
               + " restore %s --replace'",
           replacement.displaced());
     }
-    return replacement.precedesSwitch() ? replacement.failed(Rewind.CANCELLED) : replacement;
+    return replacement.failed(Rewind.CANCELLED);
   }
 
   private VolumeRecord update(VolumeRecord volume, UnaryOperator<VolumeRecord> change) {

@@ -5,6 +5,7 @@ import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
+import io.ashlar.controller.recovery.CatalogPublisher;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.Sha256;
 import io.ashlar.controller.state.SnapshotChanges;
@@ -81,6 +82,15 @@ public final class RewindReconciler {
     if (members.isEmpty() || !members.stream().allMatch(it -> cluster.isSure(it.value()))) {
       return Step.DONE;
     }
+    Optional<Versioned<VolumeRecord>> unreversed =
+        members.stream()
+            .filter(it -> of(it).phase() == Rewind.Phase.STARTING && of(it).failure().isEmpty())
+            .findFirst();
+    if (unreversed.isPresent()
+        && holds.allowsReversal()
+        && of(members.getFirst()).failure().equals(Rewind.CANCELLED)) {
+      return reverse(unreversed.get());
+    }
     Optional<Versioned<VolumeRecord>> preparing =
         members.stream().filter(it -> of(it).precedesRollback()).findFirst();
     if (preparing.isEmpty()) {
@@ -124,6 +134,14 @@ public final class RewindReconciler {
     return volume.value().rewind().orElseThrow();
   }
 
+  private Step reverse(Versioned<VolumeRecord> member) {
+    cluster
+        .volumes()
+        .swap(member, RollbackTransitions.reverse(member.value(), cluster.platform().epochMillis()))
+        .ifPresent(it -> CatalogPublisher.publishNow(cluster, it));
+    return Step.AGAIN;
+  }
+
   private Step prepare(List<Versioned<VolumeRecord>> members) {
     if (of(members.getFirst())
         .group()
@@ -131,6 +149,7 @@ public final class RewindReconciler {
         .isPresent()) {
       return VolumeHolds.waitFor("its request has not reached every volume");
     }
+    members.forEach(it -> holds.requireUsable(it.value()));
     List<Versioned<VolumeRecord>> stopping =
         members.stream().filter(it -> of(it).phase() == Rewind.Phase.STOPPING).toList();
     if (!stopping.isEmpty()) {
@@ -155,6 +174,8 @@ public final class RewindReconciler {
     targets.keySet().forEach(it -> holds.requireNoMigration(it, Exclusion.Request.REWIND));
     if (members.size() > 1) {
       new Rollbacks(cluster).requireSpace(targets, LISTING_TIME);
+      // After a store restore, the catalogs tell the other members to follow the first.
+      members.forEach(it -> CatalogPublisher.publishNow(cluster, it));
     }
     return rollBack(members.getFirst(), false);
   }
@@ -259,7 +280,7 @@ public final class RewindReconciler {
   private Step finish(List<Versioned<VolumeRecord>> members) {
     List<Versioned<VolumeRecord>> held =
         members.stream().filter(it -> Rewind.unfinished(it.value()).isPresent()).toList();
-    if (held.stream().anyMatch(it -> RollbackJob.isRunning(it.value()))) {
+    if (held.stream().anyMatch(this::awaitsRollback)) {
       return VolumeHolds.waitFor("the rollback is in progress");
     }
     if (held.stream().anyMatch(it -> hasNfsCaches(it.value()))) {
@@ -269,8 +290,22 @@ public final class RewindReconciler {
     if (!waits.isEmpty()) {
       return VolumeHolds.waitFor(waits.getFirst());
     }
-    held.reversed().forEach(it -> end(it, of(it)));
+    // The first member ends first, because a cancellation competes for its record.
+    for (Versioned<VolumeRecord> member : held) {
+      if (!end(member, of(member))) {
+        break;
+      }
+    }
     return Step.AGAIN;
+  }
+
+  /** A reversal that is blocked does not hold the other volumes. */
+  private boolean awaitsRollback(Versioned<VolumeRecord> member) {
+    return RollbackJob.isRunning(member.value())
+        && (of(member).failure().isEmpty()
+            || RollbackJob.blockingReason(member.value())
+                .or(() -> holds.unusable(member.value()))
+                .isEmpty());
   }
 
   /** A waiting pod can keep its node's NFS mount, with the attributes and names in its cache. */
@@ -286,7 +321,7 @@ public final class RewindReconciler {
         && !holds.usersOf(volume).pods().isEmpty();
   }
 
-  private void end(Versioned<VolumeRecord> volume, Rewind rewind) {
+  private boolean end(Versioned<VolumeRecord> volume, Rewind rewind) {
     rewind.workloads().forEach(it -> claims.orElseThrow().start(it));
     VolumeRecord record = volume.value();
     if (cluster
@@ -307,7 +342,9 @@ public final class RewindReconciler {
                       : " To undo that, rewind to " + rewind.safetySnapshot() + ".")
               : Events.warning(
                   "RewindFailed", "The volume was not rewound: %s.", rewind.failure()));
+      return true;
     }
+    return false;
   }
 
   private Step fail(Versioned<VolumeRecord> volume, String reason) {

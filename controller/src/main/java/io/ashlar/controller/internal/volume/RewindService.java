@@ -11,6 +11,7 @@ import io.ashlar.controller.internal.tenancy.DataAccess;
 import io.ashlar.controller.internal.tenancy.DataRoute;
 import io.ashlar.controller.internal.tenancy.VolumeShape;
 import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.recovery.CatalogPublisher;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
@@ -21,6 +22,7 @@ import io.ashlar.controller.state.internal.ClaimTemplate;
 import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.ScaledWorkload;
+import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeParameter;
 import io.ashlar.model.internal.Feature;
@@ -32,6 +34,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Plans and requests rewinds, which {@link RewindReconciler} carries out. */
 public final class RewindService {
@@ -117,6 +120,9 @@ public final class RewindService {
               ? "it is attached, but no pod uses it: wait until it is detached, or detach it"
               : "it is attached: unmount or detach it first");
     }
+    if (Rewind.unfinished(volume).isEmpty() && cluster.nodes().isLivenessKnown()) {
+      holds.unusable(volume).ifPresent(obstacles::add);
+    }
     if (!target.volume().id().equals(volume.id())) {
       obstacles.add(
           "snapshot '%s' belongs to an earlier volume of the claim, so it can only be copied"
@@ -127,7 +133,8 @@ public final class RewindService {
         users.pods(),
         holds.workloadsToStop(volume),
         obstacles,
-        found.closer().map(RewindPoints::advice).stream().toList());
+        Stream.concat(found.closer().map(RewindPoints::advice).stream(), users.notes().stream())
+            .toList());
   }
 
   /** The snapshots of one instant, in the order of the volumes. */
@@ -263,19 +270,60 @@ public final class RewindService {
         rewind.withWorkloads(Rewind.unfinished(volume).map(Rewind::workloads).orElse(List.of())));
   }
 
-  /** Cancels the volume's rewind, for its whole group, unless blocks may have been rewritten. */
-  public void cancel(VolumeRecord volume) {
+  /**
+   * Cancels the volume's rewind, for its whole group, so that all have their former data.
+   *
+   * @param force if that is impossible, stop the rollbacks where they are
+   */
+  public void cancel(VolumeRecord volume, boolean force) {
     Rewind rewind = volume.rewind().orElseThrow();
-    if (abandon(volumesOf(volume, rewind).getFirst(), rewind, Rewind.CANCELLED)
-        .failure()
-        .isEmpty()) {
-      if (rewind.group().isPresent()) {
-        throw new RefusedException(
-            Kind.WRONG_STATE,
-            "the rollbacks have begun: rewind the volumes to their safety snapshot instead");
-      }
-      volumes.cancelRollback(volume.id().value(), false, OptionalLong.empty());
+    VolumeId first = volumesOf(volume, rewind).getFirst();
+    if (rewind.precedesRollback()
+        && !abandon(first, rewind, Rewind.CANCELLED).failure().isEmpty()) {
+      return;
     }
+    if (holds.allowsReversal() && first.equals(volume.id()) && reverse(first, rewind)) {
+      return;
+    }
+    List<VolumeRecord> rolling =
+        members(records.require(volume.id().value()).value()).stream()
+            .filter(Rewind::isRollingBack)
+            .toList();
+    if (rolling.isEmpty()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE, "no rollback is left to cancel: rewind to the safety snapshot instead");
+    }
+    if (rewind.group().isPresent() && !force) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "the rollbacks have begun, and cannot be reversed: let them finish, or add --force to"
+              + " leave the volumes at different times");
+    }
+    rolling.forEach(it -> volumes.cancelRollback(it.id().value(), force, OptionalLong.empty()));
+  }
+
+  /** The reconciler has the other members follow the first. */
+  private boolean reverse(VolumeId first, Rewind rewind) {
+    Optional<Versioned<VolumeRecord>> reversed =
+        records
+            .update(
+                first.value(),
+                now ->
+                    now.rewind()
+                                .filter(it -> it.requestedMillis() == rewind.requestedMillis())
+                                .isPresent()
+                            && Rewind.isReversible(members(now))
+                        ? RollbackTransitions.reverse(now, now().toEpochMilli())
+                        : now)
+            .filter(
+                it ->
+                    it.value().rewind().map(Rewind::failure).equals(Optional.of(Rewind.CANCELLED)));
+    reversed.ifPresent(it -> CatalogPublisher.publishNow(cluster, it));
+    return reversed.isPresent();
+  }
+
+  private List<VolumeRecord> members(VolumeRecord volume) {
+    return Rewind.members(volume, id -> cluster.volume(id).map(Versioned::value));
   }
 
   private Rewind abandon(VolumeId first, Rewind rewind, String reason) {

@@ -38,6 +38,11 @@ final class RollbackTransitions {
       throw new RefusedException(Kind.NOT_FOUND, "snapshot '%s' does not exist", to.name());
     }
 
+    return rollingBack(record, to, tracksStart);
+  }
+
+  private static VolumeRecord rollingBack(
+      VolumeRecord record, VolumeSnapshot to, boolean tracksStart) {
     boolean intact = record.membership().rollback() == 0 || record.membership().canCancelRollback();
     // The record takes the snapshot's format state, which a cancellation could not restore.
     boolean sameFormat = record.format() == to.format() && record.fsType().equals(to.fsType());
@@ -54,7 +59,8 @@ final class RollbackTransitions {
     if (record.membership().rollback() == 0) {
       throw refusal(record, "none is pending; it has finished or was already cancelled");
     }
-    if (isInUse(record)) {
+    // A fenced coordinator cannot start the rollback, and its node may never return.
+    if (isAttached(record)) {
       throw refusal(record, "it is in use. Stop its pods and wait until it is detached");
     }
     if (!force
@@ -68,8 +74,8 @@ final class RollbackTransitions {
             .isPresent()) {
       throw refusal(
           record,
-          "other volumes are rewound with it. Rewind them all to the safety snapshot, or use"
-              + " --force to leave them at different times");
+          "other volumes are rewound with it. Cancel the rewind with 'ashlar operation cancel', or"
+              + " use --force to leave them at different times");
     }
     if (!record.membership().canCancelRollback()) {
       boolean hasFileSystem = record.spec().uses().stream().anyMatch(use -> !use.block());
@@ -94,15 +100,7 @@ final class RollbackTransitions {
                 !it.precedesRollback()
                     && it.failure().isEmpty()
                     && it.snapshot() == record.membership().rollback())
-        .map(
-            it ->
-                released.withRewind(
-                    it.failed(
-                            record.membership().canCancelRollback()
-                                ? Rewind.CANCELLED
-                                : "its rollback was cancelled by force, and may have left a mix of"
-                                    + " old and new blocks")
-                        .in(it.phase())))
+        .map(it -> released.withRewind(it.failed(cancellation(record, it)).in(it.phase())))
         .orElse(released)
         .withRollbackJob(Optional.empty())
         .withHistory(
@@ -113,10 +111,57 @@ final class RollbackTransitions {
         .withSnapshots(record.snapshots().withRollbackInDoubt(false));
   }
 
+  private static String cancellation(VolumeRecord record, Rewind rewind) {
+    if (!record.membership().canCancelRollback()) {
+      return "its rollback was cancelled by force, and may have left a mix of old and new blocks";
+    }
+    return rewind.group().isEmpty()
+        ? Rewind.CANCELLED
+        : "its rollback was cancelled by force, so the volumes may be at different times";
+  }
+
+  /**
+   * Cancels a held volume's rewind. If blocks may have been rewritten, it rolls back to the safety
+   * snapshot. That needs no node now: the rollback precedes the next use.
+   */
+  static VolumeRecord reverse(VolumeRecord record, long nowMillis) {
+    Rewind rewind = record.rewind().orElseThrow();
+    if (rewind.precedesRollback()) {
+      return Rewind.abandoned(record, Rewind.CANCELLED);
+    }
+    Optional<VolumeSnapshot> safety = Rewind.safetySnapshotOf(record);
+    if (safety.isEmpty() || isAttached(record)) {
+      return record.withRewind(
+          rewind.failed(
+              "volume %s could not return to its safety snapshot, and stays rewound"
+                  .formatted(record.spec().name())));
+    }
+    if (Rewind.isRollingBack(record) && record.membership().canCancelRollback()) {
+      return cancel(record, true).withRewind(rewind.failed(Rewind.CANCELLED));
+    }
+    VolumeRecord next = record;
+    // A pending snapshot would capture the data that is being discarded.
+    for (VolumeSnapshot snapshot : record.snapshots().all()) {
+      if (!SnapshotChanges.isTaken(record, snapshot)) {
+        next = SnapshotChanges.going(next, snapshot.number());
+      }
+    }
+    return RollbackJob.begun(rollingBack(next, safety.get(), false), 0)
+        .withHistory(
+            VolumeHistory.withoutPending(record)
+                .with(
+                    new VolumeHistory.Reversion(
+                        nowMillis, safety.get().number(), record.snapshots().lastNumber())))
+        .withRewind(rewind.failed(Rewind.CANCELLED));
+  }
+
   static boolean isInUse(VolumeRecord record) {
+    return isAttached(record) || record.operations().fencing().isPresent();
+  }
+
+  static boolean isAttached(VolumeRecord record) {
     return record.share().isPresent()
-        || (record.membership().inUse() && !RollbackJob.holds(record))
-        || record.operations().fencing().isPresent();
+        || (record.membership().inUse() && !RollbackJob.holds(record));
   }
 
   private static RefusedException refusal(VolumeRecord record, String reason) {

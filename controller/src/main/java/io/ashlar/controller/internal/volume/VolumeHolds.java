@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.controller.internal.health.Availability;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.nodes.AgentException;
@@ -7,11 +8,14 @@ import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.Share;
+import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.Exclusion;
+import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.ScaledWorkload;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +49,54 @@ record VolumeHolds(Cluster cluster, Optional<ClaimObjects> claims) {
     }
   }
 
+  boolean allowsReversal() {
+    return cluster.volumes().allows(Feature.OPERATION_REVERSAL);
+  }
+
+  /** Why pods could not use the volume, with the remedy. */
+  Optional<String> unusable(VolumeRecord volume) {
+    return Availability.blockingReason(volume, cluster.health().of(volume))
+        .map(
+            it ->
+                "volume %s %s: repair it as 'ashlar status' advises, and repeat the command"
+                    .formatted(volume.spec().name(), it));
+  }
+
+  /** Checked before any pod is stopped, and until the operation commits. */
+  void requireUsable(VolumeRecord volume) {
+    Optional<String> reason = unusable(volume);
+    if (reason.isPresent() && cluster.nodes().isLivenessKnown()) {
+      throw new RefusedException(RefusedException.Kind.WRONG_STATE, "%s", reason.get());
+    }
+    if (reason.isPresent() || volume.replicas().stream().noneMatch(cluster.health()::isIntact)) {
+      throw new RefusedException(
+          RefusedException.Kind.IN_PROGRESS,
+          "no node has reported an intact replica of volume %s yet",
+          volume.spec().name());
+    }
+  }
+
+  /** The same for a volume that takes another's place. */
+  void requireIncoming(VolumeRecord volume) {
+    requireUsable(volume);
+    if (cluster.health().of(volume).has(VolumeFault.Kind.DATA_LOST)) {
+      throw new RefusedException(
+          RefusedException.Kind.WRONG_STATE,
+          "volume %s has lost data: restore it to another claim, and check it there",
+          volume.spec().name());
+    }
+  }
+
+  /**
+   * No replica can take cached writes or confirm a fence. Only a replacement goes on then, since it
+   * does not change the volume that it displaces.
+   */
+  private boolean isWrittenOff(VolumeRecord volume) {
+    return Replacement.unfinished(volume).isPresent()
+        && cluster.nodes().isLivenessKnown()
+        && cluster.health().of(volume).available() == 0;
+  }
+
   void requireNoMigration(VolumeRecord volume, Exclusion.Request request) {
     if (claims.stream()
         .flatMap(it -> it.migrations().stream())
@@ -68,7 +120,11 @@ record VolumeHolds(Cluster cluster, Optional<ClaimObjects> claims) {
           .ifPresent(node -> detach(stored, node));
     }
     return Optional.of("the volume is still attached")
-        .filter(_ -> RollbackTransitions.isInUse(volume));
+        .filter(
+            _ ->
+                isWrittenOff(volume)
+                    ? RollbackTransitions.isAttached(volume)
+                    : RollbackTransitions.isInUse(volume));
   }
 
   /** The node replaces its dead staging mount at the next NodePublishVolume. */
@@ -79,7 +135,9 @@ record VolumeHolds(Cluster cluster, Optional<ClaimObjects> claims) {
           cluster.volumes().swap(stored, volume.withShare(Share.of(volume).without(node.value())));
       return;
     }
-    if (volume.membership().coordinator().isPresent() && cluster.nodes().isReachable(node)) {
+    if (volume.membership().coordinator().isPresent()
+        && cluster.nodes().isReachable(node)
+        && !isWrittenOff(volume)) {
       try {
         cluster.agents().sync(node, volume.id(), SYNC_TIMEOUT);
       } catch (AgentException failed) {

@@ -7,6 +7,7 @@ import io.ashlar.model.VolumeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Builds every pre-bound PersistentVolume and claim that the controller creates or prints. Pure.
@@ -103,6 +104,26 @@ public record ClaimDocuments(ClaimTemplate template) {
     ObjectNode volume = model();
     volume.withObject("/spec").put("persistentVolumeReclaimPolicy", reclaimPolicy);
     return volume.toString();
+  }
+
+  /** Whether the PersistentVolume was applied by kubectl, Helm, Flux or Argo CD. */
+  public boolean isManaged() {
+    return Stream.of("last-applied-configuration", "meta.helm.sh/", "fluxcd.io/", "argoproj.io/")
+        .anyMatch(model().path("metadata").toString()::contains);
+  }
+
+  /**
+   * For another PersistentVolume: keeps only the annotations with which the provisioner deletes it.
+   */
+  public ClaimTemplate withoutOwner() {
+    ObjectNode volume = model();
+    volume
+        .withObject("/metadata")
+        .retain("annotations")
+        .withObject("/annotations")
+        .properties()
+        .removeIf(it -> !it.getKey().contains("kubernetes.io/provision"));
+    return template.withPersistentVolume(volume.toString());
   }
 
   private ObjectNode model() {

@@ -83,4 +83,8 @@ public record ClaimTemplate(
   public String qualifiedName() {
     return namespace + "/" + name;
   }
+
+  public ClaimTemplate withPersistentVolume(String next) {
+    return new ClaimTemplate(namespace, name, next, labels, annotations, keySecret, original);
+  }
 }

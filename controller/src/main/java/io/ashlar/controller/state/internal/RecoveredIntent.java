@@ -81,6 +81,7 @@ public final class RecoveredIntent {
             .withReplacement(
                 old.replacement()
                     .filter(it -> it.phase() == Replacement.Phase.SWITCHING)
+                    .map(it -> withLaterOutcome(it, saved))
                     .or(saved::replacement));
     next = saved.key().map(next::withKey).orElse(next);
     // The orchestrator may have been restored too, with the workloads that the old rewind had
@@ -96,5 +97,18 @@ public final class RecoveredIntent {
                     .orElse(it))
         .map(next::withRewind)
         .orElse(next);
+  }
+
+  /** The switch may have been reversed, or repeated, since the backup. */
+  private static Replacement withLaterOutcome(Replacement switching, VolumeRecord saved) {
+    return saved
+        .replacement()
+        .filter(
+            it ->
+                it.displaced().equals(switching.displaced())
+                    && it.requestedMillis() >= switching.requestedMillis()
+                    && !it.precedesSwitch())
+        .map(it -> it.in(Replacement.Phase.SWITCHING, it.sinceMillis()))
+        .orElse(switching);
   }
 }

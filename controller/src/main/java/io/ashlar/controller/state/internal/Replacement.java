@@ -24,7 +24,7 @@ public record Replacement(
     @StoredAs("after") ClaimTemplate after,
     @StoredAs("failure") String failure) {
 
-  /** In this order. A failure skips to RELEASING, and cannot occur from SWITCHING on. */
+  /** In this order. A failure skips to RELEASING; one in SWITCHING first reverses the switch. */
   public enum Phase {
     WAITING,
     STOPPING,
@@ -56,7 +56,7 @@ public record Replacement(
   }
 
   boolean holds(VolumeRecord volume) {
-    return displaces(volume) && phase != Phase.WAITING;
+    return displaces(volume) ? phase != Phase.WAITING : phase == Phase.SWITCHING;
   }
 
   public boolean precedesSwitch() {
@@ -70,6 +70,19 @@ public record Replacement(
 
   public Replacement failed(String reason) {
     return new Replacement(
-        Phase.RELEASING, requestedMillis, sinceMillis, displaced, incoming, before, after, reason);
+        phase == Phase.SWITCHING ? phase : Phase.RELEASING,
+        requestedMillis,
+        sinceMillis,
+        displaced,
+        incoming,
+        before,
+        after,
+        reason);
+  }
+
+  /** The switch that gives the claim its former volume back. */
+  public Replacement reversed() {
+    return new Replacement(
+        phase, requestedMillis, sinceMillis, incoming, displaced, before, before.claim(), failure);
   }
 }

@@ -1,8 +1,10 @@
 package io.ashlar.controller.state.internal;
 
+import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
+import io.ashlar.model.Membership;
 import io.ashlar.model.StoredAs;
 import io.ashlar.model.VolumeId;
 import java.util.List;
@@ -94,14 +96,59 @@ public record Rewind(
   }
 
   /**
-   * After a metadata recovery: a second rollback would discard what was written since the first.
+   * After a metadata recovery: a second rollback would discard what was written since the first. A
+   * prepared member of a group that has not been used since stays prepared, because the first
+   * member may have committed.
+   *
+   * @param usedGeneration of the last attachment that a replica has seen
    */
-  public static VolumeRecord recovered(VolumeRecord volume) {
+  public static VolumeRecord recovered(
+      VolumeRecord volume, Membership recovered, long usedGeneration) {
     return volume
         .rewind()
         .filter(Rewind::precedesRollback)
-        .map(it -> volume.withRewind(it.failed("the metadata store was restored")))
+        .map(
+            it ->
+                it.awaitsDecision(volume.id())
+                        && usedGeneration <= it.generation
+                        && !recovered.inUse()
+                    ? it
+                    : it.failed("the metadata store was restored"))
+        .map(volume::withRewind)
         .orElse(volume);
+  }
+
+  private boolean awaitsDecision(VolumeId volume) {
+    return phase == Phase.SAVING
+        && group.filter(it -> !it.volumes.getFirst().equals(volume)).isPresent();
+  }
+
+  /** Whether the volume has the rollback that its rewind has requested. */
+  public static boolean isRollingBack(VolumeRecord volume) {
+    return volume
+        .rewind()
+        .filter(it -> it.failure.isEmpty() && it.snapshot == volume.membership().rollback())
+        .isPresent();
+  }
+
+  /** Empty if it was not taken, or has been deleted. */
+  public static Optional<VolumeSnapshot> safetySnapshotOf(VolumeRecord volume) {
+    return volume.rewind().flatMap(it -> SnapshotChanges.taken(volume, it.safetySnapshot, false));
+  }
+
+  /**
+   * Whether a committed rewind still holds all its volumes, and each can get its former data back.
+   */
+  public static boolean isReversible(List<VolumeRecord> members) {
+    return members.stream()
+            .anyMatch(it -> isRollingBack(it) || it.rewind().orElseThrow().precedesRollback())
+        && members.stream()
+            .allMatch(
+                it ->
+                    unfinished(it).isPresent()
+                        && safetySnapshotOf(it).isPresent()
+                        && !RecoveredRollback.isInDoubt(it)
+                        && (!it.membership().inUse() || RollbackJob.holds(it)));
   }
 
   /** The volumes that have recorded the same rewind as this one, in the group's order. */

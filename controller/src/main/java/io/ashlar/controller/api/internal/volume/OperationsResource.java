@@ -65,10 +65,7 @@ public record OperationsResource(ApiServices context) implements Resource {
 
   private void list(Context exchange) {
     Requests.requireOnly(exchange, Set.of("all", "volume"));
-    String flag = Requests.query(exchange, "all").orElse("false");
-    boolean all =
-        ParameterType.flag(flag)
-            .orElseThrow(() -> Checks.invalid("all is '%s': expected true or false", flag));
+    boolean all = flag(exchange, "all");
     Optional<String> volume = Requests.query(exchange, "volume").map(it -> it.replace(':', '/'));
     OperationService operations = context.operations();
     List<Operation> found =
@@ -96,6 +93,12 @@ public record OperationsResource(ApiServices context) implements Resource {
             found.size()));
   }
 
+  private static boolean flag(Context exchange, String name) {
+    String text = Requests.query(exchange, name).orElse("false");
+    return ParameterType.flag(text)
+        .orElseThrow(() -> Checks.invalid("%s is '%s': expected true or false", name, text));
+  }
+
   private static boolean isNamed(Operation.Subject volume, String text) {
     return volume.id().equals(text)
         || volume.name().equals(text)
@@ -116,6 +119,8 @@ public record OperationsResource(ApiServices context) implements Resource {
     scope.requireAdminFor(
         operation.kind() != Operation.Kind.REWIND && operation.kind() != Operation.Kind.REPLACE,
         "cancelling this kind of operation");
+    boolean force = flag(exchange, "force");
+    scope.requireAdminFor(force, "a forced cancellation");
     if (scope.isTenant()) {
       for (Operation.Subject subject : operation.volumes()) {
         scope
@@ -132,7 +137,7 @@ public record OperationsResource(ApiServices context) implements Resource {
       }
     }
     AuditLog.noteVolume(exchange, operation.volumes().getFirst().id());
-    context.operations().cancel(operation, context.services().deadline());
+    context.operations().cancel(operation, force, context.services().deadline());
     exchange.status(204);
   }
 

@@ -89,9 +89,15 @@ public final class OperationCommands {
       mixinStandardHelpOptions = true,
       description = "Cancels an operation. An unfinished backup, restore or import is deleted.")
   static final class Cancel extends OperationVerb {
+    @Option(
+        names = "--force",
+        description =
+            "Stop a rollback that cannot be reversed. This can leave a mix of old and new blocks.")
+    private boolean force;
+
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
-      api.send(Operations.cancelOperation(id));
+      api.send(Operations.cancelOperation(id).force(force));
       out().println("Operation " + id + " is cancelled.");
     }
   }

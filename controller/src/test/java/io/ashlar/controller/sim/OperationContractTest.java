@@ -1,0 +1,290 @@
+package io.ashlar.controller.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.controller.internal.operation.Operation;
+import io.ashlar.controller.internal.operation.OperationService;
+import io.ashlar.controller.state.RecoveredRollback;
+import io.ashlar.controller.state.SnapshotIds;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.Replacement;
+import io.ashlar.controller.state.internal.Rewind;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An operation ends with the new data usable, or with the old data and the workload back. */
+final class OperationContractTest {
+  private final ModelSite site =
+      new ModelSite(1, new ModelTarget(), new HashMap<>(), this::timeline);
+  private final Timeline timeline = new Timeline(site.world, site::checkRound);
+
+  private Timeline timeline() {
+    return timeline;
+  }
+
+  @BeforeEach
+  void install() {
+    timeline.runUntilCalm();
+  }
+
+  /** With one replica, on the given node. */
+  private VolumeId claim(String claim, int node) {
+    String name = site.newName(claim);
+    site.world.kubernetes.cordoned.add(node(3 - node).id);
+    timeline.run(Duration.ofSeconds(2));
+    VolumeId volume =
+        site.get(() -> site.client().create(name, ModelSite.GIB, 0, "soft", Duration.ofDays(9)));
+    site.world.kubernetes.cordoned.clear();
+    assertThat(node(node).replicas).containsKey(volume);
+    site.workloads.bind(claim, volume);
+    var _ = site.write(volume);
+    site.stopPod(volume);
+    return volume;
+  }
+
+  private ModelNode node(int number) {
+    return site.world.nodes.get(new NodeId("node" + number));
+  }
+
+  private void lose(int node) {
+    timeline.note("node_outages", node);
+    node(node).stop();
+    timeline.run(Duration.ofMinutes(1));
+  }
+
+  private ModelWorkloads.Pod pod(String claim, int node) {
+    ModelWorkloads.Pod pod = site.workloads.new Pod(claim);
+    pod.pinned = Optional.of(node(node));
+    site.workloads.pods.add(pod);
+    await(() -> pod.running);
+    return pod;
+  }
+
+  private void await(BooleanSupplier condition) {
+    timeline.note("requests", "");
+    assertThat(timeline.runUntil(Duration.ofHours(1), condition))
+        .as("%s", site.world.records())
+        .isTrue();
+  }
+
+  private Operation operation(Operation.Kind kind) {
+    return site.get(
+        () ->
+            site.operations()
+                .all(OperationService.Visibility.ALL)
+                .filter(it -> it.kind() == kind)
+                .findFirst()
+                .orElseThrow());
+  }
+
+  private Optional<String> cancel(Operation.Kind kind, boolean force) {
+    return site.refusal(
+        () -> site.operations().cancel(operation(kind), force, site.services().deadline()));
+  }
+
+  /** A claim on node 1, whose former volume is in the trash on node 2. */
+  private final class Replacing {
+    final VolumeId old = claim("data", 2);
+    final VolumeId current;
+    final ModelWorkloads.Pod pod;
+
+    Replacing(int podNode) {
+      site.delete(old);
+      current = claim("data", 1);
+      pod = pod("data", podNode);
+    }
+
+    Optional<String> begin() {
+      return site.refusal(() -> site.services().trash().replace(old.value(), Optional.empty()));
+    }
+
+    void beginAndHangInTheSwitch() {
+      assertThat(begin()).isEmpty();
+      await(() -> !site.workloads.bound.containsKey("data"));
+      pod.hangs = true;
+    }
+
+    void assertEndsWith(VolumeId bound, VolumeId trashed) {
+      await(() -> Replacement.unfinished(site.record(current)).isEmpty());
+      pod.hangs = false;
+      timeline.runUntilCalm();
+      assertThat(site.workloads.bound).containsEntry("data", bound);
+      assertThat(site.record(trashed).trashed()).isTrue();
+      assertThat(pod.running).isTrue();
+    }
+  }
+
+  @Test
+  void unreachableDataReplacesNothing() {
+    Replacing it = new Replacing(1);
+    lose(2);
+    assertThat(it.begin().orElseThrow()).contains("no reachable in-sync replica", "node2");
+    assertThat(site.record(it.current).replacement()).isEmpty();
+  }
+
+  @Test
+  void aPinnedPodGetsTheNewData() {
+    Replacing it = new Replacing(1);
+    assertThat(it.begin()).isEmpty();
+    it.assertEndsWith(it.old, it.current);
+  }
+
+  @Test
+  void aVolumeOnADeadNodeCanBeReplaced() {
+    Replacing it = new Replacing(2);
+    lose(1);
+    assertThat(it.begin()).isEmpty();
+    it.assertEndsWith(it.old, it.current);
+  }
+
+  @Test
+  void aSwitchIsReversedWhenItsDataIsLost() {
+    Replacing it = new Replacing(1);
+    it.beginAndHangInTheSwitch();
+    lose(2);
+    it.assertEndsWith(it.current, it.old);
+    assertThat(operation(Operation.Kind.REPLACE).status().message())
+        .contains("no reachable in-sync replica");
+  }
+
+  @Test
+  void aStalledSwitchIsReportedAndCanBeCancelled() {
+    Replacing it = new Replacing(1);
+    it.beginAndHangInTheSwitch();
+    timeline.run(Duration.ofMinutes(7));
+    assertThat(site.reports("OperationStalled", it.current)).isTrue();
+    assertThat(cancel(Operation.Kind.REPLACE, false)).isEmpty();
+    it.assertEndsWith(it.current, it.old);
+    assertThat(site.reports("OperationStalled", it.current)).isFalse();
+  }
+
+  /** Two claims on different nodes, which were written after their group snapshot. */
+  private final class Group {
+    final List<VolumeId> volumes = List.of(claim("data", 1), claim("wal", 2));
+    final List<String> ids = volumes.stream().map(VolumeId::value).toList();
+    final List<Long> saved = tokens();
+    final List<Long> latest;
+
+    Group() {
+      site.call(
+          () -> site.services().groupSnapshots().create("good", ids, site.services().deadline()));
+      latest = volumes.stream().map(site::write).toList();
+      volumes.forEach(site::stopPod);
+    }
+
+    List<Long> tokens() {
+      return volumes.stream().map(it -> site.content(it).token()).toList();
+    }
+
+    Optional<String> begin(boolean safetySnapshot) {
+      return site.refusal(() -> site.services().rewinds().begin(ids, "good", safetySnapshot));
+    }
+
+    void loseAMember(boolean started) {
+      await(
+          () ->
+              Rewind.isRollingBack(site.record(volumes.getLast()))
+                  && site.record(volumes.getLast()).membership().canCancelRollback() != started);
+      lose(2);
+      timeline.run(Duration.ofMinutes(7));
+      assertThat(site.reports("OperationStalled", volumes.getFirst())).isTrue();
+      assertThat(tokens().getFirst()).isEqualTo(saved.getFirst());
+    }
+  }
+
+  @Test
+  void aGroupWithAnUnreachableMemberIsRefused() {
+    Group group = new Group();
+    lose(2);
+    assertThat(group.begin(true).orElseThrow()).contains("no reachable in-sync replica");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCancelledGroupGetsItsFormerDataBack(boolean started) {
+    Group group = new Group();
+    ModelWorkloads.Pod pod = pod("data", 1);
+    assertThat(group.begin(true)).isEmpty();
+    group.loseAMember(started);
+    assertThat(cancel(Operation.Kind.REWIND, false)).isEmpty();
+    await(() -> pod.running);
+    assertThat(group.tokens()).isEqualTo(group.latest);
+    node(2).start();
+    timeline.runUntilCalm();
+    assertThat(site.read(group.volumes.getLast())).isEqualTo(group.latest.getLast());
+    assertThat(operation(Operation.Kind.REWIND).status().state())
+        .isEqualTo(Operation.State.CANCELLED);
+  }
+
+  @Test
+  void withoutSafetySnapshotsACancellationNeedsForce() {
+    Group group = new Group();
+    ModelWorkloads.Pod pod = pod("data", 1);
+    assertThat(group.begin(false)).isEmpty();
+    group.loseAMember(true);
+    assertThat(cancel(Operation.Kind.REWIND, false).orElseThrow()).contains("--force");
+    assertThat(cancel(Operation.Kind.REWIND, true)).isEmpty();
+    await(() -> pod.running);
+    assertThat(operation(Operation.Kind.REWIND).status().message()).contains("mix of old and new");
+  }
+
+  @Test
+  void aStoreRestoreBetweenTheCommitsRewindsAll() {
+    Group group = new Group();
+    SimStore store = site.world.store;
+    SimStore.Backup backup = store.backup();
+    timeline.runUntilCalm();
+    store.beforeWrite =
+        () -> store.down |= site.world.records().stream().anyMatch(Rewind::isRollingBack);
+    assertThat(group.begin(true)).isEmpty();
+    await(() -> store.down);
+    assertThat(site.world.records()).filteredOn(Rewind::isRollingBack).hasSize(1);
+    store.beforeWrite = () -> {};
+    store.down = false;
+    site.restartController();
+    store.restore(backup);
+    timeline.runUntilCalm();
+    // The first member's rollback could have been cancelled since, so an operator confirms it.
+    VolumeRecord first =
+        site.world.records().stream()
+            .filter(RecoveredRollback::isInDoubt)
+            .findFirst()
+            .orElseThrow();
+    site.call(
+        () ->
+            site.services()
+                .volumes()
+                .rollBack(
+                    first.id().value(),
+                    site.services()
+                        .snapshots()
+                        .require(SnapshotIds.of(first.id(), first.membership().rollback())),
+                    OptionalLong.empty()));
+    assertThat(group.volumes.stream().map(site::read)).isEqualTo(group.saved);
+  }
+
+  @Test
+  void aRebuildIsAnOperation() {
+    VolumeId volume = claim("data", 1);
+    site.content(volume).bytes = 20 * ModelSite.GIB;
+    site.call(() -> site.client().change(volume, 20 * ModelSite.GIB, 1));
+    await(
+        () ->
+            site.world.truth(volume).replicas.stream()
+                .anyMatch(it -> it.resyncing && it.bytes() > 4 * ModelSite.GIB));
+    Operation rebuild = site.operations().observed(operation(Operation.Kind.REBUILD));
+    assertThat(rebuild.detail()).isEqualTo("on node2");
+    assertThat(rebuild.status().doneBytes()).isPositive();
+  }
+}
