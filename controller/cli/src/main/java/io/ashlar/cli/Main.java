@@ -1,8 +1,8 @@
 package io.ashlar.cli;
 
 import io.ashlar.cli.internal.Program;
-import io.ashlar.cli.internal.command.CompletionCommand;
 import io.ashlar.cli.internal.command.FailureHandler;
+import io.ashlar.cli.internal.command.ListVerb;
 import io.ashlar.cli.internal.command.backup.BackupCommands;
 import io.ashlar.cli.internal.command.cluster.ClusterCommands;
 import io.ashlar.cli.internal.command.diagnostics.EventsCommand;
@@ -18,6 +18,12 @@ import io.ashlar.cli.internal.command.migrate.MigrateCommand;
 import io.ashlar.cli.internal.command.node.NodeCommands;
 import io.ashlar.cli.internal.command.schedule.ScheduleCommands;
 import io.ashlar.cli.internal.command.snapshot.SnapshotCommands;
+import io.ashlar.cli.internal.command.syntax.Completion;
+import io.ashlar.cli.internal.command.syntax.CompletionCommand;
+import io.ashlar.cli.internal.command.syntax.HelpCommand;
+import io.ashlar.cli.internal.command.syntax.Invocation;
+import io.ashlar.cli.internal.command.syntax.UsageErrors;
+import io.ashlar.cli.internal.command.syntax.VersionCommand;
 import io.ashlar.cli.internal.command.volume.BenchCommand;
 import io.ashlar.cli.internal.command.volume.BenchLoadCommand;
 import io.ashlar.cli.internal.command.volume.BranchCommand;
@@ -27,11 +33,10 @@ import io.ashlar.cli.internal.command.volume.TrashCommands;
 import io.ashlar.cli.internal.command.volume.VolumeCommands;
 import io.ashlar.cli.internal.command.volume.VolumeRewind;
 import java.io.PrintWriter;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** Entry point of the command line. */
 @Command(
@@ -40,7 +45,8 @@ import picocli.CommandLine.Command;
     description = "Manages Ashlar, replicated block storage. Start with 'status'.%n",
     commandListHeading = "%nCommands:%n",
     footer =
-        "%nEvery command takes --help. The daemons are 'ashlar controller', 'ashlar node',"
+        "%nEvery command takes --help. The word order of kubectl works too, as in 'get volumes'.%n"
+            + "The daemons are 'ashlar controller', 'ashlar node',"
             + " 'ashlar device-holder' and 'ashlar nfs-gateway'.",
     subcommands = {
       StatusCommand.class,
@@ -65,7 +71,8 @@ import picocli.CommandLine.Command;
       SupportBundleCommand.class,
       WhoAmI.class,
       CompletionCommand.class,
-      CommandLine.HelpCommand.class
+      VersionCommand.class,
+      HelpCommand.class
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
@@ -87,41 +94,23 @@ public final class Main {
     root.setOut(new PrintWriter(System.out, true, System.out.charset()));
     List<String> words = List.of(arguments);
     if (words.indexOf("__complete") == 0) {
-      CompletionCommand.candidates(root, words.subList(1, words.size()))
-          .forEach(root.getOut()::println);
+      Completion.candidates(root, words.subList(1, words.size())).forEach(root.getOut()::println);
       return;
     }
-    System.exit(root.execute(commandFirst(words).toArray(String[]::new)));
-  }
-
-  /** Accepts connection options before the command too, as kubectl does. */
-  static List<String> commandFirst(List<String> words) {
-    int leading = 0;
-    while (leading < words.size()
-        && words
-            .get(leading)
-            .matches(
-                "--(context|kubeconfig|as|ashlar-namespace|server|token-file|ca-file)(=.*)?")) {
-      leading += words.get(leading).contains("=") ? 1 : 2;
-    }
-    List<String> rotated = new ArrayList<>(words);
-    if (Collections.indexOfSubList(words, List.of("volume", "rewind")) == leading) {
-      // After that command, --as names the new claim.
-      rotated.subList(0, leading).replaceAll(it -> it.replaceFirst("^--as(?==|$)", "--as-user"));
-    }
-    Collections.rotate(rotated, -Math.min(leading, words.size()));
-    return rotated;
+    System.exit(root.execute(Invocation.of(root, words).words()));
   }
 
   static CommandLine commandLine() {
     CommandLine root = ParameterHelp.addTo(new CommandLine(new Main()));
     VolumeRewind.takeOverAs(
         root.getSubcommands().get("volume").getSubcommands().get("rewind").getCommandSpec());
-    configureHelp(root);
-    return root.setCommandName(Program.name()).setExecutionExceptionHandler(new FailureHandler());
+    configure(root);
+    return root.setCommandName(Program.name())
+        .setExecutionExceptionHandler(new FailureHandler())
+        .setParameterExceptionHandler(new UsageErrors());
   }
 
-  private static void configureHelp(CommandLine command) {
+  private static void configure(CommandLine command) {
     command
         .getCommandSpec()
         .version(Program.version())
@@ -130,6 +119,13 @@ public final class Main {
         .sortOptions(false)
         .width(100)
         .longOptionsMaxWidth(28);
-    command.getSubcommands().values().forEach(Main::configureHelp);
+    if (command.getCommand() instanceof ListVerb<?>
+        && command.getCommandSpec().findOption("-A") == null) {
+      // As with kubectl, it has no effect on objects without a namespace.
+      command
+          .getCommandSpec()
+          .addOption(OptionSpec.builder("-A", "--all-namespaces").hidden(true).build());
+    }
+    command.getSubcommands().values().forEach(Main::configure);
   }
 }

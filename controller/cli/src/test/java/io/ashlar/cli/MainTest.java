@@ -3,7 +3,7 @@ package io.ashlar.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cli.internal.CannedServer;
-import io.ashlar.cli.internal.command.CompletionCommand;
+import io.ashlar.cli.internal.command.syntax.Completion;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -145,11 +145,9 @@ final class MainTest {
   @Test
   void completesCommandsOptionsAndValues() {
     CommandLine root = Main.commandLine();
-    assertThat(CompletionCommand.candidates(root, List.of("volume", "unm")))
-        .containsExactly("unmount");
-    assertThat(CompletionCommand.candidates(root, List.of("top", "--so")))
-        .containsExactly("--sort");
-    assertThat(CompletionCommand.candidates(root, List.of("top", "--sort", "")))
+    assertThat(Completion.candidates(root, List.of("volume", "unm"))).containsExactly("unmount");
+    assertThat(Completion.candidates(root, List.of("top", "--so"))).containsExactly("--sort");
+    assertThat(Completion.candidates(root, List.of("top", "--sort", "")))
         .containsExactly("iops", "latency", "throughput");
   }
 

@@ -25,7 +25,7 @@ final class SuggestedCommandsTest {
   /** The launcher runs these without the CLI. */
   private static final Pattern DAEMON =
       Pattern.compile(
-          "(controller|device-holder|nfs-gateway|node -|backup-export|local-volume|disk"
+          "(controller|device-holder|nfs-gateway|node -|node daemon|backup-export|local-volume|disk"
               + " inspect).*");
 
   /** Format headers such as "ashlar disks 1", and sentences about the program. */

@@ -8,6 +8,7 @@ paths:
         - {name: after, in: query, description: What the page before said is next., schema: {type: string}}
         - {name: state, in: query, description: Only those in this state., schema: {$ref: "#/components/schemas/VolumeState"}}
         - {name: namespace, in: query, description: Only those with a claim in this namespace., schema: {type: string}}
+        - {name: selector, in: query, description: Only those whose claim has these labels., schema: {type: string}}
         - {name: node, in: query, description: Only those with a copy on this node or attached there., schema: {type: string}}
       responses:
         "200":

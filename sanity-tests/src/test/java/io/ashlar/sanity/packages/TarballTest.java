@@ -60,7 +60,7 @@ final class TarballTest {
     assertThat(
             controller.run("systemd-analyze verify --man=no /etc/systemd/system/ashlar-*.service"))
         .doesNotContain("ashlar");
-    assertThat(controller.run("ashlar node --help")).containsOnlyOnce("Usage:");
+    assertThat(controller.run("ashlar node daemon --help")).containsOnlyOnce("Usage:");
 
     controller.start("ashlar-controller");
     controller.run("until ashlar node list; do sleep 1; done");

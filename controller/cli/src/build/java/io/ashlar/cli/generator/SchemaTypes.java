@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.function.UnaryOperator;
 
 /** Maps schemas to Java types, and collects the source of each object and enum type it meets. */
@@ -127,8 +128,10 @@ final class SchemaTypes {
 
   private static String enumSource(String type, JsonNode schema) {
     StringBuilder constants = new StringBuilder();
+    StringJoiner names = new StringJoiner(", ");
     for (JsonNode value : schema.get("enum")) {
       if (value.isTextual()) {
+        names.add(JavaText.constant(value.asText()));
         constants.append(
             "  public static final %1$s %2$s = new %1$s(%3$s);\n"
                 .formatted(type, JavaText.constant(value.asText()), value));
@@ -137,6 +140,8 @@ final class SchemaTypes {
     return """
     public record %1$s(String text) implements ApiEnum {
     %2$s
+      public static final List<%1$s> KNOWN = List.of(%3$s);
+
       public boolean is(%1$s... values) {
         return java.util.Arrays.stream(values).anyMatch(value -> value.text.equals(text));
       }
@@ -147,7 +152,7 @@ final class SchemaTypes {
       }
     }
     """
-        .formatted(type, constants);
+        .formatted(type, constants, names);
   }
 
   private String objectSource(String type, JsonNode schema) {

@@ -3,10 +3,19 @@ package io.ashlar.cli.internal.command;
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.view.Terminal;
+import java.util.List;
 
 /** Asks the user before a destructive action. */
 public final class Confirmation {
   private Confirmation() {}
+
+  public static void askToDelete(List<String> objects) throws Failure {
+    String what = Terminal.printable(String.join("; ", objects));
+    boolean one = objects.size() == 1;
+    ask(
+        "Delete %s and all %s data?".formatted(what, one ? "its" : "their"),
+        what + (one ? " was" : " were") + " not deleted");
+  }
 
   /**
    * Fails unless a user at the terminal confirms.

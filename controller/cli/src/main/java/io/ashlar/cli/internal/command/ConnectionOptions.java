@@ -21,8 +21,9 @@ public final class ConnectionOptions {
       paramLabel = "URL",
       defaultValue = "${env:ASHLAR_API:-unix:///var/lib/ashlar/controller/api.sock}",
       description = {
-        "unix:///PATH of the controller's api.sock, https://HOST:PORT, or kubernetes.",
-        "Default: $$ASHLAR_API, else unix:///var/lib/ashlar/controller/api.sock."
+        "unix:///PATH, https://HOST:PORT or kubernetes.",
+        "Default: $$ASHLAR_API, or else",
+        "unix:///var/lib/ashlar/controller/api.sock."
       })
   private String address;
 

@@ -5,15 +5,18 @@ import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.binding.ApiObject;
 import io.ashlar.cli.internal.client.binding.Call;
 import io.ashlar.cli.internal.view.Terminal;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** Deletes an object after confirmation. */
+/** Deletes objects after one confirmation. If one of them does not exist, none is deleted. */
 public abstract class Deletion<T extends ApiObject> extends Verb {
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
-  /** Looks up the name or id that the user gave. */
-  protected abstract Call<T> find();
+  /** Looks up the names or ids that the user gave. */
+  protected abstract List<Call<T>> find();
 
   /** Deletes by id, since the name may have been reused after the lookup. */
   protected abstract Call<?> delete(T found);
@@ -23,13 +26,18 @@ public abstract class Deletion<T extends ApiObject> extends Verb {
 
   @Override
   protected final void run(Api api) throws Failure, InterruptedException {
-    T found = api.call(find());
-    String what = Terminal.printable(describe(found));
-    if (!yes) {
-      Confirmation.ask("Delete " + what + " and all its data?", what + " was not deleted");
+    Map<String, T> byRequest = new LinkedHashMap<>(); // a name and an id may mean one object
+    for (Call<T> lookup : find()) {
+      T found = api.call(lookup);
+      byRequest.putIfAbsent(delete(found).target(), found);
     }
-    api.send(delete(found));
-    out().println(what + " " + outcome(api, found));
+    if (!yes) {
+      Confirmation.askToDelete(byRequest.values().stream().map(this::describe).toList());
+    }
+    for (T found : byRequest.values()) {
+      api.send(delete(found));
+      out().println(Terminal.printable(describe(found)) + " " + outcome(api, found));
+    }
   }
 
   protected String outcome(Api api, T deleted) throws InterruptedException {

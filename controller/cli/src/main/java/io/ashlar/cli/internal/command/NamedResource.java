@@ -1,11 +1,12 @@
 package io.ashlar.cli.internal.command;
 
+import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.binding.ApiObject;
 import io.ashlar.cli.internal.client.binding.Call;
-import io.ashlar.cli.internal.client.binding.ItemList;
 import io.ashlar.cli.internal.view.View;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
@@ -23,31 +24,31 @@ public abstract class NamedResource<T extends ApiObject> {
     this.view = view;
   }
 
-  protected abstract Call<? extends ItemList<T>> list();
-
   protected abstract Call<T> get(String name);
 
   protected abstract Call<?> delete(String name);
 
-  private void printAll(Verb verb, Api api) throws Failure, InterruptedException {
-    verb.printList(api.call(list()), view);
+  /**
+   * Reads the object that is to be changed.
+   *
+   * @param missing what the user has to give to create it instead
+   */
+  protected static <T extends ApiObject> T existing(Api api, Call<T> get, String missing)
+      throws Failure, InterruptedException {
+    try {
+      return api.call(get);
+    } catch (Failure failed) {
+      throw failed.exitCode() == ExitCodes.NOT_FOUND
+          ? new Failure(
+              ExitCodes.NOT_FOUND,
+              failed.getMessage(),
+              "To create it, use 'set' with " + missing + ".")
+          : failed;
+    }
   }
 
   private void printOne(Verb verb, Api api, String name) throws Failure, InterruptedException {
     verb.print(api.call(get(name)), view);
-  }
-
-  @Command(
-      name = "list",
-      mixinStandardHelpOptions = true,
-      description = "Lists ${PARENT-COMMAND-NAME}s.")
-  public static final class Listing extends Verb {
-    @ParentCommand private NamedResource<?> resource;
-
-    @Override
-    protected void run(Api api) throws Failure, InterruptedException {
-      resource.printAll(this, api);
-    }
   }
 
   /** A command about one object. */
@@ -70,11 +71,18 @@ public abstract class NamedResource<T extends ApiObject> {
   }
 
   /** Each subclass describes what the deletion leaves behind. */
-  public abstract static class Removal extends ObjectVerb {
+  public abstract static class Removal extends Verb {
+    @ParentCommand private NamedResource<?> resource;
+
+    @Parameters(index = "0..*", arity = "1..*", paramLabel = "NAME", description = "Their names.")
+    private Set<String> names;
+
     @Override
     protected final void run(Api api) throws Failure, InterruptedException {
-      api.send(resource.delete(name));
-      out().println(resource.noun + " " + name + " is deleted");
+      for (String name : names) {
+        api.send(resource.delete(name));
+        out().println(resource.noun + " " + name + " is deleted");
+      }
     }
   }
 }

@@ -62,6 +62,10 @@ public abstract class Verb implements Callable<Integer> {
         : Durations.parse(text);
   }
 
+  protected final boolean isGiven(String option) {
+    return spec.commandLine().getParseResult().hasMatchedOption(option);
+  }
+
   protected final Format format() {
     return format;
   }

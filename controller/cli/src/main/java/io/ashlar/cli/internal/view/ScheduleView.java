@@ -24,7 +24,7 @@ public final class ScheduleView extends FieldsView<Schedule> {
         spec.target().orElse(""),
         kept(spec),
         schedule.lastRunAt().orElse(""),
-        schedule.nextRunAt().orElse(""),
+        spec.suspend().orElse(false) ? "suspended" : schedule.nextRunAt().orElse(""),
         schedule.message().isEmpty() ? schedule.warning().orElse("") : schedule.message());
   }
 

@@ -27,8 +27,10 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSummary;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.CoordinatorRef;
+import io.ashlar.model.LabelSelector;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import java.util.Arrays;
@@ -37,6 +39,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,7 +104,8 @@ public final class VolumesResource implements Resource {
   }
 
   private void list(Context exchange) {
-    Requests.requireOnly(exchange, Set.of("limit", "after", "state", "node", "namespace"));
+    Requests.requireOnly(
+        exchange, Set.of("limit", "after", "state", "node", "namespace", "selector"));
     Page<Versioned<VolumeRecord>> page =
         Page.ofVolumes(
             context.cluster().volumes().cached().all(),
@@ -110,7 +114,8 @@ public final class VolumesResource implements Resource {
             inState(exchange)
                 .and(Scope.of(exchange)::sees)
                 .and(onNode(exchange))
-                .and(inNamespace(exchange)));
+                .and(inNamespace(exchange))
+                .and(withLabels(exchange)));
     VolumeDetails details = new VolumeDetails(context, Scope.of(exchange), page.entries());
     List<VolumeJson> items =
         page.entries().stream()
@@ -136,6 +141,25 @@ public final class VolumesResource implements Resource {
     VolumeLookup lookup = context.lookup();
     return record ->
         namespace.isEmpty() || lookup.claim(record).map(ClaimName::namespace).equals(namespace);
+  }
+
+  private Predicate<VolumeRecord> withLabels(Context exchange) {
+    String selector = Requests.query(exchange, "selector").orElse("");
+    if (selector.isBlank()) {
+      return _ -> true;
+    }
+    if (LabelSelector.parse(selector).isEmpty()) {
+      throw new RefusedException(
+          Kind.INVALID, "invalid selector '%s': use the syntax of kubectl -l", selector);
+    }
+    // It becomes part of a Kubernetes path. An invalid one matches nothing in inNamespace.
+    String namespace =
+        Requests.query(exchange, "namespace").filter(it -> it.matches("[-a-z0-9]+")).orElse("");
+    Set<VolumeId> selected =
+        context.backups().stream()
+            .flatMap(it -> it.environment().claimedVolumes(namespace, selector).stream())
+            .collect(Collectors.toSet());
+    return record -> selected.contains(record.id());
   }
 
   private static Predicate<VolumeRecord> onNode(Context exchange) {

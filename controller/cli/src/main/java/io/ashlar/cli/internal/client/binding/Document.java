@@ -9,6 +9,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator.Feature;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** JSON without a schema: a free-form response, or output that the CLI puts together. */
 public record Document(JsonNode json) implements ApiObject {
@@ -39,6 +40,16 @@ public record Document(JsonNode json) implements ApiObject {
     ObjectNode object = Fields.object().put("id", id);
     json.forEachEntry(object::set);
     return new Document(object);
+  }
+
+  /** One for the object, or for each item of a list. Empty for objects without a name or an id. */
+  public List<String> names() {
+    return (json.has("items") ? json.get("items").valueStream() : Stream.of(json))
+        .flatMap(
+            it ->
+                Stream.of("name", "id", "volumeName").filter(it::hasNonNull).limit(1).map(it::get))
+        .map(JsonNode::asText)
+        .toList();
   }
 
   public List<Field> fields() {

@@ -3,13 +3,17 @@ package io.ashlar.cli.internal.command.backup;
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.binding.ItemList;
 import io.ashlar.cli.internal.client.generated.Backup;
 import io.ashlar.cli.internal.client.generated.BackupState;
 import io.ashlar.cli.internal.client.generated.BackupVerification;
+import io.ashlar.cli.internal.client.generated.Drill;
 import io.ashlar.cli.internal.client.generated.NewBackup;
 import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.command.ClaimFilter;
 import io.ashlar.cli.internal.command.Confirmation;
 import io.ashlar.cli.internal.command.JobVerb;
+import io.ashlar.cli.internal.command.ListVerb;
 import io.ashlar.cli.internal.command.RepeatGuard;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.BackupView;
@@ -18,8 +22,11 @@ import io.ashlar.cli.internal.view.JobProgress;
 import io.ashlar.cli.internal.view.Terminal;
 import io.ashlar.cli.internal.view.View;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,7 +36,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backup",
     mixinStandardHelpOptions = true,
-    description = "Backs volumes up to S3, Azure Blob or a directory, and restores them.",
+    description = {
+      "Backs volumes up to S3, Azure Blob or a directory, and restores them.",
+      "'list' shows the backups, and 'ls' the files inside one."
+    },
     subcommands = {
       TargetCommands.class,
       BackupCommands.Listing.class,
@@ -61,7 +71,7 @@ public final class BackupCommands {
       name = "list",
       mixinStandardHelpOptions = true,
       description = "Lists the backups in all targets, oldest first.")
-  static final class Listing extends Verb {
+  static final class Listing extends ListVerb<Backup> {
     @Option(
         names = "--volume",
         paramLabel = "VOLUME",
@@ -71,10 +81,19 @@ public final class BackupCommands {
     @Option(names = "--target", paramLabel = "NAME", description = "Only those in this target.")
     private String target = "";
 
+    @Mixin private ClaimFilter claims;
+
+    Listing() {
+      super(VIEW, Backup::id);
+    }
+
     @Override
-    protected void run(Api api) throws Failure, InterruptedException {
-      printList(
-          api.all(Operations.listBackups().volume(volume).target(target), Backup::createdAt), VIEW);
+    protected ItemList<Backup> fetch(Api api) throws Failure, InterruptedException {
+      return ItemList.of(
+              api.all(Operations.listBackups().volume(volume).target(target), Backup::createdAt))
+          .filter(
+              claims.byClaim(
+                  api, it -> Optional.of(ClaimFilter.claim(it.namespace(), it.claim()))));
     }
   }
 
@@ -225,20 +244,38 @@ public final class BackupCommands {
       mixinStandardHelpOptions = true,
       description = "Deletes or cancels a backup. All others stay restorable.")
   static final class Delete extends JobVerb {
-    @Parameters(index = "0", paramLabel = "BACKUP", description = "Its name or id.")
-    private String backup;
+    @Parameters(
+        index = "0..*",
+        arity = "1..*",
+        paramLabel = "BACKUP",
+        description = "Its name or id.")
+    private List<String> backups;
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
-      Backup found = api.call(Operations.getBackup(backup));
-      String what =
-          Terminal.printable("backup %s of volume %s".formatted(found.name(), found.volumeName()));
-      if (!yes) {
-        Confirmation.ask("Delete " + what + "?", what + " was not deleted");
+      Map<String, Backup> byId = new LinkedHashMap<>();
+      for (String backup : backups) {
+        Backup found = api.call(Operations.getBackup(backup));
+        byId.put(found.id(), found);
       }
+      if (!yes) {
+        Confirmation.askToDelete(byId.values().stream().map(Delete::describe).toList());
+      }
+      for (Backup found : byId.values()) {
+        delete(api, found);
+      }
+    }
+
+    private static String describe(Backup backup) {
+      return Terminal.printable(
+          "backup %s of volume %s".formatted(backup.name(), backup.volumeName()));
+    }
+
+    private void delete(Api api, Backup found) throws Failure, InterruptedException {
+      String what = describe(found);
       api.send(Operations.deleteBackup(found.id()));
       try {
         Backup left =
@@ -268,10 +305,17 @@ public final class BackupCommands {
       name = "drills",
       mixinStandardHelpOptions = true,
       description = "Shows when each volume's backups last passed a restore drill.")
-  static final class Drills extends Verb {
+  static final class Drills extends ListVerb<Drill> {
+    @Mixin private ClaimFilter claims;
+
+    Drills() {
+      super(new DrillView(), Drill::volumeName);
+    }
+
     @Override
-    protected void run(Api api) throws Failure, InterruptedException {
-      printList(api.call(Operations.listDrills()), new DrillView());
+    protected ItemList<Drill> fetch(Api api) throws Failure, InterruptedException {
+      return api.call(Operations.listDrills())
+          .filter(claims.byVolume(api, it -> Stream.of(it.volumeId())));
     }
   }
 }

@@ -5,6 +5,7 @@ import static io.ashlar.model.Invariants.require;
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.binding.ItemList;
 import io.ashlar.cli.internal.client.generated.Demotion;
 import io.ashlar.cli.internal.client.generated.NewReplacement;
 import io.ashlar.cli.internal.client.generated.NewRestore;
@@ -12,9 +13,10 @@ import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Restore;
 import io.ashlar.cli.internal.client.generated.RestoreState;
 import io.ashlar.cli.internal.client.generated.StandbyPromotion;
+import io.ashlar.cli.internal.command.ClaimFilter;
 import io.ashlar.cli.internal.command.JobVerb;
+import io.ashlar.cli.internal.command.ListVerb;
 import io.ashlar.cli.internal.command.RepeatGuard;
-import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.command.VolumeParameters;
 import io.ashlar.cli.internal.view.JobProgress;
 import io.ashlar.cli.internal.view.RestoreView;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -214,13 +217,21 @@ final class RestoreCommands {
   }
 
   @Command(
-      name = "restores",
+      name = "list-restores",
+      aliases = "restores",
       mixinStandardHelpOptions = true,
       description = "Lists restores, standby volumes and imports.")
-  static final class Listing extends Verb {
+  static final class Listing extends ListVerb<Restore> {
+    @Mixin private ClaimFilter claims;
+
+    Listing() {
+      super(VIEW, Restore::volumeName);
+    }
+
     @Override
-    protected void run(Api api) throws Failure, InterruptedException {
-      printList(api.call(Operations.listRestores()), VIEW);
+    protected ItemList<Restore> fetch(Api api) throws Failure, InterruptedException {
+      return api.call(Operations.listRestores())
+          .filter(claims.byVolume(api, it -> Stream.of(it.volumeId())));
     }
   }
 

@@ -1,24 +1,22 @@
 package io.ashlar.cli.internal.command.backup;
 
-import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.binding.Call;
+import io.ashlar.cli.internal.client.binding.ItemList;
 import io.ashlar.cli.internal.client.generated.BackupTarget;
-import io.ashlar.cli.internal.client.generated.BackupTargetPage;
 import io.ashlar.cli.internal.client.generated.BackupTargetSpec;
 import io.ashlar.cli.internal.client.generated.BackupTargetState;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.command.JobVerb;
+import io.ashlar.cli.internal.command.ListVerb;
 import io.ashlar.cli.internal.command.NamedResource;
 import io.ashlar.cli.internal.view.JobProgress;
 import io.ashlar.cli.internal.view.TargetView;
 import io.ashlar.cli.internal.view.View;
-import io.ashlar.internal.text.TextFiles;
-import java.io.IOException;
-import java.nio.file.Path;
+import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code ashlar backup target}. */
@@ -27,9 +25,10 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = "Manages the buckets and directories that hold backups.",
     subcommands = {
-      NamedResource.Listing.class,
+      TargetCommands.Listing.class,
       NamedResource.Get.class,
       TargetCommands.Put.class,
+      TargetCommands.Update.class,
       TargetCommands.Sync.class,
       TargetCommands.Delete.class
     })
@@ -41,11 +40,6 @@ final class TargetCommands extends NamedResource<BackupTarget> {
   }
 
   @Override
-  protected Call<BackupTargetPage> list() {
-    return Operations.listBackupTargets();
-  }
-
-  @Override
   protected Call<BackupTarget> get(String name) {
     return Operations.getBackupTarget(name);
   }
@@ -53,6 +47,18 @@ final class TargetCommands extends NamedResource<BackupTarget> {
   @Override
   protected Call<?> delete(String name) {
     return Operations.deleteBackupTarget(name);
+  }
+
+  @Command(name = "list", mixinStandardHelpOptions = true, description = "Lists targets.")
+  static final class Listing extends ListVerb<BackupTarget> {
+    Listing() {
+      super(VIEW, BackupTarget::name);
+    }
+
+    @Override
+    protected ItemList<BackupTarget> fetch(Api api) throws Failure, InterruptedException {
+      return api.call(Operations.listBackupTargets());
+    }
   }
 
   @Command(
@@ -89,124 +95,54 @@ final class TargetCommands extends NamedResource<BackupTarget> {
       mixinStandardHelpOptions = true,
       description = {
         "Creates or replaces a target, and checks it from a node.",
+        "With a URL, options that you leave out return to their defaults. Without, this is"
+            + " 'update'.",
         "Example: ashlar backup target set offsite s3://backups/prod --region eu-west-1 --secret"
             + " ashlar-backup"
       })
-  static final class Put extends TargetVerb {
+  static final class Put extends Change {
+    @Override
+    boolean replaces() {
+      return url != null;
+    }
+  }
 
+  @Command(
+      name = "update",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Changes the given fields of a target, and keeps the others.",
+        "To turn a flag off, add =false. To clear a text, give ''.",
+        "Example: ashlar backup target update offsite --read-only=false"
+      })
+  static final class Update extends Change {
+    @Override
+    boolean replaces() {
+      return false;
+    }
+  }
+
+  abstract static class Change extends TargetVerb {
     @Parameters(
         index = "1",
+        arity = "0..1",
         paramLabel = "URL",
         description =
             "s3://BUCKET/PREFIX, azure://CONTAINER/PREFIX, or file:///PATH on every node.")
-    private String url;
+    String url;
 
-    @Option(
-        names = "--endpoint",
-        paramLabel = "URL",
-        description = "Of an S3 server other than AWS, or of an Azure storage account.")
-    private String endpoint;
+    @Mixin private TargetOptions options;
 
-    @Option(names = "--region", paramLabel = "NAME", description = "The bucket's region.")
-    private String region;
-
-    @Option(
-        names = "--secret",
-        paramLabel = "NAME",
-        description =
-            "Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the AZURE_STORAGE_"
-                + " entries. Without Kubernetes, a file of KEY=VALUE lines on the controllers.")
-    private String secret;
-
-    @Option(
-        names = "--workload-identity",
-        description = "Use the node daemons' identity instead of a secret.")
-    private boolean workloadIdentity;
-
-    @Option(
-        names = "--endpoint-ca",
-        paramLabel = "FILE",
-        description = "Certificates to trust for the endpoint, in PEM.")
-    private Path ca;
-
-    @Option(names = "--virtual-hosted", description = "Put the bucket in the endpoint's host name.")
-    private boolean virtualHosted;
-
-    @Option(names = "--read-only", description = "Only restore from it.")
-    private boolean readOnly;
-
-    @Option(
-        names = "--allow-cross-namespace-restore",
-        description = "Let claims restore other namespaces' backups.")
-    private boolean allowCrossNamespaceRestore;
-
-    @Option(
-        names = "--rate",
-        paramLabel = "SIZE",
-        description = "Bytes a second for each transfer; 0 is no limit. Default: 200Mi.")
-    private String rate;
-
-    @Option(
-        names = "--poll-seconds",
-        paramLabel = "N",
-        description = "How often to look for other clusters' backups. Default: 60.")
-    private Integer pollSeconds;
-
-    @Option(
-        names = "--encrypted",
-        description = "Encrypt every object, with the cluster key or key file.")
-    private boolean encrypted;
-
-    @Option(
-        names = "--key-secret",
-        paramLabel = "NAME",
-        description = "Encrypt every object, with the key or the Vault entries of this Secret.")
-    private String keySecret;
-
-    @Option(
-        names = {"--server-side-encryption", "--sse"},
-        paramLabel = "ALGORITHM",
-        description = "Have S3 encrypt: AES256, aws:kms or aws:kms:dsse.")
-    private String serverSideEncryption;
-
-    @Option(names = "--kms-key-id", paramLabel = "ID", description = "The key for aws:kms.")
-    private String kmsKeyId;
-
-    @Option(
-        names = "--as-of",
-        paramLabel = "TIME",
-        description =
-            "Read a versioned bucket as it was at this RFC 3339 time. Implies --read-only.")
-    private String asOf;
+    abstract boolean replaces();
 
     @Override
-    protected void run(Api api) throws Failure, InterruptedException {
+    protected final void run(Api api) throws Failure, InterruptedException {
       BackupTargetSpec.Builder spec =
-          BackupTargetSpec.builder()
-              .url(url)
-              .endpoint(endpoint)
-              .region(region)
-              .secret(secret)
-              .workloadIdentity(workloadIdentity)
-              .virtualHosted(virtualHosted)
-              .readOnly(readOnly || asOf != null)
-              .encrypted(encrypted ? true : null)
-              .keySecret(keySecret)
-              .serverSideEncryption(serverSideEncryption)
-              .kmsKeyId(kmsKeyId)
-              .asOf(asOf)
-              .allowCrossNamespaceRestore(allowCrossNamespaceRestore)
-              .rate(rate)
-              .pollSeconds(pollSeconds == null ? null : pollSeconds.longValue());
-      try {
-        spec.ca(ca == null ? "" : TextFiles.read(ca));
-      } catch (IOException unreadable) {
-        throw new Failure(
-            ExitCodes.INVALID_USAGE,
-            "cannot read " + ca + ": " + unreadable,
-            "Give --endpoint-ca a PEM file.");
-      }
-      api.send(Operations.putBackupTarget(name, spec.build()));
+          replaces()
+              ? BackupTargetSpec.builder()
+              : existing(api, Operations.getBackupTarget(name), "a URL").spec().toBuilder();
+      Optional.ofNullable(url).ifPresent(spec::url);
+      api.send(Operations.putBackupTarget(name, options.applyTo(spec)));
       await(api);
     }
   }

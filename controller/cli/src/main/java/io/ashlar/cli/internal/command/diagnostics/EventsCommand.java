@@ -1,11 +1,20 @@
 package io.ashlar.cli.internal.command.diagnostics;
 
+import static io.ashlar.model.Invariants.require;
+
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.binding.ItemList;
+import io.ashlar.cli.internal.client.generated.Event;
 import io.ashlar.cli.internal.client.generated.Operations;
-import io.ashlar.cli.internal.command.Verb;
+import io.ashlar.cli.internal.command.ClaimFilter;
+import io.ashlar.cli.internal.command.ListVerb;
 import io.ashlar.cli.internal.view.EventView;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code ashlar events}. */
@@ -13,7 +22,9 @@ import picocli.CommandLine.Option;
     name = "events",
     mixinStandardHelpOptions = true,
     description = "Lists recent events and changes, newest first.")
-public final class EventsCommand extends Verb {
+public final class EventsCommand extends ListVerb<Event> {
+  private static final int LIMIT_MAX = 1000;
+
   @Option(names = "--volume", paramLabel = "VOLUME", description = "Only events of this volume.")
   private String volume = "";
 
@@ -26,9 +37,46 @@ public final class EventsCommand extends Verb {
       description = "From 1 to 1000. Default: ${DEFAULT-VALUE}.")
   private int limit = 50;
 
+  @Option(
+      names = {"-f", "--follow"},
+      description = "The same as --watch, which prints the oldest first.")
+  private boolean follow;
+
+  /** The limit applies only to the first response, so that a watch shows a burst in full. */
+  private Set<Event> beyondLimit;
+
+  @Mixin private ClaimFilter claims;
+
+  EventsCommand() {
+    super(new EventView(), Event::time);
+  }
+
   @Override
-  protected void run(Api api) throws Failure, InterruptedException {
-    printList(
-        api.call(Operations.listEvents().volume(volume).node(node).limit(limit)), new EventView());
+  protected ItemList<Event> fetch(Api api) throws Failure, InterruptedException {
+    require(limit >= 1 && limit <= LIMIT_MAX, "--limit must be from 1 to %s", LIMIT_MAX);
+    List<Event> events =
+        api.call(
+                Operations.listEvents()
+                    .volume(volume)
+                    .node(node)
+                    .limit(watches() || claims.isSet() ? LIMIT_MAX : limit))
+            .filter(claims.byClaim(api, Event::claim))
+            .items();
+    if (beyondLimit == null) {
+      beyondLimit = events.stream().skip(limit).collect(Collectors.toSet());
+    }
+    return watches()
+        ? ItemList.of(events.reversed()).filter(it -> !beyondLimit.contains(it))
+        : ItemList.of(events.stream().limit(limit).toList());
+  }
+
+  @Override
+  protected boolean watches() {
+    return follow || super.watches();
+  }
+
+  @Override
+  protected void gone(String name) {
+    // Old events expire all the time.
   }
 }

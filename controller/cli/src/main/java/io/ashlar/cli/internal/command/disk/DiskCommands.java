@@ -5,6 +5,7 @@ import static io.ashlar.model.Invariants.require;
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.binding.ItemList;
 import io.ashlar.cli.internal.client.generated.Disk;
 import io.ashlar.cli.internal.client.generated.DiskChange;
 import io.ashlar.cli.internal.client.generated.DiskList;
@@ -12,11 +13,14 @@ import io.ashlar.cli.internal.client.generated.DiskState;
 import io.ashlar.cli.internal.client.generated.NewDisk;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.command.Confirmation;
+import io.ashlar.cli.internal.command.ListVerb;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.DiskView;
 import io.ashlar.cli.internal.view.ProgressLine;
 import io.ashlar.cli.internal.view.View;
 import io.ashlar.model.ByteSizes;
+import java.util.HashSet;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -28,7 +32,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Lists, adds, drains and removes the nodes' disks.",
       "On a node, omit --node to use its daemon directly. There, 'ashlar disk inspect PATH' also"
-          + " verifies a disk."
+          + " verifies a disk, and --socket names the daemon's admin.sock."
     },
     subcommands = {
       DiskCommands.Listing.class,
@@ -42,7 +46,7 @@ public final class DiskCommands {
   private DiskCommands() {}
 
   @Command(name = "list", mixinStandardHelpOptions = true, description = "Lists disks.")
-  static final class Listing extends Verb {
+  static final class Listing extends ListVerb<Disk> {
     @Option(names = "--node", paramLabel = "NODE", description = "Only disks of this node.")
     private String node = "";
 
@@ -51,14 +55,22 @@ public final class DiskCommands {
         description = "Disks of all nodes; the default with kubectl.")
     private boolean allNodes;
 
+    private final Set<String> reported = new HashSet<>();
+
+    Listing() {
+      super(VIEW, Disk::id);
+    }
+
     @Override
-    protected void run(Api api) throws Failure, InterruptedException {
+    protected ItemList<Disk> fetch(Api api) throws Failure, InterruptedException {
       require(node.isEmpty() || !allNodes, "give either --node or --all-nodes");
       DiskList disks = api.call(Operations.listDisks().node(node));
-      printList(disks, VIEW);
       for (String missing : disks.missingNodes()) {
-        notes().println("Node " + missing + " is unreachable or runs an older release.");
+        if (reported.add(missing)) {
+          notes().println("Node " + missing + " is unreachable or runs an older release.");
+        }
       }
+      return disks;
     }
   }
 

@@ -2,10 +2,12 @@ package io.ashlar.cli.internal.command.node;
 
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.binding.ItemList;
 import io.ashlar.cli.internal.client.generated.Node;
 import io.ashlar.cli.internal.client.generated.NodeChange;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Scheduling;
+import io.ashlar.cli.internal.command.ListVerb;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.NodeView;
 import io.ashlar.cli.internal.view.ProgressLine;
@@ -20,7 +22,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = {
       "Lists, cordons and drains nodes.",
-      "With options and no subcommand, this runs the node daemon."
+      "With options and no subcommand, this runs the node daemon: see 'ashlar node daemon --help'."
     },
     subcommands = {
       NodeCommands.Listing.class,
@@ -36,10 +38,14 @@ public final class NodeCommands {
   private static final View<Node> VIEW = new NodeView();
 
   @Command(name = "list", mixinStandardHelpOptions = true, description = "Lists all nodes.")
-  static final class Listing extends Verb {
+  static final class Listing extends ListVerb<Node> {
+    Listing() {
+      super(VIEW, Node::name);
+    }
+
     @Override
-    protected void run(Api api) throws Failure, InterruptedException {
-      printList(api.call(Operations.listNodes()), VIEW);
+    protected ItemList<Node> fetch(Api api) throws Failure, InterruptedException {
+      return api.call(Operations.listNodes());
     }
   }
 

@@ -1,24 +1,24 @@
 package io.ashlar.cli.internal.command.schedule;
 
-import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.binding.Call;
+import io.ashlar.cli.internal.client.binding.ItemList;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Schedule;
-import io.ashlar.cli.internal.client.generated.SchedulePage;
 import io.ashlar.cli.internal.client.generated.ScheduleSpec;
 import io.ashlar.cli.internal.command.Confirmation;
+import io.ashlar.cli.internal.command.ListVerb;
 import io.ashlar.cli.internal.command.NamedResource;
+import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.HistoryView;
 import io.ashlar.cli.internal.view.ScheduleView;
 import io.ashlar.cli.internal.view.View;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code ashlar schedule}. */
 @Command(
@@ -26,9 +26,12 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = "Manages recurring snapshots and backups.",
     subcommands = {
-      NamedResource.Listing.class,
+      ScheduleCommands.Listing.class,
       NamedResource.Get.class,
       ScheduleCommands.Put.class,
+      ScheduleCommands.Update.class,
+      ScheduleCommands.Suspend.class,
+      ScheduleCommands.Resume.class,
       ScheduleCommands.Expiring.class,
       ScheduleCommands.Expire.class,
       ScheduleCommands.Delete.class
@@ -41,11 +44,6 @@ public final class ScheduleCommands extends NamedResource<Schedule> {
   }
 
   @Override
-  protected Call<SchedulePage> list() {
-    return Operations.listSchedules();
-  }
-
-  @Override
   protected Call<Schedule> get(String name) {
     return Operations.getSchedule(name);
   }
@@ -53,6 +51,18 @@ public final class ScheduleCommands extends NamedResource<Schedule> {
   @Override
   protected Call<?> delete(String name) {
     return Operations.deleteSchedule(name);
+  }
+
+  @Command(name = "list", mixinStandardHelpOptions = true, description = "Lists schedules.")
+  static final class Listing extends ListVerb<Schedule> {
+    Listing() {
+      super(VIEW, Schedule::name);
+    }
+
+    @Override
+    protected ItemList<Schedule> fetch(Api api) throws Failure, InterruptedException {
+      return api.call(Operations.listSchedules());
+    }
   }
 
   @Command(
@@ -101,143 +111,87 @@ public final class ScheduleCommands extends NamedResource<Schedule> {
       description = {
         "Creates or replaces a schedule.",
         "What the new rules no longer keep is deleted after 24 hours.",
+        "With --cron, options that you leave out return to their defaults. Without, this is"
+            + " 'update'.",
         "Example: ashlar schedule set nightly --cron '30 2 * * *' --namespace shop --target offsite"
             + " --keep 14"
       })
-  static final class Put extends ObjectVerb {
+  static final class Put extends Change {
+    @Override
+    boolean replaces() {
+      return options.areComplete();
+    }
+  }
 
-    @Option(
-        names = "--cron",
-        paramLabel = "TIMES",
-        required = true,
-        description = "Five cron fields, @hourly, @daily, @weekly, @monthly or '@every 10m'.")
-    private String cron;
+  @Command(
+      name = "update",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Changes the given fields of a schedule, and keeps the others.",
+        "To turn a flag off, add =false. To clear a text, give ''.",
+        "Example: ashlar schedule update nightly --keep 30"
+      })
+  static final class Update extends Change {
+    @Override
+    boolean replaces() {
+      return false;
+    }
+  }
 
-    @Option(names = "--time-zone", paramLabel = "ZONE", description = "Default: UTC.")
-    private String timeZone;
+  abstract static class Change extends ObjectVerb {
+    @Mixin ScheduleOptions options;
 
-    @Option(
-        names = "--target",
-        paramLabel = "NAME",
-        description = "Back up to this target. Without it, take snapshots.")
-    private String target;
-
-    @Option(
-        names = "--namespace",
-        paramLabel = "NAME",
-        description = "Select the claims in this namespace.")
-    private String namespace;
-
-    @Option(names = "--selector", paramLabel = "LABELS", description = "Select claims by label.")
-    private String selector;
-
-    @Option(
-        names = "--volume",
-        paramLabel = "VOLUME",
-        description = "Select a volume by name or id, or by a prefix and *. Repeatable.")
-    private List<String> volumes = new ArrayList<>();
-
-    @Option(names = "--group", description = "Take all selected volumes at one instant.")
-    private boolean group;
-
-    @Option(
-        names = "--keep",
-        paramLabel = "N",
-        description = "Keep the newest N of each volume. Required, unless a tier is given: then 1.")
-    private Long keep;
-
-    @Option(
-        names = "--keep-hourly",
-        paramLabel = "N",
-        description = "Also keep the newest of each of N hours.")
-    private Long keepHourly;
-
-    @Option(
-        names = "--keep-daily",
-        paramLabel = "N",
-        description = "Also keep the newest of each of N days.")
-    private Long keepDaily;
-
-    @Option(
-        names = "--keep-weekly",
-        paramLabel = "N",
-        description = "Also keep the newest of each of N weeks.")
-    private Long keepWeekly;
-
-    @Option(
-        names = "--keep-monthly",
-        paramLabel = "N",
-        description = "Also keep the newest of each of N months.")
-    private Long keepMonthly;
-
-    @Option(
-        names = "--expire-deleted",
-        paramLabel = "TIME",
-        description =
-            "Delete those of a deleted volume after this time, such as 30d. Default: never.")
-    private String expireDeleted;
-
-    @Option(
-        names = "--skip-unchanged",
-        description = "Keep no snapshot that equals the previous one.")
-    private Boolean skipUnchanged;
-
-    @Option(
-        names = "--drill",
-        paramLabel = "MODE",
-        description =
-            "Prove backups: verify downloads and checks them; restore also checks the file system,"
-                + " on a scratch volume, and mount does so in place.")
-    private String drill;
-
-    @Option(
-        names = "--drill-every",
-        paramLabel = "N",
-        description = "Drill every Nth backup. Default: 1.")
-    private Long drillEvery;
-
-    @Option(
-        names = "--drill-key-secret",
-        paramLabel = "NAME",
-        description =
-            "Secret in Ashlar's namespace with the wrapping key. Default: the cluster key or key"
-                + " file.")
-    private String drillKeySecret;
-
-    @Option(names = "--suspend", description = "Neither create nor delete anything.")
-    private boolean suspend;
+    abstract boolean replaces();
 
     @Override
-    protected void run(Api api) throws Failure, InterruptedException {
-      if (Stream.of(keep, keepHourly, keepDaily, keepWeekly, keepMonthly)
-          .allMatch(Objects::isNull)) {
-        throw new Failure(
-            ExitCodes.INVALID_USAGE,
-            "the schedule does not say what to keep",
-            "add --keep N, or a tier such as --keep-daily N");
-      }
+    protected final void run(Api api) throws Failure, InterruptedException {
       ScheduleSpec spec =
-          ScheduleSpec.builder()
-              .cron(cron)
-              .timeZone(timeZone)
-              .target(target)
-              .namespace(namespace)
-              .selector(selector)
-              .group(group)
-              .keep(keep == null ? 1 : keep)
-              .keepHourly(keepHourly)
-              .keepDaily(keepDaily)
-              .keepWeekly(keepWeekly)
-              .keepMonthly(keepMonthly)
-              .expireDeleted(expireDeleted)
-              .skipUnchanged(skipUnchanged)
-              .drill(drill)
-              .drillEvery(drillEvery)
-              .drillKeySecret(drillKeySecret)
-              .suspend(suspend)
-              .volumes(volumes)
-              .build();
+          replaces()
+              ? options.create()
+              : options.applyTo(
+                  existing(api, Operations.getSchedule(name), "--cron").spec().toBuilder());
       print(api.call(Operations.putSchedule(name, spec)), VIEW);
+    }
+  }
+
+  @Command(
+      name = "suspend",
+      mixinStandardHelpOptions = true,
+      description = "Stops schedules from creating or deleting anything.")
+  static final class Suspend extends Switch {
+    Suspend() {
+      super(true);
+    }
+  }
+
+  @Command(
+      name = "resume",
+      mixinStandardHelpOptions = true,
+      description = "Lets suspended schedules create and delete again.")
+  static final class Resume extends Switch {
+    Resume() {
+      super(false);
+    }
+  }
+
+  abstract static class Switch extends Verb {
+    @Parameters(arity = "1..*", paramLabel = "NAME", description = "Their names.")
+    private List<String> names;
+
+    private final boolean suspend;
+
+    Switch(boolean suspend) {
+      this.suspend = suspend;
+    }
+
+    @Override
+    protected final void run(Api api) throws Failure, InterruptedException {
+      for (String name : names) {
+        ScheduleSpec spec = api.call(Operations.getSchedule(name)).spec();
+        print(
+            api.call(Operations.putSchedule(name, spec.toBuilder().suspend(suspend).build())),
+            "schedule %s is %s\n".formatted(name, suspend ? "suspended" : "resumed"));
+      }
     }
   }
 }

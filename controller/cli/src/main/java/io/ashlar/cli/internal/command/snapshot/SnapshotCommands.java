@@ -2,10 +2,13 @@ package io.ashlar.cli.internal.command.snapshot;
 
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.binding.ItemList;
 import io.ashlar.cli.internal.client.generated.NewGroupSnapshot;
 import io.ashlar.cli.internal.client.generated.NewSnapshot;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Snapshot;
+import io.ashlar.cli.internal.command.ClaimFilter;
+import io.ashlar.cli.internal.command.ListVerb;
 import io.ashlar.cli.internal.command.RepeatGuard;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.SnapshotView;
@@ -41,13 +44,24 @@ public final class SnapshotCommands {
       name = "list",
       mixinStandardHelpOptions = true,
       description = "Lists snapshots, the oldest first.")
-  static final class Listing extends Verb {
-    @Option(names = "--volume", description = "Only snapshots of this volume.", defaultValue = "")
+  static final class Listing extends ListVerb<Snapshot> {
+    @Option(
+        names = "--volume",
+        paramLabel = "VOLUME",
+        description = "Only snapshots of this volume.",
+        defaultValue = "")
     private String volume;
 
+    @Mixin private ClaimFilter claims;
+
+    Listing() {
+      super(VIEW, Snapshot::id);
+    }
+
     @Override
-    protected void run(Api api) throws Failure, InterruptedException {
-      printList(api.all(Operations.listSnapshots().volume(volume), Snapshot::created), VIEW);
+    protected ItemList<Snapshot> fetch(Api api) throws Failure, InterruptedException {
+      return ItemList.of(api.all(Operations.listSnapshots().volume(volume), Snapshot::created))
+          .filter(claims.byClaim(api, Snapshot::claim));
     }
   }
 
@@ -76,6 +90,7 @@ public final class SnapshotCommands {
 
     @Option(
         names = "--volume",
+        paramLabel = "VOLUME",
         required = true,
         description = "A volume's name or id; may be repeated.")
     private List<String> volumes = new ArrayList<>();

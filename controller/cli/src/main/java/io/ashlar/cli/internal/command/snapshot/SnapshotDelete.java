@@ -4,6 +4,7 @@ import io.ashlar.cli.internal.client.binding.Call;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Snapshot;
 import io.ashlar.cli.internal.command.Deletion;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -16,12 +17,16 @@ import picocli.CommandLine.Parameters;
       "If it belongs to a Kubernetes VolumeSnapshot, delete that instead."
     })
 final class SnapshotDelete extends Deletion<Snapshot> {
-  @Parameters(paramLabel = "SNAPSHOT", description = "Its name or id.")
-  private String snapshot;
+  @Parameters(
+      index = "0..*",
+      arity = "1..*",
+      paramLabel = "SNAPSHOT",
+      description = "Its name or id.")
+  private List<String> snapshots;
 
   @Override
-  protected Call<Snapshot> find() {
-    return Operations.getSnapshot(snapshot);
+  protected List<Call<Snapshot>> find() {
+    return snapshots.stream().map(Operations::getSnapshot).toList();
   }
 
   @Override

@@ -21,7 +21,11 @@ import picocli.CommandLine.Option;
       "Lists them first. A user may have taken some, and a VolumeSnapshot may refer to them."
     })
 final class SnapshotDeleteRecovered extends Verb {
-  @Option(names = "--volume", description = "Only snapshots of this volume.", defaultValue = "")
+  @Option(
+      names = "--volume",
+      paramLabel = "VOLUME",
+      description = "Only snapshots of this volume.",
+      defaultValue = "")
   private String volume;
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")

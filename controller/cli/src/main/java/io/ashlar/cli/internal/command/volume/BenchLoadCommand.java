@@ -18,7 +18,11 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = "Overwrites and measures /dev/ashlar-scratch. For the pod of 'bench'.")
 public final class BenchLoadCommand implements Callable<Integer> {
-  @Option(names = "--seconds", required = true, description = "Of each workload.")
+  @Option(
+      names = "--seconds",
+      paramLabel = "SECONDS",
+      required = true,
+      description = "Of each workload.")
   private int seconds;
 
   @Spec private CommandSpec spec;

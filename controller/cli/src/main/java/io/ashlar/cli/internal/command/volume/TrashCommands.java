@@ -4,6 +4,7 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.binding.ItemList;
 import io.ashlar.cli.internal.client.generated.BoundVolume;
 import io.ashlar.cli.internal.client.generated.NewReplacement;
 import io.ashlar.cli.internal.client.generated.Operations;
@@ -11,6 +12,8 @@ import io.ashlar.cli.internal.client.generated.TrashRestore;
 import io.ashlar.cli.internal.client.generated.TrashedVolume;
 import io.ashlar.cli.internal.command.Confirmation;
 import io.ashlar.cli.internal.command.JobVerb;
+import io.ashlar.cli.internal.command.ListVerb;
+import io.ashlar.cli.internal.command.NamespaceFilter;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.Terminal;
 import io.ashlar.cli.internal.view.TrashView;
@@ -19,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -44,10 +48,16 @@ public final class TrashCommands {
       name = "list",
       mixinStandardHelpOptions = true,
       description = "Lists the trash, the oldest first.")
-  static final class Listing extends Verb {
+  static final class Listing extends ListVerb<TrashedVolume> {
+    @Mixin private NamespaceFilter claims;
+
+    Listing() {
+      super(new TrashView(), TrashedVolume::id);
+    }
+
     @Override
-    protected void run(Api api) throws Failure, InterruptedException {
-      printList(api.call(Operations.listTrash()), new TrashView());
+    protected ItemList<TrashedVolume> fetch(Api api) throws Failure, InterruptedException {
+      return api.call(Operations.listTrash()).filter(it -> claims.inNamespace(it.claim()));
     }
   }
 

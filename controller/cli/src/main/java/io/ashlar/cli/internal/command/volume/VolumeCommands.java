@@ -2,17 +2,18 @@ package io.ashlar.cli.internal.command.volume;
 
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.binding.ItemList;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Volume;
 import io.ashlar.cli.internal.client.generated.VolumeState;
-import io.ashlar.cli.internal.command.Verb;
+import io.ashlar.cli.internal.command.ClaimFilter;
+import io.ashlar.cli.internal.command.ListVerb;
 import io.ashlar.cli.internal.view.CompactVolumeView;
 import io.ashlar.cli.internal.view.Format;
 import io.ashlar.cli.internal.view.View;
 import io.ashlar.cli.internal.view.VolumeView;
-import java.util.Comparator;
-import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code ashlar volume}. */
@@ -53,41 +54,46 @@ public final class VolumeCommands {
   private VolumeCommands() {}
 
   @Command(name = "list", mixinStandardHelpOptions = true, description = "Lists volumes by name.")
-  static final class Listing extends Verb {
+  static final class Listing extends ListVerb<Volume> {
     @Option(
         names = "--state",
+        paramLabel = "STATE",
         description = "Only those in this state, such as Degraded.",
         defaultValue = "")
     private String state;
 
     @Option(
         names = "--node",
+        paramLabel = "NODE",
         description = "Only those with a replica or attachment on this node.",
         defaultValue = "")
     private String node;
 
-    @Option(
-        names = {"-n", "--namespace"},
-        paramLabel = "NAME",
-        description = "Only those with a claim in this namespace.")
-    private String namespace = "";
+    @Mixin private ClaimFilter claims;
+
+    Listing() {
+      super(VIEW, Volume::name);
+    }
 
     @Override
-    protected void run(Api api) throws Failure, InterruptedException {
-      List<Volume> volumes =
+    protected ItemList<Volume> fetch(Api api) throws Failure, InterruptedException {
+      return ItemList.of(
           api.all(
               Operations.listVolumes()
                   .state(new VolumeState(state))
                   .node(node)
-                  .namespace(namespace),
-              Volume::name);
-      if (format() == Format.table && api.kubernetes().isPresent()) {
-        printList(
-            volumes.stream().sorted(Comparator.comparing(VolumeView::displayName)).toList(),
-            new CompactVolumeView());
-      } else {
-        printList(volumes, VIEW);
-      }
+                  .namespace(claims.namespace())
+                  .selector(claims.selector()),
+              isCompact(api) ? VolumeView::displayName : Volume::name));
+    }
+
+    @Override
+    protected View<Volume> view(Api api) {
+      return isCompact(api) ? new CompactVolumeView() : VIEW;
+    }
+
+    private boolean isCompact(Api api) {
+      return format() == Format.table && api.kubernetes().isPresent();
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.cli.internal.command.volume;
 
+import static io.ashlar.model.Invariants.require;
+
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
@@ -9,6 +11,7 @@ import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Volume;
 import io.ashlar.cli.internal.command.VolumeParameters;
 import io.ashlar.model.ByteSizes;
+import io.ashlar.model.VolumeParameter;
 import java.util.Map;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
@@ -28,6 +31,7 @@ import picocli.CommandLine.Parameters;
 final class VolumeCreate extends VolumeVerb {
   @Option(
       names = "--size",
+      paramLabel = "SIZE",
       description = "Such as 512M, 10Gi or 1.5T, in powers of 1024. Default: the source's size.")
   private String size;
 
@@ -51,6 +55,12 @@ final class VolumeCreate extends VolumeVerb {
       description = "Let several nodes use it at once: a file system over NFS, or as raw block.")
   private boolean shared;
 
+  @Option(
+      names = "--replicas",
+      paramLabel = "N",
+      description = "Copies besides the first; the same as replicas=N.")
+  private String replicas;
+
   @Parameters(
       index = "1..*",
       paramLabel = "KEY=VALUE",
@@ -65,10 +75,16 @@ final class VolumeCreate extends VolumeVerb {
           "Missing required option: '--size'",
           "Give --size, --from-snapshot or --from-volume.");
     }
+    Map<String, String> all = VolumeParameters.qualified(parameters);
+    if (replicas != null) {
+      require(
+          all.put(VolumeParameter.REPLICAS.key(), replicas) == null,
+          "give either --replicas or replicas=");
+    }
     NewVolume.Builder request =
         NewVolume.builder()
             .name(volume)
-            .parameters(VolumeParameters.qualified(parameters))
+            .parameters(all)
             .fromSnapshot(fromSnapshot)
             .fromVolume(fromVolume);
     if (fileSystem != null) {

@@ -8,6 +8,7 @@ import io.ashlar.cli.internal.client.generated.Volume;
 import io.ashlar.cli.internal.command.Deletion;
 import io.ashlar.cli.internal.view.Sizes;
 import io.ashlar.cli.internal.view.VolumeView;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -21,12 +22,16 @@ import picocli.CommandLine.Parameters;
       "If it belongs to a Kubernetes claim, delete the claim instead."
     })
 final class VolumeDelete extends Deletion<Volume> {
-  @Parameters(paramLabel = "VOLUME", description = "Its name, id or NAMESPACE/CLAIM.")
-  private String volume;
+  @Parameters(
+      index = "0..*",
+      arity = "1..*",
+      paramLabel = "VOLUME",
+      description = "Its name, id or NAMESPACE/CLAIM.")
+  private List<String> volumes;
 
   @Override
-  protected Call<Volume> find() {
-    return Operations.getVolume(volume);
+  protected List<Call<Volume>> find() {
+    return volumes.stream().map(Operations::getVolume).toList();
   }
 
   @Override

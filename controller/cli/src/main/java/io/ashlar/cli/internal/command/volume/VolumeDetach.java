@@ -30,7 +30,10 @@ final class VolumeDetach extends Verb {
           "Fence the node if it has not unmounted the volume. Its unsynced writes are lost.")
   private boolean force;
 
-  @Option(names = "--node", description = "The node to detach. Required for a shared volume.")
+  @Option(
+      names = "--node",
+      paramLabel = "NODE",
+      description = "The node to detach. Required for a shared volume.")
   private String node;
 
   @Override

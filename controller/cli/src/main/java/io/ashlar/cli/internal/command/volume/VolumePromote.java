@@ -10,14 +10,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ashlar volume promote}. */
+/** {@code ashlar volume salvage}. */
 @Command(
-    name = "promote",
+    name = "salvage",
+    aliases = "promote",
     mixinStandardHelpOptions = true,
     description = {
-      "Promotes an outdated replica, when all in-sync replicas are lost for good.",
+      "Gives up lost in-sync replicas and their newer writes, and continues from an outdated one.",
       "Writes and snapshots since it fell out of sync are lost. The volume must be detached.",
-      "Example: ashlar volume promote data node2"
+      "To activate a standby, use 'backup promote' instead.",
+      "Example: ashlar volume salvage data node2"
     })
 final class VolumePromote extends VolumeVerb {
   @Parameters(index = "1", paramLabel = "NODE", description = "The node with the replica.")
