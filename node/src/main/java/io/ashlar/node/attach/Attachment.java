@@ -285,9 +285,28 @@ final class Attachment {
     return route.map(it -> it.replicaResized(sizeBytes)).orElse(true);
   }
 
-  /** Accepts requests up to the recorded size, even before the coordinator announces it. */
-  void expectSize(long sizeBytes) {
-    route.ifPresent(it -> CompletableFuture.runAsync(() -> it.grow(sizeBytes), loop).join());
+  /**
+   * Blocks until requests up to the recorded size are accepted, so that the device may grow. False
+   * after a timeout.
+   */
+  boolean awaitSize(long sizeBytes) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SERVE_TIMEOUT_SECONDS);
+    while (!CompletableFuture.supplyAsync(() -> acceptsSize(sizeBytes), loop).join()) {
+      if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
+        return false;
+      }
+      pauseBeforeRetry();
+    }
+    return true;
+  }
+
+  /** A coordinator that opens later reads the size, and a remote one has the request resent. */
+  private boolean acceptsSize(long sizeBytes) {
+    route.ifPresent(it -> it.grow(sizeBytes));
+    Optional<VolumeCoordinator> behind =
+        coordinators.find(volume).filter(it -> it.geometry().sizeBytes() < sizeBytes);
+    behind.ifPresent(VolumeCoordinator::recordMayHaveChanged);
+    return behind.isEmpty();
   }
 
   /** Empty unless the coordinator is on another node; then "" while it is reachable. */

@@ -398,12 +398,23 @@ public final class Attachments implements AutoCloseable {
    * @throws IOException if the volume is not attached, or the kernel does not take the size
    */
   ExposedDevice growDevice(VolumeId volume, long sizeBytes) throws IOException {
+    if (!awaitSize(volume, sizeBytes)) {
+      throw Status.UNAVAILABLE
+          .withDescription(
+              "volume %s cannot grow yet: its coordinator has not received the new size from a controller. Retry"
+                  .formatted(volume))
+          .asRuntimeException();
+    }
     synchronized (lock(volume)) {
-      Optional.ofNullable(attached.get(volume)).ifPresent(it -> it.expectSize(sizeBytes));
       frontEnd.resize(volume, sizeBytes);
       return findDevice(volume)
           .orElseThrow(() -> new IOException("volume " + volume + " is not attached"));
     }
+  }
+
+  private boolean awaitSize(VolumeId volume, long sizeBytes) {
+    Attachment current = attached.get(volume);
+    return current == null || current.awaitSize(sizeBytes);
   }
 
   /** Grows the device on a node whose front-end is FUSE. */
@@ -411,7 +422,7 @@ public final class Attachments implements AutoCloseable {
     return (FuseVolume) growDevice(volume, sizeBytes);
   }
 
-  /** The volume has grown; the engine knows already. Call on its loop. Returns at once. */
+  /** The volume's replicas have grown. Call on its loop. Returns at once. */
   public void resized(VolumeId volume, long sizeBytes) {
     Attachment current = attached.get(volume);
     if (current != null && current.replicaResized(sizeBytes)) {
@@ -432,6 +443,11 @@ public final class Attachments implements AutoCloseable {
 
   /** Not while the device is made or taken down. */
   private void growIfAttached(VolumeId volume, long sizeBytes) throws IOException {
+    while (!awaitSize(volume, sizeBytes)) {
+      if (work.isShutdown()) {
+        return;
+      }
+    }
     synchronized (lock(volume)) {
       frontEnd.resize(volume, sizeBytes);
     }

@@ -7,10 +7,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Grows a loop device on a FUSE file that has a new size already. The loop device takes the new
- * size at once, but the file's cached size stays the old one, and the new area would answer errors:
- * a truncate to the new size, which our file answers with its size, puts that right. Measured on
- * 6.18.
+ * Grows a loop device on a FUSE file that has a new size already. The kernel's cached file size
+ * must grow first, or the device's new area would return errors: a truncate, to which our file
+ * responds with its size, updates it.
  */
 final class DeviceGrowth {
   private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -18,7 +17,6 @@ final class DeviceGrowth {
   private DeviceGrowth() {}
 
   static void grow(int loop, Path file, long newSizeBytes) throws IOException {
-    LoopDevices.refreshSize(loop);
     ChildProcess.require(
         LIMIT, List.of("truncate", "-s", Long.toString(newSizeBytes), file.toString()));
     LoopDevices.refreshSize(loop);
