@@ -25,12 +25,14 @@ export function nodeCondition(node: Node): Condition {
   if (node.pools.some((pool) => pool.failed) || node.disks?.some((disk) => disk.state === "failed")) {
     return { label: "Disk failed", tone: "critical" };
   }
+  if (node.linkAtFault) return { label: "Link faulty", tone: "warning" };
   if (node.scheduling === "draining")
     return node.copies > 0 ? { label: "Draining", tone: "busy" } : { label: "Drained", tone: "neutral" };
   return node.scheduling === "cordoned" ? { label: "Cordoned", tone: "neutral" } : { label: "Ready", tone: "ok" };
 }
 
-export const acceptsReplicas = (node: Node) => node.reachable && node.scheduling === "active" && !node.computeOnly;
+export const acceptsReplicas = (node: Node) =>
+  node.reachable && node.scheduling === "active" && !node.computeOnly && !node.linkAtFault;
 
 /** Zones and their nodes, both by name. Nodes without a zone are under the empty name. */
 export const byZone = (nodes: Node[]) =>

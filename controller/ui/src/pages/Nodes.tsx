@@ -1,4 +1,4 @@
-import { HardDrive } from "lucide-preact";
+import { HardDrive, Unplug } from "lucide-preact";
 import { NodeActions } from "../actions/nodes";
 import { useNodes } from "../api/queries";
 import type { Disk, Node } from "../api/types";
@@ -43,6 +43,33 @@ function DiskRow({ disk }: { disk: Disk }) {
   );
 }
 
+function PeerLinks({ node }: { node: Node }) {
+  const links = node.links ?? [];
+  const faulty = links.filter((link) => link.state !== "ok");
+  if (links.length === 0) return null;
+  if (faulty.length === 0) {
+    const slowest = Math.max(...links.map((link) => link.roundTripMicros)) / 1000;
+    return (
+      <small>
+        {plural(links.length, "healthy link")}, round trip up to {slowest.toFixed(2)} ms
+      </small>
+    );
+  }
+  return (
+    <ul class="feed" aria-label="Faulty links">
+      {faulty.map((link) => (
+        <li key={link.peer}>
+          <Unplug class="muted" />
+          <div>
+            <div>Link to {link.peer}</div>
+            <small>{capitalize(link.detail)}</small>
+          </div>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
 function NodeCard({ node }: { node: Node }) {
   return (
     <article class="card node" aria-label={node.name}>
@@ -75,6 +102,7 @@ function NodeCard({ node }: { node: Node }) {
           </div>
         )
       )}
+      <PeerLinks node={node} />
       <footer class="spread">
         <NodeActions node={node} />
         <a href={href("what-if", "", { nodes: node.name })}>What if it fails?</a>

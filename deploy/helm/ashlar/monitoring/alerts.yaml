@@ -171,6 +171,15 @@ groups:
           description: >-
             {{ $labels.node }} cannot reach the replication port of nodes that send heartbeats.
           runbook_url: docs/reference/findings.md#storagenetworkdown
+      - alert: AshlarLinkUnreliable
+        expr: max by (node, peer) (ashlar_link_loss_ratio >= 0.01 or ashlar_link_outages >= 3)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A link loses packets or flaps
+          description: >-
+            The link from {{ $labels.node }} to {{ $labels.peer }} is unreliable.
+          runbook_url: docs/reference/findings.md#linkunreliable
   - name: ashlar-progress
     rules:
       - alert: AshlarVolumeStalled

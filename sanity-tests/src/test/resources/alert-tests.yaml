@@ -158,6 +158,7 @@ tests:
       - {series: 'ashlar_leader', values: '0x20'}
       - {series: 'ashlar_node_reachable{node="a"}', values: '0x20'}
       - {series: 'ashlar_node_unreachable_peers{node="b"}', values: '1x20'}
+      - {series: 'ashlar_link_loss_ratio{node="b", peer="c"}', values: '0.03x20'}
       - {series: 'ashlar_records_unreadable', values: '1x20'}
       - {series: 'ashlar_backup_overdue_seconds{volume="v", namespace="shop", claim="db", schedule="daily"}', values: '0+60x20'}
       - {series: 'ashlar_backup_target_available{target="s3"}', values: '0x20'}
@@ -174,6 +175,7 @@ tests:
           - {labels: '{alertname="AshlarNoLeader"}', value: 1}
           - {labels: '{alertname="AshlarNodeUnreachable"}', value: 1}
           - {labels: '{alertname="AshlarStorageNetworkDown"}', value: 1}
+          - {labels: '{alertname="AshlarLinkUnreliable"}', value: 1}
           - {labels: '{alertname="AshlarRecordUnreadable"}', value: 1}
           - {labels: '{alertname="AshlarBackupOverdue"}', value: 1}
           - {labels: '{alertname="AshlarBackupTargetUnavailable"}', value: 1}

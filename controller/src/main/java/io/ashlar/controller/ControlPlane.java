@@ -240,7 +240,25 @@ final class ControlPlane {
   /** Call once nodes can connect: a leader that cannot hear them would take them for lost. */
   void standForElection() {
     cluster.nodes().listening();
-    parts.add(election.stand(leader));
+    YieldingCandidacy candidacy =
+        parts.add(
+            new YieldingCandidacy(() -> election.stand(leader), this::leadsInIsolation, platform));
+    parts.add(new Periodic(platform)).every(Duration.ofSeconds(5), "candidacy", candidacy::step);
+  }
+
+  /**
+   * Whether another controller may hear the nodes that this one misses and Kubernetes has ready.
+   */
+  private boolean leadsInIsolation() {
+    NodeDirectory nodes = cluster.nodes();
+    return leader.leads()
+        && controllers.get().size() > 1
+        && nodes.mostAreUnreachable()
+        && nodes.all().stream()
+            .anyMatch(
+                it ->
+                    !it.reachable()
+                        && nodes.machine(it.id()).filter(machine -> machine.ready()).isPresent());
   }
 
   private Cluster cluster(StoreClock storeClock, NodeDirectory nodes, NodeAgents agents) {

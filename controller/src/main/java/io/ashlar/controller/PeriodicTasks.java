@@ -183,7 +183,10 @@ final class PeriodicTasks {
     term.every(
         TICK.dividedBy(2),
         "pod-failover",
-        () -> failover.step(detector.map(NodeLossDetector::losses).orElse(Map.of())));
+        () -> {
+          detector.ifPresent(_ -> failover.observeLinks());
+          failover.step(detector.map(NodeLossDetector::losses).orElse(Map.of()));
+        });
     if (detector.isPresent()) {
       term.every(
           TICK,

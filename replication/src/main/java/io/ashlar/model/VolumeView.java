@@ -1,12 +1,15 @@
 package io.ashlar.model;
 
+import io.ashlar.model.internal.PeerAdvice;
 import io.ashlar.model.internal.ReadRouting;
+import java.util.Optional;
 
 /**
  * What a coordinator sees of a volume's record.
  *
  * @param revision of the whole record; a compare-and-set expects it
  * @param replicas copies besides the first
+ * @param advice empty below feature level 5
  */
 public record VolumeView(
     VolumeId volume,
@@ -17,7 +20,31 @@ public record VolumeView(
     Compression compression,
     Membership membership,
     IoLimits limits,
-    ReadRouting reads) {
+    ReadRouting reads,
+    Optional<PeerAdvice> advice) {
+  /** Without advice. */
+  public VolumeView(
+      VolumeId volume,
+      long revision,
+      long sizeBytes,
+      int replicas,
+      FailureMode failureMode,
+      Compression compression,
+      Membership membership,
+      IoLimits limits,
+      ReadRouting reads) {
+    this(
+        volume,
+        revision,
+        sizeBytes,
+        replicas,
+        failureMode,
+        compression,
+        membership,
+        limits,
+        reads,
+        Optional.empty());
+  }
 
   /** With all reads on the nearest replica. */
   public VolumeView(
@@ -61,6 +88,29 @@ public record VolumeView(
 
   public VolumeView withReads(ReadRouting next) {
     return new VolumeView(
-        volume, revision, sizeBytes, replicas, failureMode, compression, membership, limits, next);
+        volume,
+        revision,
+        sizeBytes,
+        replicas,
+        failureMode,
+        compression,
+        membership,
+        limits,
+        next,
+        advice);
+  }
+
+  public VolumeView withAdvice(Optional<PeerAdvice> next) {
+    return new VolumeView(
+        volume,
+        revision,
+        sizeBytes,
+        replicas,
+        failureMode,
+        compression,
+        membership,
+        limits,
+        reads,
+        next);
   }
 }

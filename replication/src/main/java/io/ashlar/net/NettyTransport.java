@@ -247,6 +247,7 @@ public final class NettyTransport implements Connector<Message> {
     watch(channel);
     NettyLink link = new NettyLink(handler, pool, () -> newcomers.remove(channel));
     tls.ifPresent(each -> each.accepts(channel));
+    channel.pipeline().addFirst(new ProbeSink());
     channel.pipeline().addLast(link);
     if (accepted.size() >= connectionsMax) {
       link.refuse("there are " + connectionsMax + " connections already");

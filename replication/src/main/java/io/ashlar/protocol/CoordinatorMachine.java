@@ -11,6 +11,7 @@ import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
 import io.ashlar.model.internal.MultiAttachRules;
+import io.ashlar.protocol.internal.Demand;
 import io.ashlar.protocol.internal.LinkTiming;
 import io.ashlar.protocol.internal.PowerLossWait;
 import io.ashlar.protocol.io.BlockStatusPath;
@@ -130,7 +131,7 @@ public final class CoordinatorMachine {
     context.sets().connect(resyncs);
 
     this.rounds = new SealRounds(record, members, self);
-    this.eviction = new EvictionPolicy(context, timing);
+    this.eviction = new EvictionPolicy(context, timing, this::demand);
     this.reconfiguration =
         new Reconfiguration(context, rounds, resyncs, eviction, writes, timing, counters);
     PowerLossRecovery powerLoss =
@@ -444,6 +445,11 @@ public final class CoordinatorMachine {
       end("every in-sync replica lost power or a disk; a new coordinator must take over");
       return;
     }
+    eviction.observe();
+    if (closeRequested && requests.idle() && eviction.isStalemate()) {
+      end("closed without reaching the in-sync replicas"); // the controller fences it
+      return;
+    }
     switch (state()) {
       case SEALING -> takeover.seal();
       case CONVERGING -> {
@@ -459,6 +465,14 @@ public final class CoordinatorMachine {
     if (!status.isEnded()) {
       pump();
     }
+  }
+
+  private Demand demand() {
+    boolean attaching = !status.hasServed() && !isDispensable();
+    return new Demand(
+        !requests.idle() || snapshots.isWaiting() || rollback.isPresent(),
+        reads.isWaiting() || attaching,
+        closeRequested || state() != CoordinatorState.SERVING);
   }
 
   /** Whether no front-end depends on this coordinator. */
@@ -566,7 +580,7 @@ public final class CoordinatorMachine {
         status.transitionTo(CoordinatorState.RECONFIGURING, "replica joining");
       }
     }
-    status.waitFor(context.policy().mayIssue() ? "" : writesBlockedReason());
+    status.waitFor(context.policy().mayIssue() ? eviction.waitingFor() : writesBlockedReason());
   }
 
   private String writesBlockedReason() {

@@ -47,7 +47,9 @@ final class CoordinatorMachineTest {
     cluster.pass(100);
     cluster.member(2).disappear();
     cluster.member(3).keepBack(message -> true);
-    cluster.pass(2_300);
+    cluster.pass(1_500);
+    var _ = cluster.write(0);
+    cluster.pass(800);
     assertThat(cluster.membership().inSync()).containsExactly(1L, 2L, 3L);
 
     cluster.member(3).keepBack(message -> false);
@@ -73,6 +75,7 @@ final class CoordinatorMachineTest {
     cluster.pass(40_000);
     assertThat(cluster.membership().inSync()).as("for longer now").containsExactly(1L, 2L);
     cluster.member(2).disappear();
+    cluster.blame(2);
     cluster.pass(5_000);
     assertThat(cluster.membership().inSync()).as("it is needed").containsExactly(1L, 3L);
   }
@@ -120,6 +123,8 @@ final class CoordinatorMachineTest {
 
     cluster.member(3).keepBack(message -> true);
     CompletableFuture<Status> onOneNode = cluster.write(1);
+    cluster.blame(3);
+    cluster.readUntilInSync(2);
     cluster.pass(5_000);
 
     assertThat(cluster.membership().inSync()).containsExactly(1L, 2L);
@@ -186,6 +191,7 @@ final class CoordinatorMachineTest {
     ScriptedCluster cluster = ScriptedCluster.serving(4);
     cluster.member(3).keepBack(message -> true);
     cluster.member(4).keepBack(Seal.class);
+    var _ = cluster.write(0);
     cluster.passUntil(it -> it.membership().inSyncCount() == 3);
     cluster.member(3).keepBack(message -> false);
     cluster.member(3).answerKeptBack();

@@ -150,7 +150,7 @@ final class EarlySyncTest {
   void aConfirmationEndsWithItsEpoch() {
     learn(1);
     remote.disappear();
-    cluster.passUntil(it -> it.membership().inSync().size() == 1);
+    cluster.readUntilInSync(1);
     cluster.pass(200);
     int before = cluster.member(1).heard(Sync.class).size();
     assertThat(cluster.flush()).isCompletedWithValue(Status.OK);
@@ -163,7 +163,8 @@ final class EarlySyncTest {
     hard.setMode(FailureMode.HARD);
     hard.open();
     hard.member(2).disappear();
-    hard.passUntil(it -> it.membership().inSync().size() == 1);
+    hard.blame(2);
+    hard.readUntilInSync(1);
     hard.pass(200);
     assertThat(hard.flush()).isNotDone();
     assertThat(hard.flush()).as("covered by the first one's sync").isNotDone();

@@ -21,6 +21,7 @@ import io.ashlar.model.ReplicaState;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.internal.PeerAdvice;
 import io.ashlar.sim.SimPool;
 import io.ashlar.wire.Message;
 import java.util.ArrayDeque;
@@ -30,9 +31,11 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * A coordinator whose members and record a test plays, to bring about one situation by itself. All
@@ -52,6 +55,7 @@ final class ScriptedCluster implements CoordinatorEffects {
   private final Deque<Runnable> events = new ArrayDeque<>();
   private final Deque<Runnable> beside = new ArrayDeque<>();
   private boolean mayEnd;
+  private Optional<PeerAdvice> advice = Optional.of(PeerAdvice.NONE);
   private FailureMode mode = FailureMode.ALWAYSON;
   private VolumeView record;
   private boolean recordIsOut;
@@ -136,6 +140,15 @@ final class ScriptedCluster implements CoordinatorEffects {
     }
   }
 
+  /** Keeps a read waiting, which gives the coordinator a reason to evict. */
+  void readUntilInSync(int replicas) {
+    passUntil(
+        _ -> {
+          var _ = read(0);
+          return membership().inSyncCount() == replicas;
+        });
+  }
+
   void passUntil(Predicate<ScriptedCluster> happened) {
     for (int i = 0; !happened.test(this); i++) {
       assertThat(i).as("turns without what was waited for").isLessThan(1_000);
@@ -216,6 +229,20 @@ final class ScriptedCluster implements CoordinatorEffects {
     return recorded;
   }
 
+  /** The controller finds the nodes with these numbers at fault. */
+  void blame(int... nodes) {
+    advice =
+        Optional.of(
+            new PeerAdvice(
+                Arrays.stream(nodes).mapToObj(ScriptedCluster::node).collect(Collectors.toSet()),
+                Set.of(),
+                false));
+  }
+
+  void withholdAdvice() {
+    advice = Optional.empty();
+  }
+
   void recordIsOut(boolean out) {
     recordIsOut = out;
   }
@@ -251,9 +278,9 @@ final class ScriptedCluster implements CoordinatorEffects {
     if (recordIsOut) {
       done.unknown("out");
     } else if (good) {
-      done.done(record);
+      done.done(record.withAdvice(advice));
     } else {
-      done.refused(record);
+      done.refused(record.withAdvice(advice));
     }
   }
 
@@ -322,6 +349,11 @@ final class ScriptedCluster implements CoordinatorEffects {
 
   CoordinatorMachine machine() {
     return machine;
+  }
+
+  void close() {
+    mayEnd = true;
+    machine.close(now);
   }
 
   void abandon() {

@@ -48,6 +48,9 @@ public final class SimCluster {
   private static final VolumeKey KEY = VolumeKey.of(new DataKey(new byte[DataKey.BYTES]), VOLUME);
   private static final long QUIET_SECONDS_MAX = 300;
 
+  /** From this seed to the next range, one node has gray failures; see {@link Availability}. */
+  static final long FIRST_AVAILABILITY_SEED = 50_000_000;
+
   /** From this seed to the next range, the volume is a clone with snapshots; odd ones balance. */
   static final long FIRST_CLONE_SEED = 100_000_000;
 
@@ -80,6 +83,7 @@ public final class SimCluster {
   private final SimChecks checks = new SimChecks(this);
   private final SimDamage damage;
   private final SimOperator operator;
+  private final SimLinks links;
   private final SimMultiAttach multiAttach;
   private final EndingFaults ending;
   private final Nemesis nemesis;
@@ -106,9 +110,10 @@ public final class SimCluster {
     this.verbose = verbose;
     this.rng = new SimRng(seed);
     this.hotSpots = rng.fork("hot spots");
-    this.options = SimOptions.of(rng.fork("options"), balances(), alwaysCloned());
+    SimOptions drawn = SimOptions.of(rng.fork("options"), balances(), alwaysCloned());
+    this.options = checksAvailability() ? drawn.forAvailability(rng.fork("size")) : drawn;
     events.runUntil(SECOND);
-    this.hardware = new SimHardware(events, rng.fork("hardware"));
+    this.hardware = new SimHardware(events, rng.fork("hardware"), checksAvailability() ? 4 : 3);
     this.commits = new SimCommits(this, rng.fork("commits"));
     this.network =
         new SimNetwork(
@@ -134,6 +139,7 @@ public final class SimCluster {
             firstView(),
             seed >= FIRST_WITHHOLDING_SEED && seed < FIRST_BALANCING_SEED,
             this::changed);
+    this.links = new SimLinks(this, rng.fork("links"));
     this.operator = new SimOperator(this, rng.fork("operator"));
     this.multiAttach = new SimMultiAttach(this, operator, rng.fork("multi-attach"));
     this.ending = new EndingFaults(this, operator);
@@ -173,18 +179,40 @@ public final class SimCluster {
 
   /** Runs the whole simulation. */
   public SimSummary run() {
+    return checksAvailability()
+        ? runWith(() -> Availability.random(this, rng.fork("availability")))
+        : summarized(this::allPhases);
+  }
+
+  /** Runs with these faults instead of the usual ones, and without the disasters. */
+  SimSummary runWith(Runnable faults) {
+    return summarized(
+        () -> {
+          begin();
+          events.runUntil(events.now() + 10 * SECOND);
+          faults.run();
+          quietPhase();
+          check();
+        });
+  }
+
+  private void allPhases() {
+    begin();
+    injectsFaults = true;
+    faultyPhase();
+    injectsFaults = false;
+    quietPhase();
+    if (multiAttached()) {
+      check();
+      multiAttach.powerLossOfAllReplicas();
+    } else {
+      disasters();
+    }
+  }
+
+  private SimSummary summarized(Runnable phases) {
     try {
-      begin();
-      injectsFaults = true;
-      faultyPhase();
-      injectsFaults = false;
-      quietPhase();
-      if (multiAttached()) {
-        check();
-        multiAttach.powerLossOfAllReplicas();
-      } else {
-        disasters();
-      }
+      phases.run();
       failuresWereLogged();
     } catch (RuntimeException e) {
       throw new SimFailure("seed " + seed + " at " + events.now() + " ns: " + e.getMessage(), e);
@@ -222,6 +250,7 @@ public final class SimCluster {
 
   private void begin() {
     nodes.values().forEach(SimNode::start);
+    links.start();
     Membership membership = records.view().membership();
     if (options.cloned()) {
       summary.clones++;
@@ -310,6 +339,15 @@ public final class SimCluster {
     consumer().client().orElseThrow().begin();
     events.runUntil(events.now() + nanos);
     loadOn = false;
+  }
+
+  /** Switches the load on or off. */
+  void load(boolean on) {
+    boolean resumes = on && !loadOn;
+    loadOn = on;
+    if (resumes) {
+      nodes.values().forEach(node -> node.client().ifPresent(SimClient::begin));
+    }
   }
 
   SimNode consumer() {
@@ -578,6 +616,14 @@ public final class SimCluster {
     return options.cloned()
         ? timing.withClonePause(rng.fork("pause").between(0, 2 * SECOND))
         : timing;
+  }
+
+  boolean checksAvailability() {
+    return seed >= FIRST_AVAILABILITY_SEED && seed < FIRST_CLONE_SEED;
+  }
+
+  SimLinks links() {
+    return links;
   }
 
   boolean balances() {

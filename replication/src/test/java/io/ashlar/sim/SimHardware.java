@@ -19,8 +19,10 @@ final class SimHardware {
   private final Map<NodeId, Long> upgradedAt = new HashMap<>();
   private final boolean startsReleased;
   private final boolean upgrades;
+  private final int releasedLevel;
 
-  SimHardware(SimEvents events, SimRng rng) {
+  SimHardware(SimEvents events, SimRng rng, int releasedLevel) {
+    this.releasedLevel = releasedLevel;
     this.events = events;
     this.rng = rng;
     this.disk = rng.oneIn(3) ? DiskProfile.draw(rng) : null;
@@ -39,7 +41,8 @@ final class SimHardware {
   }
 
   /**
-   * Level 3 while a node runs 0.3.0. After its upgrade each node learns level 4 at its own time.
+   * A release's level while a node runs it. After its upgrade each node learns the newest level at
+   * its own time.
    */
   int featureLevel(NodeId node) {
     boolean raised =
@@ -48,7 +51,7 @@ final class SimHardware {
                 && events.now()
                     >= upgradedAt.computeIfAbsent(
                         node, _ -> rng.between(5, 25) * SimCluster.SECOND));
-    return raised ? FeatureLevel.SUPPORTED : 3;
+    return raised ? FeatureLevel.SUPPORTED : releasedLevel;
   }
 
   /** The time that a message spends on the network, besides random delays. */

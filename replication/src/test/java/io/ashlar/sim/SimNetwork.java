@@ -7,7 +7,9 @@ import io.ashlar.wire.Message;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -27,6 +29,8 @@ public final class SimNetwork {
     static final Faults ROUGH = new Faults(3_000, 500, 3_000_000, 200);
   }
 
+  private static final long RETRANSMIT_NANOS = 200_000_000L;
+  private static final int SMALL_FRAME_BYTES = 1_500;
   private static final long SLOW_NANOS = 800_000_000L;
   private static final long BREAK_NANOS_MAX = 4_000_000_000L;
 
@@ -41,6 +45,8 @@ public final class SimNetwork {
   private final Set<String> cutDirections = new TreeSet<>();
   private final List<End> ends = new ArrayList<>();
   private Faults faults = Faults.NONE;
+  private final Map<NodeId, Integer> lossPercent = new TreeMap<>();
+  private final Set<NodeId> smallFramesOnly = new TreeSet<>();
 
   private final SimRng snapshotResets;
   private long resets;
@@ -108,9 +114,38 @@ public final class SimNetwork {
     return cutDirections.contains(from + ">" + to);
   }
 
+  /** TCP delivers each lost packet of the node after a timeout, which doubles. */
+  void lose(NodeId node, int percent) {
+    lossPercent.put(node, percent);
+  }
+
+  int lossPercent(NodeId one, NodeId other) {
+    return Math.max(lossPercent.getOrDefault(one, 0), lossPercent.getOrDefault(other, 0));
+  }
+
+  private long retransmissions(NodeId from, NodeId to) {
+    int percent = lossPercent(from, to);
+    long nanos = 0;
+    while (percent > 0 && rng.nextInt(100) < percent) {
+      nanos = 2 * nanos + RETRANSMIT_NANOS;
+    }
+    return nanos;
+  }
+
+  /** A connection of the node stalls at its first large message. */
+  void dropLargeFrames(NodeId node) {
+    smallFramesOnly.add(node);
+  }
+
+  boolean dropsLargeFrames(NodeId one, NodeId other) {
+    return smallFramesOnly.contains(one) || smallFramesOnly.contains(other);
+  }
+
   /** Makes all directions whole again; what was kept back arrives. */
   void heal() {
     cutDirections.clear();
+    lossPercent.clear();
+    smallFramesOnly.clear();
     for (End end : List.copyOf(ends)) {
       end.flush();
     }
@@ -220,7 +255,10 @@ public final class SimNetwork {
       pulls |= message instanceof Message.PullHello;
       if (closed || lost) {
         message.discard();
-      } else if (isCut(from.id(), to.id())) {
+      } else if (isCut(from.id(), to.id())
+          || !keptBack.isEmpty()
+          || (dropsLargeFrames(from.id(), to.id())
+              && SimMessages.frameBytes(message) > SMALL_FRAME_BYTES)) {
         keptBack.add(message);
       } else if (rng.oneIn(faults.resetOneIn) || breaksSnapshot(message)) {
         resets++;
@@ -251,7 +289,12 @@ public final class SimNetwork {
         return;
       }
       lastArrival =
-          Math.max(lastArrival + 1, events.now() + delay() + hardware.transmit(from.id(), message));
+          Math.max(
+              lastArrival + 1,
+              events.now()
+                  + delay()
+                  + hardware.transmit(from.id(), message)
+                  + retransmissions(from.id(), to.id()));
       arrive(message, lastArrival - events.now());
     }
 

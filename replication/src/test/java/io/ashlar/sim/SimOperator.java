@@ -22,6 +22,7 @@ final class SimOperator {
 
   private final SimCluster cluster;
   private final SimRng rng;
+  private final SimFailover failover;
   private boolean moving;
   private boolean detached;
   private long unservedSince = -1;
@@ -29,6 +30,7 @@ final class SimOperator {
   SimOperator(SimCluster cluster, SimRng rng) {
     this.cluster = cluster;
     this.rng = rng;
+    this.failover = new SimFailover(cluster);
   }
 
   void start() {
@@ -51,6 +53,14 @@ final class SimOperator {
       return;
     }
     SimNode attached = cluster.node(membership.attachment().get().node());
+    if (cluster.checksAvailability()) {
+      if (failover.isDue(attached.id())) {
+        move();
+      } else {
+        nodeStarted(attached);
+      }
+      return;
+    }
     boolean hasCoordinator =
         attached.up() && !attached.cutFromStore() && attached.coordinator().isPresent();
     if (hasCoordinator) {
@@ -69,7 +79,9 @@ final class SimOperator {
   }
 
   private java.util.stream.Stream<SimNode> upNodes() {
-    return cluster.nodes().stream().filter(SimOperator::reachable);
+    return cluster.nodes().stream()
+        .filter(SimOperator::reachable)
+        .filter(it -> failover.isSchedulable(it.id()));
   }
 
   /** Whoever is cut off from the store is cut off from the controller. */

@@ -107,6 +107,35 @@ public record SimOptions(
         !writeBacks.oneIn(3));
   }
 
+  /** Three replicas under a light load, since these runs last for minutes. */
+  SimOptions forAvailability(SimRng rng) {
+    return new SimOptions(
+        rng.oneIn(3) ? 4 : 3,
+        3,
+        2 * EXTENT_BLOCKS,
+        2,
+        1_500_000_000,
+        FailureMode.SOFT,
+        28L << 20,
+        256 << 10,
+        0,
+        false,
+        false,
+        false,
+        false,
+        4096,
+        false,
+        1,
+        shardShift,
+        Compression.NONE,
+        false,
+        encrypted,
+        false,
+        false,
+        largeEntries,
+        writeBack);
+  }
+
   /** None on tight disks, or everything would fit. */
   private static Compression compression(SimRng rng, boolean tight) {
     int drawn = rng.nextInt(4);

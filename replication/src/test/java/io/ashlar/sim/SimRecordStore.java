@@ -7,6 +7,7 @@ import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.internal.PeerAdvice;
 import io.ashlar.model.internal.ReadRouting;
 import io.ashlar.model.internal.VolumeNodes;
 import io.ashlar.store.ReplicaStore.Callback;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -38,6 +40,7 @@ public final class SimRecordStore {
   private final List<Landing> landings = new ArrayList<>();
 
   private boolean out;
+  private Function<SimNode, Optional<PeerAdvice>> advisor = _ -> Optional.empty();
 
   /** Whether nodes that the record does not name are refused it, as from feature level 3. */
   private final boolean withholds;
@@ -82,6 +85,10 @@ public final class SimRecordStore {
   void faults(int newLostAnswerOneIn, int newLateOneIn) {
     lostAnswerOneIn = newLostAnswerOneIn;
     lateOneIn = newLateOneIn;
+  }
+
+  void adviseBy(Function<SimNode, Optional<PeerAdvice>> next) {
+    advisor = next;
   }
 
   void out(boolean isOut) {
@@ -214,7 +221,7 @@ public final class SimRecordStore {
               withheld++;
               answer(done::withheld);
             } else {
-              VolumeView now = view;
+              VolumeView now = view.withAdvice(advisor.apply(node));
               answer(() -> done.done(now));
             }
           });
@@ -227,7 +234,8 @@ public final class SimRecordStore {
         long expectedRevision,
         Membership next,
         Callback done) {
-      if (rng.oneIn(lateOneIn)) {
+      // TCP may deliver a request of a node that is cut off once its link returns.
+      if (rng.oneIn(node.cutFromStore() ? 2 : lateOneIn)) {
         lateLandings++;
         Landing landing = new Landing(expectedRevision, next);
         landings.add(landing);
@@ -259,7 +267,7 @@ public final class SimRecordStore {
         return;
       }
       boolean landed = land(caller, expectedRevision, next);
-      VolumeView now = view;
+      VolumeView now = view.withAdvice(advisor.apply(node));
       if (rng.oneIn(lostAnswerOneIn)) {
         lostAnswers++;
         answer(() -> done.unknown("the answer was lost"));

@@ -15,6 +15,9 @@ public final class SimSummary {
   long partitions;
   long storeOutages;
   long failovers;
+  long grayFaults;
+  long linkFailovers;
+  long longestOutageNanos;
   long forwarded;
   long handovers;
   long fencedAlone;
@@ -87,6 +90,9 @@ public final class SimSummary {
     partitions += other.partitions;
     storeOutages += other.storeOutages;
     failovers += other.failovers;
+    grayFaults += other.grayFaults;
+    linkFailovers += other.linkFailovers;
+    longestOutageNanos = Math.max(longestOutageNanos, other.longestOutageNanos);
     forwarded += other.forwarded;
     handovers += other.handovers;
     fencedAlone += other.fencedAlone;
@@ -150,7 +156,7 @@ public final class SimSummary {
             + " rotten_snapshots=%d lost_blocks=%d saved_blocks=%d lost_at_joins=%d"
             + " shard_moves=%d aborted_shard_moves=%d killed_shard_moves=%d"
             + " forwarded=%d handovers=%d fenced_alone=%d"
-            + " virtual_hours=%.2f",
+            + " gray_faults=%d link_failovers=%d longest_outage_s=%d virtual_hours=%.2f",
         seeds,
         reads,
         writes,
@@ -207,6 +213,9 @@ public final class SimSummary {
         forwarded,
         handovers,
         fencedAlone,
+        grayFaults,
+        linkFailovers,
+        longestOutageNanos / SimCluster.SECOND,
         virtualNanos / 3.6e12);
   }
 }

@@ -3,6 +3,7 @@ package io.ashlar.controller.failover;
 import io.ashlar.controller.orchestrator.Workload;
 import io.ashlar.model.VolumeId;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -36,6 +37,20 @@ record FailoverPlan(List<Workload> moving, Map<Workload, String> staying) {
     }
     return new FailoverPlan(
         pods.stream().filter(pod -> !staying.containsKey(pod)).toList(), staying);
+  }
+
+  /** The affected pods that can move, and those that lose a volume with them. */
+  List<Workload> movingWith(Predicate<Workload> affected) {
+    List<Workload> chosen = new ArrayList<>(moving.stream().filter(affected).toList());
+    for (int i = 0; i < chosen.size(); i++) {
+      for (Workload pod : moving) {
+        if (!Collections.disjoint(pod.volumes(), chosen.get(i).volumes())
+            && !chosen.contains(pod)) {
+          chosen.add(pod);
+        }
+      }
+    }
+    return chosen;
   }
 
   private static Optional<String> obstacle(

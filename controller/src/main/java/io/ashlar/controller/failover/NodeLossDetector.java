@@ -101,6 +101,11 @@ public final class NodeLossDetector {
     if (machines.read(node).filter(Machine::ready).isEmpty()) {
       return Optional.of(NodeLoss.NOT_READY);
     }
+    boolean kubeletLives =
+        suspicion.leaseSinceNanos() - suspicion.sinceNanos() >= OBSERVATION_TIME.toNanos();
+    if (kubeletLives && nodes.connectivity().dropsProbes(node)) {
+      return Optional.of(NodeLoss.CUT_OFF);
+    }
     // The kubelet renews after a quarter of the duration.
     long unchangedNanos = clock.nanos() - suspicion.leaseSinceNanos();
     return suspicion

@@ -22,14 +22,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves pods off lost nodes: fences their volumes, quarantines the node, deletes the pods, then has
- * the volumes detached. Each step is derived from the current state, so a new leader continues
- * where the old one stopped. Runs on the leader, in one thread.
+ * Moves pods off lost nodes, and off links that block their volumes: fences their volumes,
+ * quarantines the node, deletes the pods, then has the volumes detached. Each step is derived from
+ * the current state, so a new leader continues where the old one stopped. Runs on the leader, in
+ * one thread.
  */
 public final class PodFailover {
   private static final Logger log = LoggerFactory.getLogger(PodFailover.class);
@@ -37,12 +39,17 @@ public final class PodFailover {
   /** Between two listings of the pods of a node on which nothing was left to do. */
   private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(10);
 
+  /** Lets the scheduler place the successors of pods that a failed link has moved. */
+  private static final Duration QUARANTINE_MIN = Duration.ofMinutes(1);
+
   private final Cluster cluster;
   private final Machines machines;
   private final Workloads workloads;
   private final Events events;
   private final Clock clock;
   private final Map<NodeId, Progress> progress = new HashMap<>();
+  private final BlockedVolumes blocked;
+  private final Map<NodeId, Long> quarantinedAtNanos = new HashMap<>();
 
   /**
    * @param fencing pods that wait for a fence; they have lost their volumes even if the node
@@ -58,12 +65,23 @@ public final class PodFailover {
     this.workloads = workloads;
     this.events = events;
     this.clock = clock;
+    this.blocked = new BlockedVolumes(cluster, clock);
+  }
+
+  /** Looks for volumes that failed links block. The next step moves their pods. */
+  public void observeLinks() {
+    blocked.observe();
   }
 
   public void step(Map<NodeId, NodeLoss> losses) {
+    quarantinedAtNanos.values().removeIf(at -> clock.nanos() - at > QUARANTINE_MIN.toNanos());
     progress
         .entrySet()
-        .removeIf(it -> !losses.containsKey(it.getKey()) && it.getValue().fencing().isEmpty());
+        .removeIf(
+            it ->
+                !losses.containsKey(it.getKey())
+                    && !blocked.anyOn(it.getKey())
+                    && it.getValue().fencing().isEmpty());
     for (NodeStatus status : cluster.nodes().all()) {
       try {
         step(status.id(), Optional.ofNullable(losses.get(status.id())));
@@ -73,12 +91,22 @@ public final class PodFailover {
     }
   }
 
-  private void step(NodeId node, Optional<NodeLoss> loss) {
+  private void step(NodeId node, Optional<NodeLoss> nodeLoss) {
+    boolean linksOnly =
+        blocked.anyOn(node) && nodeLoss.filter(it -> it != NodeLoss.LEASE_STALE).isEmpty();
+    Optional<NodeLoss> loss = linksOnly ? Optional.of(NodeLoss.CUT_OFF) : nodeLoss;
     Optional<Progress> last = Optional.ofNullable(progress.get(node));
     if (loss.isEmpty() && last.isEmpty()) {
       liftQuarantine(node);
     } else if (last.filter(it -> isSettled(it, loss)).isEmpty()) {
-      progress.put(node, evacuate(node, loss, last));
+      Set<String> fencing = last.map(Progress::fencing).orElse(Set.of());
+      Predicate<Workload> affected =
+          pod ->
+              fencing.contains(pod.uid())
+                  || (linksOnly
+                      ? !blocked.toAvoid(node, pod.volumes()).isEmpty()
+                      : loss.isPresent());
+      progress.put(node, evacuate(node, loss, last, affected));
     }
   }
 
@@ -100,24 +128,31 @@ public final class PodFailover {
                         || (machine.ready()
                             && cluster.nodes().unreachableFor(node).toMinutes() >= 1))
             .isPresent();
-    if (back) {
+    if (back
+        && !quarantinedAtNanos.containsKey(node)
+        && !cluster.nodes().connectivity().isCutOff(node)) {
       machines.quarantine(node, false);
     }
   }
 
-  private Progress evacuate(NodeId node, Optional<NodeLoss> current, Optional<Progress> last) {
+  private Progress evacuate(
+      NodeId node,
+      Optional<NodeLoss> current,
+      Optional<Progress> last,
+      Predicate<Workload> affected) {
     NodeLoss loss = current.orElseGet(() -> last.orElseThrow().loss());
     List<Workload> pods = new ArrayList<>(workloads.on(node));
     FailoverPlan plan = FailoverPlan.of(pods, loss, volume -> survives(volume, node));
     Set<String> fencing = new HashSet<>();
     Set<VolumeId> released = new HashSet<>();
-    for (Workload pod : plan.moving()) {
-      if (current.isEmpty() && !last.orElseThrow().fencing().contains(pod.uid())) {
-        continue;
+    for (Workload pod : plan.movingWith(affected)) {
+      for (NodeId avoided : blocked.toAvoid(node, pod.volumes())) {
+        machines.quarantine(avoided, true);
+        quarantinedAtNanos.put(avoided, clock.nanos());
       }
       if (!fence(pod, node)) {
         fencing.add(pod.uid());
-      } else if (evict(pod, node)) {
+      } else if (evict(pod, node, loss)) {
         pods.remove(pod);
         released.addAll(pod.volumes());
       }
@@ -125,14 +160,21 @@ public final class PodFailover {
     Set<String> skipped = new HashSet<>(last.map(Progress::skipped).orElse(Set.of()));
     if (current.equals(Optional.of(NodeLoss.NOT_READY))) {
       released.addAll(leftOverAttachments(node));
+    }
+    if (current.isPresent() && loss != NodeLoss.LEASE_STALE) {
       plan.staying()
           .forEach(
               (pod, why) -> {
-                if (skipped.add(pod.uid())) {
+                if (affected.test(pod) && skipped.add(pod.uid())) {
                   notify(
                       pod,
                       Events.warning(
-                          "FailoverSkipped", "Pod %s stays on lost node %s: %s", pod, node, why));
+                          "FailoverSkipped",
+                          "Pod %s stays on %s node %s: %s",
+                          pod,
+                          loss == NodeLoss.CUT_OFF ? "cut-off" : "lost",
+                          node,
+                          why));
                 }
               });
     }
@@ -144,7 +186,7 @@ public final class PodFailover {
   }
 
   /** One pod that an admission policy protects must not keep the others from moving. */
-  private boolean evict(Workload pod, NodeId node) {
+  private boolean evict(Workload pod, NodeId node, NodeLoss loss) {
     machines.quarantine(node, true);
     try {
       workloads.forceDelete(pod);
@@ -163,8 +205,9 @@ public final class PodFailover {
         pod,
         Events.warning(
             "VolumeFailedOver",
-            "Node %s is lost: fenced it and deleted pod %s, which restarts on another node",
+            "Node %s is %s: fenced it and deleted pod %s, which restarts on another node",
             node,
+            loss == NodeLoss.CUT_OFF ? "cut off from its replicas" : "lost",
             pod));
     return true;
   }

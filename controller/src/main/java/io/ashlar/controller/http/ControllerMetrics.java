@@ -64,11 +64,13 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
   private volatile Supplier<List<Operation>> stalls = List::of;
   private final NodeDirectory nodes;
   private final VolumeGauges volumeGauges;
+  private final LinkGauges linkGauges;
   private volatile List<VolumeRecord> volumes = List.of();
   private Optional<SpaceGauges> spaceGauges = Optional.empty();
 
   public ControllerMetrics(NodeDirectory nodes) {
     this.nodes = nodes;
+    linkGauges = new LinkGauges(registry, nodes);
     volumeGauges = new VolumeGauges(registry, new VolumeHealthView(nodes));
     Gauge.builder("ashlar.nodes", nodes, directory -> directory.all().size())
         .description("Registered nodes")
@@ -171,6 +173,7 @@ public final class ControllerMetrics implements CallObserver, FenceObserver {
   public synchronized String scrape() {
     List<VolumeRecord> current = volumes;
     volumeGauges.update(current);
+    linkGauges.update();
     spaceGauges.ifPresent(SpaceGauges::update);
     certificateExpiry.register(
         certificates.get().stream().map(ControllerMetrics::timeLeft).toList(), true);

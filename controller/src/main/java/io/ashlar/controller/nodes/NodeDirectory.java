@@ -158,7 +158,7 @@ public final class NodeDirectory implements NodeLiveness {
             });
     NodeRecord kept = store(node);
     if (!isReachable(node.id())) {
-      connectivity.forget(node.id());
+      connectivity.returned(node.id());
     }
     observations.registered(node.id(), node.instance());
     add(kept, clock.nanos());
@@ -309,7 +309,7 @@ public final class NodeDirectory implements NodeLiveness {
     }
     if (back) {
       log.info("node is back node={}", id);
-      connectivity.forget(id);
+      connectivity.returned(id);
       onReturn.accept(id);
     }
     return true;
@@ -457,6 +457,14 @@ public final class NodeDirectory implements NodeLiveness {
   /** What the nodes find slow, hung or failing. */
   public ReportedDependencies dependencies() {
     return dependencies;
+  }
+
+  /** The reachable nodes that may hold replicas. */
+  public Set<NodeId> liveStorageNodes() {
+    return all().stream()
+        .filter(it -> it.reachable() && !it.computeOnly())
+        .map(NodeStatus::id)
+        .collect(Collectors.toSet());
   }
 
   /** What the nodes have reported of the storage network. */

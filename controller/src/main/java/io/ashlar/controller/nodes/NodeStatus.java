@@ -15,7 +15,7 @@ import java.util.Set;
  * A node as it registered, with its latest pools, and whether it was heard of lately.
  *
  * @param labels from the orchestrator
- * @param cutOff it sends heartbeats, but is cut off from the storage network
+ * @param cutOff it sends heartbeats, but its link to the storage network is down or unreliable
  * @param stalledPools the disk classes in which a disk hangs
  * @param lacksMemory its memory budget is exceeded
  */

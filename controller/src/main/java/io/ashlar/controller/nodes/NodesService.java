@@ -1,5 +1,6 @@
 package io.ashlar.controller.nodes;
 
+import io.ashlar.control.internal.network.LinkMapping;
 import io.ashlar.control.v1.ClaimName;
 import io.ashlar.control.v1.HeartbeatReply;
 import io.ashlar.control.v1.HeartbeatRequest;
@@ -24,11 +25,10 @@ import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** control/v1 Nodes. Refusals are thrown; the server's interceptor answers them. */
 public final class NodesService extends NodesGrpc.NodesImplBase {
-  private static final int UNREACHABLE_PEERS_MAX = 256;
+
   private static final int NETWORK_LENGTH_MAX = 256;
 
   private final NodeDirectory nodes;
@@ -163,10 +163,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
             new Connectivity.Report(
                 request.getInstance(),
                 request.getPoolsCount() > 0,
-                network.getUnreachablePeersList().stream()
-                    .limit(UNREACHABLE_PEERS_MAX)
-                    .map(NodeId::new)
-                    .collect(Collectors.toSet()),
+                LinkMapping.links(network),
                 network.getReachesPeer(),
                 missing.substring(0, Math.min(missing.length(), NETWORK_LENGTH_MAX))));
   }

@@ -3,6 +3,7 @@ package io.ashlar.controller.nodes;
 import io.ashlar.controller.internal.health.HealthRules;
 import io.ashlar.controller.internal.health.Presence;
 import io.ashlar.controller.internal.health.VolumeHealth;
+import io.ashlar.controller.internal.health.VolumeLinks;
 import io.ashlar.controller.state.HealthReport;
 import io.ashlar.controller.state.VolumeFault;
 import io.ashlar.controller.state.VolumeRecord;
@@ -18,7 +19,12 @@ public record VolumeHealthView(NodeDirectory nodes) {
   }
 
   public VolumeHealth assess(VolumeRecord record) {
-    return HealthRules.assess(record, nodes, nodes.observations(), faults(record));
+    VolumeHealth health = HealthRules.assess(record, nodes, nodes.observations(), faults(record));
+    return health.withReport(links(record).adjust(health.report()));
+  }
+
+  public VolumeLinks links(VolumeRecord record) {
+    return new VolumeLinks(record, nodes.connectivity().links(), nodes::isReachable);
   }
 
   /** A hung disk is the better explanation of a stall, and shows before any request waits. */

@@ -2,6 +2,7 @@ package io.ashlar.controller.nodes;
 
 import com.google.protobuf.ByteString;
 import io.ashlar.control.MembershipMapping;
+import io.ashlar.control.internal.network.AdviceMapping;
 import io.ashlar.control.v1.CompareAndSetReply;
 import io.ashlar.control.v1.CompareAndSetRequest;
 import io.ashlar.control.v1.GetDataKeyReply;
@@ -351,6 +352,13 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
         ControlMapping.volume(
             new Versioned<>(volume.key(), volume.value(), revision(volume)),
             this::replicationAddress);
+    if (volumes.allows(Feature.LINK_REPORTS)) {
+      view =
+          view.toBuilder()
+              .setAdvice(
+                  AdviceMapping.message(new CoordinatorAdvisor(nodes).advise(volume.value())))
+              .build();
+    }
     return volumes.allows(Feature.READ_ROUTING) ? withReadRouting(view, volume.value()) : view;
   }
 

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 /** Chooses distinct nodes for copies. Immutable. */
 public final class Placement {
   private static final String UNREACHABLE = "unreachable";
-  private static final String CUT_OFF = "cut off from the storage network";
+  private static final String CUT_OFF = "cut off from the storage network, or unreliably linked";
   private static final String STALLED = "a disk hangs";
 
   private final SpacePolicy space;

@@ -1,5 +1,6 @@
 package io.ashlar.controller.share;
 
+import io.ashlar.controller.internal.health.Connectivity;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeRecord;
@@ -27,6 +28,17 @@ record ServerPlacement(Cluster cluster) {
     return cluster.nodes().isCordoned(node)
         || cluster.nodes().isDraining(node)
         || record.replicas().stream().noneMatch(it -> it.node().equals(node) && !it.leaving());
+  }
+
+  /** Whether the node's own link has kept blocking the volume, which would work on another. */
+  boolean isBlockedOn(VolumeRecord record, NodeId node) {
+    return cluster.nodes().connectivity().cutOffFor(node).compareTo(Connectivity.OBSERVATION_TIME)
+            >= 0
+        && !cluster
+            .health()
+            .links(record)
+            .toAvoid(node, cluster.nodes().liveStorageNodes())
+            .isEmpty();
   }
 
   boolean hasAlternative(VolumeRecord record, NodeId node) {

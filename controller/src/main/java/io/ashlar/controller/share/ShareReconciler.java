@@ -153,8 +153,9 @@ public final class ShareReconciler {
     NodeId node = at.node();
     boolean wanted = Share.of(record).wantsServer();
     seen.stoppingSince = since(seen.stoppingSince, !wanted);
-    if (!cluster.nodes().isReachable(node)) {
-      if ((record.share().isEmpty() || loss.isLost(record, node))
+    boolean cutOff = placement.isBlockedOn(record, node);
+    if (cutOff || !cluster.nodes().isReachable(node)) {
+      if ((cutOff || record.share().isEmpty() || loss.isLost(record, node))
           && swap(volume, record.revoked())
           && wanted) {
         events.volume(

@@ -81,6 +81,21 @@ components:
         disks: {type: array, items: {$ref: "#/components/schemas/Disk"}, description: Absent if the node did not report.}
         agentAddress: {type: string}
         replicationAddress: {type: string}
+        links: {type: array, items: {$ref: "#/components/schemas/PeerLink"}, description: "Its links that have shown a fault, and up to 16 others."}
+        linkAtFault: {type: boolean, description: Whether the controller attributes failing links to this node.}
+    PeerLink:
+      type: object
+      description: A link of the storage network, by the worse of its two ends' reports.
+      additionalProperties: false
+      required: [peer, state, detail, loss, roundTripMicros, outages, mtu]
+      properties:
+        peer: {type: string}
+        state: {type: string, description: "ok, lossy, flapping, mtu-mismatch or down."}
+        detail: {type: string, description: The evidence for that state.}
+        loss: {type: number, description: "The share of probe packets lost, from 0 to 1."}
+        roundTripMicros: {type: integer, description: 0 if it was not measured.}
+        outages: {type: integer, description: In the last five minutes.}
+        mtu: {type: integer, description: The frame size that was tested; 0 if none was.}
     NodeChange:
       type: object
       additionalProperties: false

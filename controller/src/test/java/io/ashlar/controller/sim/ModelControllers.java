@@ -90,7 +90,9 @@ final class ModelControllers {
       expireLease();
     }
     List<Slot> candidates =
-        slots.stream().filter(slot -> slot.controller != null && slot.leadsFor == 0).toList();
+        slots.stream()
+            .filter(slot -> slot.controller != null && slot.candidate != null && slot.leadsFor == 0)
+            .toList();
     if (leader == null && !world.store.down && !candidates.isEmpty()) {
       leader = world.pick(candidates);
       leader.leadsFor = 1;
@@ -104,7 +106,7 @@ final class ModelControllers {
     LeaderElection election =
         candidate -> {
           slot.candidate = candidate;
-          return () -> {};
+          return () -> withdraw(slot);
         };
     try {
       slot.controller =
@@ -122,6 +124,15 @@ final class ModelControllers {
     } catch (ClusterStore.StoreException failed) {
       slot.process.alive = false;
     }
+  }
+
+  private void withdraw(Slot slot) {
+    if (slot.leadsFor > 0) {
+      slot.candidate.deposed();
+    }
+    slot.candidate = null;
+    slot.leadsFor = 0;
+    leader = leader == slot ? null : leader;
   }
 
   void expireLease() {

@@ -47,6 +47,8 @@ final class ModelCoordinator {
   private boolean opened;
   private boolean closing;
   private boolean serving;
+  private boolean snapshotWaits;
+  private int sealedEpoch;
   private long settled;
   private long writtenToken;
 
@@ -150,14 +152,17 @@ final class ModelCoordinator {
   }
 
   private boolean propose(Membership next) {
-    CompareAndSetReply reply =
-        world.compareAndSet(
-            CompareAndSetRequest.newBuilder()
-                .setVolumeId(volume.id.value())
-                .setExpectedRevision(view.getRevision())
-                .setCaller(MembershipMapping.message(self))
-                .setMembership(MembershipMapping.message(next))
-                .build());
+    CompareAndSetRequest request =
+        CompareAndSetRequest.newBuilder()
+            .setVolumeId(volume.id.value())
+            .setExpectedRevision(view.getRevision())
+            .setCaller(MembershipMapping.message(self))
+            .setMembership(MembershipMapping.message(next))
+            .build();
+    if (next.inSyncCount() < membership.inSyncCount() && node.link.delays(request)) {
+      return false;
+    }
+    CompareAndSetReply reply = world.compareAndSet(request);
     load(reply.getVolume());
     return reply.getSwapped();
   }
@@ -190,7 +195,23 @@ final class ModelCoordinator {
         inSync().stream()
             .filter(it -> reach(it).filter(replica -> !replica.shardMissing).isEmpty())
             .toList();
-    if (faulty.size() == inSync().size() || (!faulty.isEmpty() && !evict(faulty))) {
+    if (faulty.size() == inSync().size()) {
+      reload = true;
+      return;
+    }
+    List<Member> silent = faulty.stream().filter(it -> !isConnected(it)).toList();
+    if (!silent.isEmpty() && silent.equals(faulty) && isIdle()) {
+      serving = true;
+      return;
+    }
+    if (!silent.isEmpty() && !mayEvict(silent, faulty)) {
+      reload = true;
+      return;
+    }
+    if (faulty.isEmpty()) {
+      faulty = inSync().stream().filter(it -> canAvoid(it) && !isIdle()).limit(1).toList();
+    }
+    if (!faulty.isEmpty() && !evict(faulty)) {
       return;
     }
     seal();
@@ -212,6 +233,46 @@ final class ModelCoordinator {
       write();
     }
     resync();
+  }
+
+  private boolean isConnected(Member member) {
+    return Optional.ofNullable(world.nodes.get(member.node())).filter(node::reaches).isPresent();
+  }
+
+  /** Whether no work waits that an eviction could let proceed. */
+  private boolean isIdle() {
+    return view.hasAdvice()
+        && !view.getAdvice().getOperationWaits()
+        && sealedEpoch == membership.epoch()
+        && !snapshotWaits
+        && membership.rollback() == 0
+        && (generation.isEmpty()
+            || (volume.content.quiet && volume.content.token() == writtenToken))
+        && membership.members().stream()
+            .noneMatch(it -> it.inSync() ? it.leaving() && canDropLeaving() : isConnected(it));
+  }
+
+  /**
+   * It leaves a single node in sync only for a request, or if the others are known to be at fault.
+   */
+  private boolean mayEvict(List<Member> silent, List<Member> faulty) {
+    return inSync().stream().filter(it -> !faulty.contains(it)).map(Member::node).distinct().count()
+            > 1
+        || (copiesToWrite() == 1 && (generation.isPresent() || snapshotWaits))
+        || !view.hasAdvice()
+        || silent.stream()
+            .allMatch(it -> view.getAdvice().getFaultyList().contains(it.node().value()));
+  }
+
+  private boolean canAvoid(Member member) {
+    List<String> unreliable = view.getAdvice().getUnreliableList();
+    return unreliable.contains(member.node().value())
+        && inSync().stream()
+                .map(it -> it.node().value())
+                .filter(it -> !unreliable.contains(it))
+                .distinct()
+                .count()
+            >= Math.max(2, copiesToWrite());
   }
 
   /** The dry run takes one step, and the writes another. */
@@ -249,6 +310,7 @@ final class ModelCoordinator {
   }
 
   private void seal() {
+    sealedEpoch = membership.epoch();
     for (ModelReplica replica : inSyncReplicas()) {
       replica.resyncing = false; // a join whose response was lost
       Violation.require(
@@ -316,6 +378,7 @@ final class ModelCoordinator {
       }
       if (target.isPresent()
           && !member.inSync()
+          && !canAvoid(member)
           && member.state() != ReplicaState.FAILED
           && !(member.leaving() && canDropLeaving())) {
         copyTo(member, target.get());
@@ -366,7 +429,9 @@ final class ModelCoordinator {
   /** Whether the record names the snapshot now; empty if this coordinator does not serve. */
   Optional<Boolean> takeSnapshot(int number) {
     reload = true;
+    snapshotWaits = true;
     step();
+    snapshotWaits = false;
     if (!serving || inSyncReplicas().size() < inSync().size()) {
       return Optional.empty();
     }

@@ -1,5 +1,6 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.control.internal.network.LinkMapping;
 import io.ashlar.control.v1.CatalogEntry;
 import io.ashlar.control.v1.DependencyReport;
 import io.ashlar.control.v1.HeartbeatReply;
@@ -13,6 +14,7 @@ import io.ashlar.controller.internal.health.Inventory;
 import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.internal.network.LinkQuality;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
@@ -47,6 +49,8 @@ final class ModelNode {
   /** Its link to the storage network; heartbeats and the controllers' requests do not need it. */
   boolean linkUp = true;
 
+  final ModelLink link;
+
   long stateDirId;
   String bootId = "";
 
@@ -69,6 +73,7 @@ final class ModelNode {
 
   ModelNode(World world, NodeId id, String zone, long capacityBytes) {
     this.world = world;
+    this.link = new ModelLink(world);
     this.id = id;
     this.zone = zone;
     this.capacityBytes = capacityBytes;
@@ -186,6 +191,12 @@ final class ModelNode {
   }
 
   void heartbeat(SimController controller) {
+    if (!link.reachesController.test(controller)) {
+      return;
+    }
+    if (link.deliverDelayed()) {
+      coordinators.values().forEach(ModelCoordinator::recordMayHaveChanged);
+    }
     List<Pool> reports = pools.values().stream().map(ModelPool::report).toList();
     try {
       if (!registeredWith.contains(controller)) {
@@ -243,17 +254,24 @@ final class ModelNode {
   }
 
   boolean reaches(ModelNode other) {
-    return other.up && (other == this || (linkUp && other.linkUp));
+    return other.up
+        && (other == this || (linkUp && other.linkUp && link.carriesWritesTo(other.link)));
   }
 
   /** A real node lists a dead peer only after the controllers have noticed, and they ignore it. */
   private NetworkReport probePeers() {
     NetworkReport.Builder report = NetworkReport.newBuilder();
     for (ModelNode peer : world.nodes.values()) {
-      if (peer.up && !reaches(peer)) {
+      if (!peer.up || peer == this) {
+        continue;
+      }
+      LinkQuality quality = linkUp && peer.linkUp ? link.measure(peer.link) : LinkQuality.DOWN;
+      report.setReachesPeer(report.getReachesPeer() || !quality.isBroken());
+      if (!quality.reachable()) {
         report.addUnreachablePeers(peer.id.value());
-      } else if (peer.up && peer != this) {
-        report.setReachesPeer(true);
+      }
+      if (quality.isFaulty()) {
+        report.addLinks(LinkMapping.message(peer.id.value(), quality));
       }
     }
     return report.build();

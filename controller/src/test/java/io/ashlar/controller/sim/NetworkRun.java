@@ -5,6 +5,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,13 +47,23 @@ final class NetworkRun {
     IntStream.range(0, world.random.nextInt(2, 7)).forEach(_ -> world.addNode("zone", POOL_BYTES));
     timeline.run(Duration.ofMinutes(1));
     timeline.runUntilCalm();
-    IntStream.range(0, 6).forEach(_ -> create());
+    IntStream.range(0, 5).forEach(_ -> create());
+    ModelClaim database =
+        new ModelClaim(
+            world, "database", POOL_BYTES / 50, Math.min(2, world.nodes.size() - 1), "soft");
+    world.claims.add(database);
     for (int episode = 0; episode < EPISODES; episode++) {
       timeline.runUntilCalm();
-      world.claims.forEach(claim -> claim.wantsPod = world.random.nextBoolean());
+      world.claims.forEach(
+          claim -> claim.wantsPod = claim == database || world.random.nextBoolean());
       timeline.note("pods_stopped", "");
       timeline.runUntilCalm();
-      disturb();
+      if (world.nodes.size() > 2 && episode % 2 == 1) {
+        new GrayLinkEpisode(world, timeline)
+            .run(world.pick(EnumSet.complementOf(EnumSet.of(ModelLink.Fault.NONE))));
+      } else {
+        disturb();
+      }
       timeline.note("faults_ended", "");
       world.nodes.values().forEach(node -> node.linkUp = true);
       timeline.runUntilCalm();
@@ -81,6 +92,7 @@ final class NetworkRun {
     Optional<ModelNode> culprit =
         Optional.of(cut.getFirst()).filter(_ -> !whole && world.nodes.size() > 2);
     timeline.note(culprit.isPresent() ? "nodes_cut_off" : "network_outages", cut);
+    long failovers = world.counters.getOrDefault("VolumeFailedOver", 0L);
     cut.forEach(node -> node.linkUp = false);
     runInShortRounds(DETECTION_TIME);
     Violation.require(
@@ -97,6 +109,9 @@ final class NetworkRun {
     runInShortRounds(length);
 
     idle.forEach((claim, before) -> requireNotHarmed(claim, before, culprit));
+    Violation.require(
+        culprit.isPresent() || world.counters.getOrDefault("VolumeFailedOver", 0L) == failovers,
+        "a fault of the whole network moves a pod");
     requireHonestFindings();
     if (culprit.isPresent()) {
       Violation.require(

@@ -3,6 +3,7 @@ package io.ashlar.node.agent;
 import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.control.MembershipMapping;
+import io.ashlar.control.internal.network.AdviceMapping;
 import io.ashlar.model.Compression;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.IoLimits;
@@ -32,7 +33,8 @@ final class ControlMapping {
         new ReadRouting(
             ReadRouting.Policy.of(message.getReadPolicy()),
             message.getZonesMap().entrySet().stream()
-                .collect(Collectors.toMap(it -> new NodeId(it.getKey()), Map.Entry::getValue))));
+                .collect(Collectors.toMap(it -> new NodeId(it.getKey()), Map.Entry::getValue))),
+        AdviceMapping.advice(message));
   }
 
   private static FailureMode failureMode(String text) {

@@ -1,2 +1,2 @@
-/** Selects the local address of the storage network, for the node daemon and for preflight. */
+/** The storage network: a node's address in it, and the health of its links. */
 package io.ashlar.internal.network;

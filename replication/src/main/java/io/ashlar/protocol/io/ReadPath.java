@@ -132,6 +132,11 @@ public final class ReadPath {
     }
   }
 
+  /** Whether a read lacks a usable member or a lease. */
+  public boolean isWaiting() {
+    return !waiting.isEmpty() || !withoutLease.isEmpty() || !throttled.isEmpty();
+  }
+
   /** Retries the waiting reads. */
   public void pump() {
     if (!waiting.isEmpty() && context.sets().readableMask() != 0) {

@@ -1,10 +1,12 @@
 package io.ashlar.protocol.membership;
 
 import io.ashlar.protocol.Timing;
+import io.ashlar.protocol.internal.Demand;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.state.CoordinatorContext;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Chooses the replicas to evict from the in-sync set; {@link Reconfiguration} carries it out. At
@@ -15,19 +17,57 @@ public final class EvictionPolicy {
   private final CoordinatorContext context;
   private final Timing timing;
 
+  private final Supplier<Demand> demand;
+  private final TimeoutPolicy timeouts;
+
+  /** For a coordinator at which no request waits. */
   public EvictionPolicy(CoordinatorContext context, Timing timing) {
+    this(context, timing, () -> Demand.NONE);
+  }
+
+  public EvictionPolicy(CoordinatorContext context, Timing timing, Supplier<Demand> demand) {
     this.context = context;
     this.timing = timing;
+    this.demand = demand;
+    this.timeouts = new TimeoutPolicy(context, timing, demand);
+  }
+
+  /** Updates the evidence on timeouts; call once in each step, before any decision. */
+  public void observe() {
+    timeouts.observe();
+  }
+
+  /** Whether members have timed out a while ago, and may still not be evicted. */
+  public boolean isStalemate() {
+    return timeouts.isStalemate() && !context.record().busy() && candidates().isEmpty();
+  }
+
+  /** Names the in-sync members that have timed out, for operators; "" if there are none. */
+  public String waitingFor() {
+    return timeouts.timedOutMask() == 0
+        ? ""
+        : context.members().of(timeouts.timedOutMask()).stream()
+            .map(member -> member.member().node().value())
+            .collect(Collectors.joining(", ", "responses from the in-sync replicas on ", ""));
   }
 
   /**
-   * The members to evict now: unresponsive or untrusted ones first, otherwise a slow one, otherwise
-   * those marked as leaving.
+   * The members to evict now: defective ones first, then those that have timed out, otherwise a
+   * slow one, otherwise those marked as leaving.
    */
   List<MemberLink> candidates() {
     long inSync = context.sets().inSyncMask();
-    if (anyFaulty(inSync)) {
-      return faulty(inSync);
+    long defective = defectiveMask(inSync);
+    long timedOut = timeouts.timedOutMask();
+    if ((inSync & ~defective & ~timedOut) == 0) {
+      context.status().waitFor("no in-sync replica is reachable, clean and complete");
+      return List.of();
+    }
+    if (defective != 0) {
+      return defective(defective, inSync & ~defective & ~timedOut);
+    }
+    if (timedOut != 0) {
+      return timeouts.mayEvict() ? context.members().of(timedOut) : List.of();
     }
     List<MemberLink> slow = slow(inSync);
     return slow.isEmpty() ? leaving(inSync) : slow;
@@ -39,7 +79,7 @@ public final class EvictionPolicy {
     boolean othersUsable = context.status().hasServed() && context.sets().spareReplicas() > 0;
     for (MemberLink member : context.members().all()) {
       if ((inSync & member.bit()) != 0) {
-        if (slow == null && member.latency().isLagging() && hasPeerInClass(member, inSync)) {
+        if (slow == null && delaysRequests(member, inSync)) {
           slow = member;
         } else {
           othersUsable &= member.usable(context.epoch());
@@ -47,6 +87,11 @@ public final class EvictionPolicy {
       }
     }
     return slow != null && othersUsable ? List.of(slow) : List.of();
+  }
+
+  private boolean delaysRequests(MemberLink member, long inSync) {
+    return (member.latency().isLagging() && hasPeerInClass(member, inSync))
+        || (context.sets().canAvoid(member) && demand.get().writes());
   }
 
   /** While a volume changes its disk class, the replica on the slower disks is expected to lag. */
@@ -70,13 +115,17 @@ public final class EvictionPolicy {
         : List.of();
   }
 
-  private boolean anyFaulty(long inSync) {
+  /** The members that lack data or cannot store it, by their own report. */
+  private long defectiveMask(long inSync) {
+    long mask = 0;
     for (MemberLink member : context.members().all()) {
-      if ((inSync & member.bit()) != 0 && (unresponsiveSince(member) >= 0 || isUntrusted(member))) {
-        return true;
+      if (isUntrusted(member)
+          || member.health().failed()
+          || member.isRefusing(context.now(), timing)) {
+        mask |= member.bit();
       }
     }
-    return false;
+    return mask & inSync;
   }
 
   private long unresponsiveSince(MemberLink member) {
@@ -91,31 +140,19 @@ public final class EvictionPolicy {
    * Evicts only if all others have responded since the failure began. Otherwise staggered power
    * losses could shrink the set to a replica that is down too.
    */
-  private List<MemberLink> faulty(long inSync) {
-    List<MemberLink> faulty = new ArrayList<>();
-    List<MemberLink> rest = new ArrayList<>();
-    long since = Long.MAX_VALUE;
-    for (MemberLink member : context.members().of(inSync)) {
-      long failedAt = unresponsiveSince(member);
-      if (failedAt >= 0 || isUntrusted(member)) {
-        faulty.add(member);
-        since = Math.min(since, failedAt >= 0 ? failedAt : Long.MAX_VALUE);
-      } else {
-        rest.add(member);
-      }
+  private List<MemberLink> defective(long mask, long rest) {
+    List<MemberLink> defective = context.members().of(mask);
+    long since =
+        defective.stream()
+            .mapToLong(this::unresponsiveSince)
+            .filter(it -> it >= 0)
+            .min()
+            .orElse(Long.MIN_VALUE);
+    if (context.members().of(rest).stream().allMatch(member -> member.respondedSince(since))) {
+      return defective;
     }
-    long respondedSince = since == Long.MAX_VALUE ? Long.MIN_VALUE : since;
-    boolean allResponded = rest.stream().allMatch(member -> member.respondedSince(respondedSince));
-    if (rest.isEmpty() || !allResponded) {
-      context
-          .status()
-          .waitFor(
-              rest.isEmpty()
-                  ? "no in-sync replica is reachable, clean and complete"
-                  : "responses from the remaining replicas");
-      return List.of();
-    }
-    return faulty;
+    context.status().waitFor("responses from the remaining replicas");
+    return List.of();
   }
 
   /**

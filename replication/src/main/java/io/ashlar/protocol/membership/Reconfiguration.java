@@ -98,7 +98,10 @@ public final class Reconfiguration {
     long lastInSync = Math.max(settled(), membership.settled());
     for (MemberLink member : evicted) {
       long replica = member.member().replica();
-      boolean slow = member.isSlow(context.now(), timing);
+      boolean slow =
+          member.isSlow(context.now(), timing)
+              || (member.unresponsiveSince(context.now(), timing) < 0
+                  && context.sets().canAvoid(member));
       member.latency().evicting(slow);
       status.log(
           String.format(

@@ -173,7 +173,9 @@ public final class Takeover {
     long lastFailedAt = -1;
     for (MemberLink member : context.members().of(inSync)) {
       long failedAt = member.unresponsiveSince(context.now(), timing);
-      if (failedAt < 0) {
+      if (failedAt < 0 && member.health().isTrusted()) {
+        return; // not a total power loss, so the eviction policy decides
+      } else if (failedAt < 0) {
         reachable |= member.bit();
       } else {
         missing.add(member);

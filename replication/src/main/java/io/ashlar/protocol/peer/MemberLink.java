@@ -43,6 +43,9 @@ public final class MemberLink {
   /** Why the last connection was refused; null if it was accepted. */
   private String refusal;
 
+  private long refusingSince;
+  private long refusedAt = Long.MIN_VALUE;
+
   private int promise;
   private long finishSentOn;
   private int finishSentIn;
@@ -61,7 +64,7 @@ public final class MemberLink {
 
   public void update(Member next, long now) {
     if (member.inSync() && !next.inSync()) {
-      latency.removed(now);
+      latency.removed(now, health.startId());
     } else if (!member.inSync() && next.inSync()) {
       latency.joined(now);
     }
@@ -131,6 +134,7 @@ public final class MemberLink {
   void welcomed(Welcome welcome, long now) {
     welcomed = true;
     refusal = null;
+    refusedAt = Long.MIN_VALUE;
     promise = welcome.promise();
     lastResponseAt = now;
     health.welcomed(welcome);
@@ -144,6 +148,17 @@ public final class MemberLink {
     boolean changed = !refused.reason().equals(refusal);
     refusal = refused.reason();
     return changed;
+  }
+
+  void refused(long now, Timing timing) {
+    refusingSince = refusedAt > now - timing.memberTimeout() ? refusingSince : now;
+    refusedAt = now;
+  }
+
+  /** Whether its node responds, and has refused this replica for longer than a start takes. */
+  public boolean isRefusing(long now, Timing timing) {
+    return refusedAt > now - timing.memberTimeout()
+        && refusedAt - refusingSince >= timing.memberTimeout();
   }
 
   void disconnected(long now, long retryNanos) {
@@ -265,6 +280,16 @@ public final class MemberLink {
     return timedOut(since, now, timing) ? since : -1;
   }
 
+  /** Whether half of its timeout has passed. */
+  public boolean isLate(long now, Timing timing) {
+    return now - (welcomed ? stalledSince(now) : unreachableSince) >= timing.memberTimeout() / 2;
+  }
+
+  /** Whether it reports that a disk makes no progress. */
+  public boolean hasHungDisk(long now, Timing timing) {
+    return disks.isHung(now, timing.memberTimeout());
+  }
+
   private long stalledSince(long now) {
     return disks.stalledSince(inflight.blockedSince(now));
   }
@@ -316,7 +341,7 @@ public final class MemberLink {
       return waited(openedAt, now);
     }
     long since = unresponsiveSince(now, timing);
-    boolean diskAtFault = health.failed() || disks.isHung(now, timing.memberTimeout());
+    boolean diskAtFault = health.failed() || hasHungDisk(now, timing);
     return since >= 0 && !diskAtFault ? waited(since, now) : 0;
   }
 }

@@ -325,6 +325,7 @@ public final class Members {
           listener.memberWelcomed(member, before != 0 && before != welcome.startId(), now);
         }
         case Refused refused when !member.isWelcomed() -> {
+          member.refused(now, timing);
           if (member.isNewRefusal(refused)) {
             effects.log(
                 volume,

@@ -4,8 +4,8 @@ import java.time.Duration;
 
 /**
  * Detects a fail-slow replica: one that responds within the timeout but consistently delays
- * acknowledgements, as a dying disk does. After an eviction, exponential backoff delays its resync
- * so that it cannot flap. Loop thread only.
+ * acknowledgements, as a dying disk does. After such an eviction, or repeated ones that no restart
+ * explains, exponential backoff delays its resync so that it cannot flap. Loop thread only.
  */
 public final class SlowReplicaDetector {
   /** Minimum lag of a late response: over a hundred times the latency of healthy hardware. */
@@ -25,6 +25,9 @@ public final class SlowReplicaDetector {
   /** The backoff resets after this long in sync. */
   private static final long STEADY = Duration.ofMinutes(10).toNanos();
 
+  /** This many evictions of one process, without a steady period between them, are flapping. */
+  private static final int FLAPS_MIN = 3;
+
   /** Tracked separately, so that many fast writes cannot hide slow flushes. */
   private final LatencyWindow writes = new LatencyWindow();
 
@@ -34,6 +37,8 @@ public final class SlowReplicaDetector {
   private long backoffUntil = Long.MIN_VALUE;
   private long joinedAt;
   private boolean evictedAsSlow;
+  private int evictions;
+  private long evictedStartId;
 
   public LatencyWindow writes() {
     return writes;
@@ -57,9 +62,11 @@ public final class SlowReplicaDetector {
     evictedAsSlow = slow;
   }
 
-  /** The member has left the in-sync set. */
-  void removed(long now) {
-    if (evictedAsSlow) {
+  /** The member, whose process has this start id, has left the in-sync set. */
+  void removed(long now, long startId) {
+    evictions = startId == evictedStartId && now - joinedAt < STEADY ? evictions + 1 : 1;
+    evictedStartId = startId;
+    if (evictedAsSlow || evictions >= FLAPS_MIN) {
       boolean again = backoff > 0 && now - joinedAt < STEADY;
       backoff = again ? Math.min(2 * backoff, BACKOFF_MAX) : BACKOFF_MIN;
       backoffUntil = now + backoff;

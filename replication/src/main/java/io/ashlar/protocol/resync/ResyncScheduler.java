@@ -86,6 +86,8 @@ public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
     }
     if (isGone(current)) {
       current.abort("target unreachable or removed");
+    } else if (context.sets().canAvoid(current.target())) {
+      current.abort("the link to the target is unreliable");
     }
     if (current.state() == ResyncState.MARKING) {
       markSyncing(current);
@@ -125,19 +127,9 @@ public final class ResyncScheduler implements ReplicaSets.ResyncProgress {
       return;
     }
     for (MemberLink member : members.all()) {
-      boolean candidate =
-          switch (member.member().state()) {
-            case EMPTY, OUTDATED, SYNCING -> true;
-            case IN_SYNC, FAILED -> false;
-          };
-      boolean wanted = !member.member().leaving() || !context.sets().canDropLeaving();
+      boolean wanted = context.sets().awaitsResync(member, timing);
       wanted &= !member.latency().isBackingOff(context.now()) || context.sets().spareReplicas() < 0;
-      if (candidate
-          && wanted
-          && isRecorded(member)
-          && member.isWelcomed()
-          && member.unresponsiveSince(context.now(), timing) < 0
-          && !member.health().failed()) {
+      if (wanted && !context.sets().canAvoid(member)) {
         attempts++;
         long attempt = Version.of(context.epoch(), attempts);
         session =

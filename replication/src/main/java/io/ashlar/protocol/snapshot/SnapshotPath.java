@@ -103,6 +103,11 @@ public final class SnapshotPath {
     return record.membership().snapshot(number);
   }
 
+  /** Whether a snapshot was requested and is not committed yet. */
+  public boolean isWaiting() {
+    return !waiting.isEmpty();
+  }
+
   /** Whether a new snapshot has yet to reach all in-sync members, so that it cannot be copied. */
   public boolean isAnnouncing() {
     return state == State.ANNOUNCING;

@@ -5,8 +5,10 @@ import static io.ashlar.model.Invariants.check;
 import io.ashlar.env.RecordStore;
 import io.ashlar.model.Membership;
 import io.ashlar.model.VolumeView;
+import io.ashlar.model.internal.PeerAdvice;
 import io.ashlar.protocol.CoordinatorEffects;
 import io.ashlar.protocol.Timing;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -20,6 +22,9 @@ import java.util.SortedSet;
  * resolves all that expected an earlier one. Loop thread only.
  */
 public final class RecordClient {
+  /** The controller prompts a reload every five seconds while its advice matters. */
+  private static final long ADVICE_LIFETIME = Duration.ofSeconds(15).toNanos();
+
   private record Unresolved(long expectedRevision, SortedSet<Long> inSync) {}
 
   private final CoordinatorEffects effects;
@@ -40,6 +45,9 @@ public final class RecordClient {
   private boolean withheld;
   private long retryAt;
   private long uncertainOutcomes;
+  private long requestedAt = Long.MIN_VALUE;
+  private long respondedAt = Long.MIN_VALUE;
+  private long failedAt = Long.MIN_VALUE;
 
   /**
    * @param changed called after each operation ends
@@ -57,6 +65,28 @@ public final class RecordClient {
 
   public Membership membership() {
     return current.membership();
+  }
+
+  /** When the operation that returned the cached record began. */
+  public long requestedAt() {
+    return requestedAt;
+  }
+
+  /** When it ended. */
+  public long respondedAt() {
+    return respondedAt;
+  }
+
+  /** When an operation last ended without a response. */
+  public long failedAt() {
+    return failedAt;
+  }
+
+  /** The controller's advice, unless it has expired. */
+  public PeerAdvice advice(long now) {
+    return requestedAt > now - ADVICE_LIFETIME
+        ? current.advice().orElse(PeerAdvice.NONE)
+        : PeerAdvice.NONE;
   }
 
   public boolean busy() {
@@ -146,6 +176,7 @@ public final class RecordClient {
       busy = false;
       uncertain = true;
       uncertainOutcomes++;
+      failedAt = effects.now();
       retryAt = startedAt + timing.storeRetry();
       changed.run();
     }
@@ -176,6 +207,8 @@ public final class RecordClient {
     }
     if (!regressed) {
       current = view;
+      requestedAt = startedAt;
+      respondedAt = effects.now();
       unresolved.removeIf(earlier -> earlier.expectedRevision < view.revision());
     }
     changed.run();

@@ -2,9 +2,14 @@ package io.ashlar.protocol.state;
 
 import static io.ashlar.model.Invariants.check;
 
+import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.ReplicaState;
+import io.ashlar.protocol.Timing;
 import io.ashlar.protocol.peer.MemberLink;
 import io.ashlar.protocol.peer.Members;
+import java.util.Set;
 import java.util.SortedSet;
 
 /**
@@ -94,6 +99,30 @@ public final class ReplicaSets {
    */
   public int spareReplicas() {
     return inSyncNodes() - Math.max(2, record.current().copiesToWrite());
+  }
+
+  /** Whether the member's link is unreliable, and the in-sync replicas with good links suffice. */
+  public boolean canAvoid(MemberLink member) {
+    Set<NodeId> unreliable = record.advice(status.now()).unreliable();
+    return unreliable.contains(member.member().node())
+        && record.membership().members().stream()
+                .filter(Member::inSync)
+                .map(Member::node)
+                .filter(node -> !unreliable.contains(node))
+                .distinct()
+                .count()
+            >= Math.max(2, record.current().copiesToWrite());
+  }
+
+  /** Whether the member is out of sync, responds, and is to stay in the volume. */
+  public boolean awaitsResync(MemberLink link, Timing timing) {
+    Member member = link.member();
+    return !member.inSync()
+        && member.state() != ReplicaState.FAILED
+        && !(member.leaving() && canDropLeaving())
+        && record.membership().member(member.replica()).isPresent()
+        && link.isWelcomed()
+        && link.unresponsiveSince(status.now(), timing) < 0;
   }
 
   /** The members that must apply a write before it is acknowledged. */

@@ -128,7 +128,7 @@ final class StorageNetworkTest {
     view.awaitReplicas("pair", "node1", "node2");
     assertThat(pair.fails()).isFalse();
 
-    cluster.act("kill", "node3"); // it has the only in-sync replica of a volume
+    cluster.act("kill", "node3"); // its next coordinator cannot reach the other replicas either
     cluster.exports("node3");
     cluster.act("heal", "node3");
     idle.use("node3");

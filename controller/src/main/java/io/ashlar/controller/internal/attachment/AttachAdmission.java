@@ -1,6 +1,7 @@
 package io.ashlar.controller.internal.attachment;
 
 import com.google.common.util.concurrent.Striped;
+import io.ashlar.controller.internal.health.Connectivity;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.replica.DetachedRepair;
@@ -55,8 +56,8 @@ final class AttachAdmission {
   }
 
   /**
-   * A coordinator there would evict the replicas that it cannot reach and still not accept writes.
-   * The volume would then be unusable on the other nodes too.
+   * A coordinator there would not accept writes. A link that only flaps is tried, unless pods have
+   * failed over because of it.
    */
   private void requireReachableReplicas(VolumeRecord record, NodeId node) {
     List<NodeId> inSync =
@@ -65,9 +66,16 @@ final class AttachAdmission {
             .map(Member::node)
             .filter(cluster.nodes()::isReachable)
             .toList();
+    Connectivity network = cluster.nodes().connectivity();
+    boolean quarantined = cluster.nodes().machine(node).filter(it -> it.quarantined()).isPresent();
     List<NodeId> beyond =
-        inSync.stream().filter(it -> cluster.nodes().connectivity().isBroken(node, it)).toList();
-    boolean ownFault = beyond.stream().anyMatch(it -> !cluster.nodes().connectivity().isCutOff(it));
+        inSync.stream()
+            .filter(
+                it ->
+                    network.isBroken(node, it)
+                        || (quarantined && network.links().stallsWrites(node, it)))
+            .toList();
+    boolean ownFault = beyond.stream().anyMatch(it -> !network.isCutOff(it));
     if (ownFault && inSync.size() - beyond.size() < record.spec().copiesToWrite()) {
       throw new RefusedException(
           Kind.UNREACHABLE,

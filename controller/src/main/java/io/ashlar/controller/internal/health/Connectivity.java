@@ -1,11 +1,12 @@
 package io.ashlar.controller.internal.health;
 
 import io.ashlar.env.Clock;
+import io.ashlar.internal.network.LinkGraph;
+import io.ashlar.internal.network.LinkQuality;
 import io.ashlar.model.NodeId;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,17 +16,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Which live nodes cannot reach each other's replication addresses, from the probes that their
- * heartbeats report. Nothing of it is stored. Thread-safe.
+ * The links between the nodes' replication addresses, from the probes that their heartbeats report.
+ * Nothing of it is stored. Thread-safe.
  *
- * <p>A node is <em>cut off</em> if the fault is evidently its own, because a majority of the nodes
- * works without it. If the whole network fails, or one of two nodes, no node is cut off.
+ * <p>A node is <em>cut off</em> if {@link LinkGraph} finds it at fault, whether its links are down
+ * or only unreliable. If the whole network fails, or one of two nodes, no node is cut off.
  */
 public final class Connectivity {
   /** Probes from and to a node that has just started or returned may still show its absence. */
   static final Duration SETTLE_TIME = Duration.ofSeconds(10);
+
+  /** How long links must block a volume before it moves. Nodes notice a common fault one by one. */
+  public static final Duration OBSERVATION_TIME = Duration.ofSeconds(15);
 
   private static final Duration VIEW_AGE_MAX = Duration.ofSeconds(1);
 
@@ -38,14 +44,21 @@ public final class Connectivity {
   public record Report(
       long instance,
       boolean hasPool,
-      Set<NodeId> unreachable,
+      Map<NodeId, LinkQuality> links,
       boolean reachesPeer,
       String missingNetwork) {}
 
-  private record Reported(Report report, long sinceNanos) {}
+  /**
+   * @param startedNanos when this instance of the daemon first reported
+   * @param sinceNanos the same, or its return after a heartbeat timeout
+   */
+  private record Reported(Report report, long startedNanos, long sinceNanos) {}
 
   private record Verdicts(
-      long atNanos, SortedMap<NodeId, SortedSet<NodeId>> broken, Map<NodeId, Long> cutOffSince) {}
+      long atNanos,
+      LinkGraph graph,
+      SortedMap<NodeId, SortedSet<NodeId>> broken,
+      Map<NodeId, Long> cutOffSince) {}
 
   private final Clock clock;
   private final Predicate<NodeId> alive;
@@ -58,23 +71,49 @@ public final class Connectivity {
   public Connectivity(Clock clock, Predicate<NodeId> alive) {
     this.clock = clock;
     this.alive = alive;
-    this.verdicts = new Verdicts(clock.nanos(), new TreeMap<>(), Map.of());
+    this.verdicts =
+        new Verdicts(
+            clock.nanos(), new LinkGraph(Set.of(), Set.of(), Map.of()), new TreeMap<>(), Map.of());
   }
 
   public void report(NodeId node, Report report) {
     reports.compute(
         node,
         (_, old) ->
-            new Reported(
-                report,
-                old != null && old.report.instance == report.instance
-                    ? old.sinceNanos
-                    : clock.nanos()));
+            old != null && old.report.instance == report.instance
+                ? new Reported(report, old.startedNanos, old.sinceNanos)
+                : new Reported(report, clock.nanos(), clock.nanos()));
   }
 
-  /** The node has timed out, was deleted, or does not probe. */
+  /** The node sends heartbeats again after a timeout. */
+  public void returned(NodeId node) {
+    reports.computeIfPresent(
+        node, (_, old) -> new Reported(old.report, old.startedNanos, clock.nanos()));
+  }
+
+  /** The node was deleted, or does not probe. */
   public void forget(NodeId node) {
     reports.remove(node);
+  }
+
+  public LinkGraph links() {
+    return current().graph;
+  }
+
+  /**
+   * Whether the probes of several connected nodes time out. If only its daemon were down, they
+   * would be refused.
+   */
+  public boolean dropsProbes(NodeId node) {
+    return reports.entrySet().stream()
+            .filter(it -> alive.test(it.getKey()) && it.getValue().report.reachesPeer)
+            .flatMap(it -> Stream.ofNullable(it.getValue().report.links.get(node)))
+            .filter(
+                link ->
+                    !link.reachable()
+                        && !link.since(SETTLE_TIME.toSeconds()).outageAges().isEmpty())
+            .count()
+        > 1;
   }
 
   /** For each node, the live peers that it cannot reach; only nodes that have any. */
@@ -118,47 +157,51 @@ public final class Connectivity {
       return verdicts;
     }
     long now = clock.nanos();
-    Map<NodeId, Report> settled = new HashMap<>();
-    reports.forEach(
-        (node, it) -> {
-          if (now - it.sinceNanos >= SETTLE_TIME.toNanos() && alive.test(node)) {
-            settled.put(node, it.report);
-          }
-        });
+
+    Map<NodeId, Reported> known = Map.copyOf(reports);
+    Set<NodeId> settled =
+        select(
+            known.keySet(),
+            node -> now - known.get(node).sinceNanos >= SETTLE_TIME.toNanos() && alive.test(node));
+    Map<NodeId, Map<NodeId, LinkQuality>> links = new HashMap<>();
     SortedMap<NodeId, SortedSet<NodeId>> broken = new TreeMap<>();
-    settled.forEach(
-        (from, report) ->
-            report.unreachable.stream()
-                .filter(
-                    to -> !to.equals(from) && settled.containsKey(to) && settled.get(to).hasPool)
-                .forEach(to -> broken.computeIfAbsent(from, _ -> new TreeSet<>()).add(to)));
+    for (NodeId from : settled) {
+      Map<NodeId, LinkQuality> own = new TreeMap<>();
+      known
+          .get(from)
+          .report
+          .links
+          .forEach(
+              (to, reported) -> {
+                Reported peer = known.get(to);
+                if (peer == null || !peer.report.hasPool || to.equals(from)) {
+                  return;
+                }
+                // A reboot is no fault of the link. A link that flaps takes the heartbeats with it.
+                LinkQuality link =
+                    reported.since(
+                        Duration.ofNanos(now - peer.startedNanos).minus(SETTLE_TIME).toSeconds());
+                if (settled.contains(to) || link.isFlapping()) {
+                  own.put(to, link);
+                }
+                if (settled.contains(to) && link.isBroken()) {
+                  broken.computeIfAbsent(from, _ -> new TreeSet<>()).add(to);
+                }
+              });
+      links.put(from, own);
+    }
+    LinkGraph graph =
+        new LinkGraph(
+            select(settled, node -> known.get(node).report.reachesPeer),
+            select(settled, node -> known.get(node).report.hasPool),
+            links);
     Map<NodeId, Long> since = new HashMap<>();
-    cutOff(settled, broken)
-        .forEach(node -> since.put(node, verdicts.cutOffSince.getOrDefault(node, now)));
-    verdicts = new Verdicts(now, broken, since);
+    graph.culprits().forEach(node -> since.put(node, verdicts.cutOffSince.getOrDefault(node, now)));
+    verdicts = new Verdicts(now, graph, broken, since);
     return verdicts;
   }
 
-  /** Only a node that reaches some peer can testify against another. */
-  private static Set<NodeId> cutOff(
-      Map<NodeId, Report> nodes, Map<NodeId, SortedSet<NodeId>> broken) {
-    long connected = nodes.values().stream().filter(Report::reachesPeer).count();
-    Set<NodeId> cutOff = new HashSet<>();
-    Map<NodeId, Integer> witnesses = new HashMap<>();
-    broken.forEach(
-        (from, peers) -> {
-          if (nodes.get(from).reachesPeer) {
-            peers.forEach(to -> witnesses.merge(to, 1, Integer::sum));
-          } else if (2 * connected > nodes.size()) {
-            cutOff.add(from);
-          }
-        });
-    witnesses.forEach(
-        (node, count) -> {
-          if (2 * count > nodes.size()) {
-            cutOff.add(node);
-          }
-        });
-    return cutOff;
+  private static Set<NodeId> select(Set<NodeId> nodes, Predicate<NodeId> which) {
+    return nodes.stream().filter(which).collect(Collectors.toSet());
   }
 }

@@ -22,4 +22,9 @@ public record VolumeHealth(
     Optional<NodeId> promotable,
     boolean repairable,
     boolean awaitingReports,
-    boolean resyncStalled) {}
+    boolean resyncStalled) {
+  public VolumeHealth withReport(HealthReport next) {
+    return new VolumeHealth(
+        next, observedLoss, loss, promotable, repairable, awaitingReports, resyncStalled);
+  }
+}

@@ -12,6 +12,7 @@ import io.ashlar.controller.store.CachedRecords;
 import io.ashlar.controller.store.ClusterStore.Subscription;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
+import io.ashlar.internal.network.LinkGraph;
 import io.ashlar.model.NodeId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +41,8 @@ public final class ChangedVolumes implements AutoCloseable {
       boolean deleted,
       List<String> failedClasses,
       Set<String> stalledPools,
+      boolean cutOff,
+      Map<NodeId, Boolean> stallsByFaultyPeer,
       long instance,
       Scheduling scheduling,
       Optional<Machine> machine,
@@ -124,12 +128,16 @@ public final class ChangedVolumes implements AutoCloseable {
   private NodeState state(NodeStatus node) {
     NodeDirectory directory = cluster.nodes();
     NodeId id = node.id();
+    LinkGraph links = directory.connectivity().links();
     return new NodeState(
         node.reachable(),
         directory.isHeard(id),
         directory.isDeleted(id),
         directory.failedClasses(id),
         node.stalledPools(),
+        node.cutOff(),
+        links.faultyPeers(id).stream()
+            .collect(Collectors.toMap(peer -> peer, peer -> links.stallsWrites(id, peer))),
         node.record().instance(),
         node.record().scheduling(),
         directory.machine(id),

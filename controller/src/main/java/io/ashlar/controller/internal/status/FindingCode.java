@@ -156,6 +156,10 @@ public enum FindingCode {
       "Round trips from a node to a peer have taken over 100 ms for 20 seconds.",
       "Check the network between them for congestion and packet loss.",
       "troubleshooting.md#something-is-slow-or-stuck"),
+  LINK_UNRELIABLE(
+      "A link of the storage network loses packets, or fails repeatedly.",
+      "Check the cable, network interface and switch port that the finding names.",
+      "storage-network.md#when-it-fails"),
   LOSS_ACKNOWLEDGED(
       "An operator accepted the loss of some blocks.",
       "Overwrite them; until then, reading them fails.",
@@ -311,8 +315,9 @@ public enum FindingCode {
       "Configure the interface, or correct `node.storageNetwork`.",
       "troubleshooting.md#the-storage-network-fails"),
   STORAGE_NETWORK_DOWN(
-      "Nodes that send heartbeats cannot reach each other's replication ports.",
-      "Check links, routes and firewalls.",
+      "Nodes that send heartbeats cannot reach each other's replication ports, or not with"
+          + " full-size frames.",
+      "Check links, routes, firewalls and the MTU.",
       "troubleshooting.md#the-storage-network-fails"),
   TRASH(
       "Deleted volumes are in the trash, and use pool space.",

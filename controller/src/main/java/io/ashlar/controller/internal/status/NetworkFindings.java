@@ -1,19 +1,24 @@
 package io.ashlar.controller.internal.status;
 
 import io.ashlar.controller.internal.health.Connectivity;
+import io.ashlar.controller.internal.health.VolumeLinks;
 import io.ashlar.controller.internal.status.Finding.Severity;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.state.Share;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.internal.network.LinkGraph;
+import io.ashlar.internal.network.LinkQuality;
 import io.ashlar.model.Attachment;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.SortedSet;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,23 +26,34 @@ import java.util.stream.Stream;
 /** Faults of the network that carries replication, between nodes that send heartbeats. */
 final class NetworkFindings {
   private static final int NAMED_MAX = 5;
+  private static final String CONSEQUENCES =
+      " Meanwhile the node gets no new replicas, and its replicas are rebuilt on spare nodes after"
+          + " the grace period.";
 
   /** What such a fault does to a volume. */
   enum Impact {
     NONE,
-    /** A replica cannot resync. */
+    /** A replica cannot be written or resynced. */
     DEGRADED,
+    /** The attached node reaches too few of the in-sync replicas to write. */
+    BLOCKED,
     /** A node that uses the volume reaches no in-sync replica, or not its NFS server. */
     STALLED
   }
 
   private final Connectivity network;
   private final List<NodeStatus> nodes;
+  private final Set<NodeId> alive;
   private final Predicate<NodeId> usesVolumes;
 
   NetworkFindings(Connectivity network, List<NodeStatus> nodes, Predicate<NodeId> usesVolumes) {
     this.network = network;
     this.nodes = nodes;
+    this.alive =
+        nodes.stream()
+            .filter(NodeStatus::reachable)
+            .map(NodeStatus::id)
+            .collect(Collectors.toSet());
     this.usesVolumes = usesVolumes;
   }
 
@@ -47,7 +63,7 @@ final class NetworkFindings {
         nodes.stream()
             .filter(
                 it ->
-                    network.brokenLinks().containsKey(it.id())
+                    !network.links().faultyPeers(it.id()).isEmpty()
                         || network.isCutOff(it.id())
                         || network.missingNetwork(it.id()).isPresent())
             .collect(
@@ -55,7 +71,9 @@ final class NetworkFindings {
     List<NodeStatus> affected = byNeed.get(true);
     return Stream.of(
             cutOff(affected),
+            unreliable(affected),
             brokenLinks(affected),
+            unreliableLinks(affected),
             missingAddresses(affected),
             idle(byNeed.get(false)))
         .flatMap(Optional::stream)
@@ -63,7 +81,7 @@ final class NetworkFindings {
   }
 
   private Optional<Finding> cutOff(List<NodeStatus> affected) {
-    List<NodeStatus> cutOff = affected.stream().filter(it -> network.isCutOff(it.id())).toList();
+    List<NodeStatus> cutOff = culprits(affected, true);
     return cutOff.stream()
         .findFirst()
         .map(
@@ -72,28 +90,107 @@ final class NetworkFindings {
                     Severity.WARNING,
                     FindingCode.STORAGE_NETWORK_DOWN,
                     "Cut off from the storage network, but sending heartbeats: %s."
-                        .formatted(list(cutOff.stream().map(NetworkFindings::withAddress))),
-                    "Check the link, routes and firewall of that address. Meanwhile the node gets"
-                        + " no new replicas, and its outdated ones are rebuilt on spare nodes after"
-                        + " the grace period.",
+                        .formatted(list(cutOff.stream().map(this::withEvidence))),
+                    advice(cutOff, "Check the link, routes and firewall of that address.")
+                        + CONSEQUENCES,
                     "ashlar node get " + first.id()));
   }
 
-  /** Those that no cut-off node explains. */
-  private Optional<Finding> brokenLinks(List<NodeStatus> affected) {
-    SortedMap<NodeId, SortedSet<NodeId>> broken = network.brokenLinks();
+  private Optional<Finding> unreliable(List<NodeStatus> affected) {
+    List<NodeStatus> unreliable = culprits(affected, false);
+    return unreliable.stream()
+        .findFirst()
+        .map(
+            first ->
+                new Finding(
+                    Severity.WARNING,
+                    FindingCode.LINK_UNRELIABLE,
+                    "The link to the storage network is unreliable at %s."
+                        .formatted(list(unreliable.stream().map(this::withEvidence))),
+                    "Check the node's cable, network interface and switch port, and move pods with"
+                        + " volumes off it."
+                        + CONSEQUENCES,
+                    "ashlar node get " + first.id()));
+  }
+
+  private List<NodeStatus> culprits(List<NodeStatus> affected, boolean broken) {
+    return affected.stream()
+        .filter(it -> network.isCutOff(it.id()))
+        .filter(it -> faults(it.id()).anyMatch(LinkQuality::isBroken) == broken)
+        .toList();
+  }
+
+  private Stream<LinkQuality> faults(NodeId node) {
+    LinkGraph links = network.links();
+    return links.faultyPeers(node).stream().flatMap(peer -> links.between(node, peer).stream());
+  }
+
+  private String withEvidence(NodeStatus node) {
+    LinkGraph links = network.links();
+    return "%s [%s]"
+        .formatted(
+            withAddress(node),
+            list(
+                links.faultyPeers(node.id()).stream()
+                    .map(
+                        peer ->
+                            "to "
+                                + peer
+                                + ": "
+                                + links.between(node.id(), peer).orElseThrow().evidence())));
+  }
+
+  private String advice(List<NodeStatus> affected, String otherwise) {
+    return affected.stream()
+            .flatMap(it -> faults(it.id()))
+            .anyMatch(it -> it.state() == LinkQuality.State.MTU_MISMATCH)
+        ? "Raise the MTU of the switch ports and routers on that path, or lower that of the nodes'"
+            + " interfaces."
+        : otherwise;
+  }
+
+  /** The faulty links that no cut-off node explains, each pair once. */
+  private List<String> unexplained(List<NodeStatus> affected, boolean broken) {
+    LinkGraph links = network.links();
     Map<NodeId, NodeStatus> byId =
-        nodes.stream().collect(Collectors.toMap(NodeStatus::id, it -> it));
-    List<String> links =
         affected.stream()
-            .map(NodeStatus::id)
-            .filter(from -> !network.isCutOff(from))
-            .flatMap(
-                from ->
-                    broken.getOrDefault(from, Collections.emptySortedSet()).stream()
-                        .filter(to -> !network.isCutOff(to) && byId.containsKey(to))
-                        .map(to -> from + " to " + withAddress(byId.get(to))))
-            .toList();
+            .filter(it -> !network.isCutOff(it.id()))
+            .collect(Collectors.toMap(NodeStatus::id, it -> it));
+    Set<Set<NodeId>> pairs = new HashSet<>();
+    List<String> found = new ArrayList<>();
+    for (NodeId from : new TreeSet<>(byId.keySet())) {
+      links
+          .reportedBy(from)
+          .forEach(
+              (to, link) -> {
+                if (link.isFaulty()
+                    && link.isBroken() == broken
+                    && byId.containsKey(to)
+                    && pairs.add(Set.of(from, to))) {
+                  found.add(
+                      "%s to %s [%s]".formatted(from, withAddress(byId.get(to)), link.evidence()));
+                }
+              });
+    }
+    return found;
+  }
+
+  private Optional<Finding> unreliableLinks(List<NodeStatus> affected) {
+    return Optional.of(unexplained(affected, false))
+        .filter(links -> !links.isEmpty())
+        .map(
+            links ->
+                new Finding(
+                    Severity.WARNING,
+                    FindingCode.LINK_UNRELIABLE,
+                    "The storage network is unreliable from %s.".formatted(list(links.stream())),
+                    "No single node explains it. Check the switches and routes between these"
+                        + " nodes.",
+                    "ashlar node list"));
+  }
+
+  private Optional<Finding> brokenLinks(List<NodeStatus> affected) {
+    List<String> links = unexplained(affected, true);
     return links.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -102,9 +199,11 @@ final class NetworkFindings {
                 FindingCode.STORAGE_NETWORK_DOWN,
                 "The storage network fails between nodes that send heartbeats: %s."
                     .formatted(list(links.stream())),
-                "Check the switch, routes and firewall, or set node.storageNetwork"
-                    + " (--storage-network) to a network that works. Replicas resync by themselves"
-                    + " afterwards.",
+                advice(
+                        affected,
+                        "Check the switch, routes and firewall, or set node.storageNetwork"
+                            + " (--storage-network) to a network that works.")
+                    + " Replicas resync by themselves afterwards.",
                 "ashlar node list"));
   }
 
@@ -151,7 +250,7 @@ final class NetworkFindings {
   }
 
   Impact on(VolumeRecord volume) {
-    if (network.brokenLinks().isEmpty()) {
+    if (network.links().isClean()) {
       return Impact.NONE;
     }
     List<Member> members = volume.membership().members();
@@ -160,30 +259,25 @@ final class NetworkFindings {
     if (attached.filter(node -> stalls(volume, node, inSync)).isPresent()) {
       return Impact.STALLED;
     }
+    VolumeLinks links = new VolumeLinks(volume, network.links(), alive::contains);
+    if (links.replicasBeyond() > 0) {
+      return links.blockWrites() ? Impact.BLOCKED : Impact.DEGRADED;
+    }
     List<NodeId> sources = Stream.concat(inSync.stream(), attached.stream()).toList();
     return members.stream()
             .filter(it -> !it.inSync() && !it.leaving())
             .map(Member::node)
             .anyMatch(
                 target ->
-                    sources.stream()
-                        .anyMatch(
-                            source ->
-                                network.isBroken(source, target)
-                                    || network.isBroken(target, source)))
+                    sources.stream().anyMatch(source -> network.links().isFaulty(source, target)))
         ? Impact.DEGRADED
         : Impact.NONE;
   }
 
   private boolean stalls(VolumeRecord volume, NodeId attached, List<NodeId> inSync) {
-    List<NodeId> alive =
-        nodes.stream()
-            .filter(NodeStatus::reachable)
-            .map(NodeStatus::id)
-            .filter(inSync::contains)
-            .toList();
-    return (!alive.isEmpty()
-            && alive.stream().allMatch(replica -> network.isBroken(attached, replica)))
+    List<NodeId> live = inSync.stream().filter(alive::contains).toList();
+    return (!live.isEmpty()
+            && live.stream().allMatch(replica -> network.isBroken(attached, replica)))
         || Share.of(volume).clients().stream()
             .anyMatch(client -> network.isBroken(client.node(), attached));
   }

@@ -125,6 +125,14 @@ final class VolumeFindings {
           new Rule(
               Severity.CRITICAL,
               FindingCode.VOLUME_BLOCKED,
+              it -> it.network() == NetworkFindings.Impact.BLOCKED,
+              "I/O that waits for in-sync replicas beyond a failed link",
+              "No data is lost. Repair the network, or use the volume on a node that reaches its"
+                  + " replicas; pods fail over by themselves where they can.",
+              INSPECT),
+          new Rule(
+              Severity.CRITICAL,
+              FindingCode.VOLUME_BLOCKED,
               it ->
                   it.health().state() == State.BLOCKED
                       && it.network() == NetworkFindings.Impact.DEGRADED,
@@ -178,7 +186,7 @@ final class VolumeFindings {
               Severity.WARNING,
               FindingCode.VOLUME_DEGRADED,
               it -> it.health().impaired() && it.network() == NetworkFindings.Impact.DEGRADED,
-              "a replica that cannot resync, because the storage network fails",
+              "a replica that cannot be kept in sync, because the storage network fails",
               "Repair the network. The replica then receives only what it has missed.",
               INSPECT),
           new Rule(

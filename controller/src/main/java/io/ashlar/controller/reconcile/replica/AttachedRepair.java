@@ -15,9 +15,9 @@ import java.util.Optional;
 
 /**
  * Triggers resync and eviction on an attached volume. A coordinator does not poll its record, so
- * the controller prompts it to reload while a reachable replica is out of sync or due to leave.
- * Opening a coordinator that is already open has only that effect. Runs on the volume's reconcile
- * thread.
+ * the controller prompts it to reload while a reachable replica is out of sync, due to leave or
+ * beyond a faulty link. Opening a coordinator that is already open has only that effect. Runs on
+ * the volume's reconcile thread.
  */
 public final class AttachedRepair {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
@@ -32,7 +32,19 @@ public final class AttachedRepair {
     return record.operations().fencing().isEmpty()
         && coordinatorNode(record.membership()).isPresent()
         && record.membership().members().stream()
-            .anyMatch(member -> waits(member) || mayLeave(record, member));
+            .anyMatch(
+                member ->
+                    waits(member) || mayLeave(record, member) || isUnreliable(record, member));
+  }
+
+  private boolean isUnreliable(VolumeRecord record, Member member) {
+    return member.inSync()
+        && record
+            .membership()
+            .coordinator()
+            .filter(
+                it -> cluster.nodes().connectivity().links().delaysWrites(it.node(), member.node()))
+            .isPresent();
   }
 
   private static boolean mayLeave(VolumeRecord record, Member member) {

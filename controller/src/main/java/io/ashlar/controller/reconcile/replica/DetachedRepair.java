@@ -17,6 +17,7 @@ import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -177,24 +178,31 @@ public final class DetachedRepair {
                 membership.coordinator().map(CoordinatorRef::node).stream(),
                 membership.attachedNodes().stream())
             .filter(cluster.nodes()::isReachable)
+            .filter(node -> membership.inUse() || !lacksLink(node, membership))
             .findFirst();
-    return recorded.isPresent()
-        ? recorded
-        : membership.members().stream()
+    List<Member> sources =
+        membership.members().stream()
             .filter(member -> member.inSync() && !cluster.health().isDefective(member))
+            .filter(member -> cluster.nodes().isReachable(member.node()))
+            .toList();
+    // If the link between two sources has failed, a third replica's node may reach both.
+    return recorded.isPresent() || sources.isEmpty()
+        ? recorded
+        : Stream.concat(sources.stream(), membership.members().stream())
             .map(Member::node)
             .filter(cluster.nodes()::isReachable)
-            .filter(node -> !wouldEvict(node, membership))
+            .filter(node -> !lacksLink(node, membership))
             .findFirst();
   }
 
-  /** A coordinator evicts the replicas that it cannot reach, although the fault may be its own. */
-  private boolean wouldEvict(NodeId coordinator, Membership membership) {
+  /** Whether a coordinator there would wait for, or evict, a replica that is not at fault. */
+  private boolean lacksLink(NodeId coordinator, Membership membership) {
     Connectivity network = cluster.nodes().connectivity();
     return membership.members().stream()
         .filter(Member::inSync)
         .map(Member::node)
-        .anyMatch(node -> network.isBroken(coordinator, node) && !network.isCutOff(node));
+        .anyMatch(
+            node -> network.links().stallsWrites(coordinator, node) && !network.isCutOff(node));
   }
 
   private void close(VolumeRecord record) throws AgentException {

@@ -8,6 +8,7 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
 import io.ashlar.internal.progress.DependencyProblem;
+import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
 import io.ashlar.model.Membership;
 import io.ashlar.model.MembershipRules;
@@ -23,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Rebuilds replicas whose node has been unreachable for a grace period; a returning node only needs
  * a delta resync. There is no grace period when writes are blocked or all disks of its pool have
- * failed. An out-of-sync replica on a node that is cut off from the storage network is treated
- * alike, and so is a replica in a pool with a hung disk.
+ * failed. A replica on a node that is cut off from the storage network is treated alike, and so is
+ * a replica in a pool with a hung disk.
  *
  * <p>The lost replica is marked as leaving and kept until its replacement is in sync. If its node
  * returns first, it is reinstated and gets one more grace period to resync. Runs on the volume's
@@ -60,8 +61,8 @@ public final class ReplicaReplacement {
   }
 
   /**
-   * The coordinator of an attached volume evicts unresponsive replicas from the in-sync set. A
-   * detached volume's record still lists them as in sync.
+   * An unreachable replica stays in sync while its volume is idle or detached. The coordinator
+   * evicts it to resync the replacement.
    */
   private boolean isLost(VolumeRecord record, Member member) {
     Duration silent =
@@ -75,17 +76,29 @@ public final class ReplicaReplacement {
         cluster.nodes().hasFailedPool(member) || cluster.nodes().isDeleted(member.node());
     if (member.inSync()) {
       reinstated.remove(member.replica());
+    }
+    if (member.inSync() && !isServedElsewhere(record, member)) {
       return record.membership().attachment().isEmpty()
           && (broken
               || silent.compareTo(grace) > 0
               || (silent.isPositive() && blocksClones(record)));
     }
     return broken
-        || cannotResync(member)
+        || (!member.inSync() && cannotResync(member))
         || silent
                 .plus(cluster.nodes().connectivity().cutOffFor(member.node()))
                 .compareTo(blocksWrites(record) ? Duration.ZERO : grace)
             > 0;
+  }
+
+  private boolean isServedElsewhere(VolumeRecord record, Member member) {
+    return record
+        .membership()
+        .coordinator()
+        .map(CoordinatorRef::node)
+        .filter(node -> record.attachedTo(node) && !node.equals(member.node()))
+        .filter(cluster.nodes()::isReachable)
+        .isPresent();
   }
 
   private boolean cannotResync(Member member) {
@@ -129,6 +142,8 @@ public final class ReplicaReplacement {
 
   private boolean blocksWrites(VolumeRecord record) {
     return record.membership().inSyncNodes() < record.spec().copiesToWrite()
+        || (record.membership().inUse()
+            && cluster.health().of(record).available() < record.spec().copiesToWrite())
         || blocksClones(record);
   }
 

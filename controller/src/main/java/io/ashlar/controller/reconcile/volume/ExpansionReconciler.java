@@ -7,7 +7,9 @@ import io.ashlar.controller.state.Operations.Expanding;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Attachment;
+import io.ashlar.model.CoordinatorRef;
 import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +54,7 @@ public final class ExpansionReconciler {
                   problem.append(why.getMessage()).append("; ");
                 }));
     if (inSyncLeft(record, left)) {
+      promptCoordinator(record).ifPresent(why -> problem.append(why.getMessage()));
       record.replicas().stream()
           .filter(member -> record.attachedTo(member.node()))
           .forEach(member -> left.add(member.replica()));
@@ -82,6 +85,27 @@ public final class ExpansionReconciler {
   private boolean inSyncLeft(VolumeRecord record, List<Long> left) {
     return record.membership().members().stream()
         .anyMatch(member -> member.inSync() && left.contains(member.replica()));
+  }
+
+  /**
+   * An idle coordinator evicts an unreachable replica only once it knows that this waits for it.
+   */
+  private Optional<AgentException> promptCoordinator(VolumeRecord record) {
+    Optional<NodeId> node =
+        record
+            .membership()
+            .coordinator()
+            .map(CoordinatorRef::node)
+            .filter(record::attachedTo)
+            .filter(cluster.nodes()::isReachable);
+    try {
+      if (node.isPresent()) {
+        cluster.agents().openCoordinator(node.get(), record.id());
+      }
+      return Optional.empty();
+    } catch (AgentException failed) {
+      return Optional.of(failed);
+    }
   }
 
   private Optional<AgentException> resizeAttached(VolumeRecord record) {

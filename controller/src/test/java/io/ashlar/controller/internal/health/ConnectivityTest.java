@@ -2,9 +2,11 @@ package io.ashlar.controller.internal.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.internal.network.LinkQuality;
 import io.ashlar.model.NodeId;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
@@ -24,11 +26,11 @@ final class ConnectivityTest {
   private void probe(int count, BiPredicate<Integer, Integer> fails) {
     for (int from = 1; from <= count; from++) {
       int prober = from;
-      Set<NodeId> unreachable =
+      Map<NodeId, LinkQuality> unreachable =
           IntStream.rangeClosed(1, count)
               .filter(to -> to != prober && fails.test(prober, to))
               .mapToObj(ConnectivityTest::node)
-              .collect(Collectors.toSet());
+              .collect(Collectors.toMap(it -> it, _ -> LinkQuality.DOWN));
       network.report(
           node(from),
           new Connectivity.Report(1, true, unreachable, unreachable.size() < count - 1, ""));
@@ -77,11 +79,11 @@ final class ConnectivityTest {
     assertThat(network.brokenLinks()).isEmpty();
 
     silent.clear();
-    network.report(node(3), new Connectivity.Report(2, true, Set.of(), true, ""));
+    network.report(node(3), new Connectivity.Report(2, true, Map.of(), true, ""));
     now += Connectivity.SETTLE_TIME.toNanos() / 2;
     assertThat(network.brokenLinks()).isEmpty();
 
-    network.report(node(3), new Connectivity.Report(2, false, Set.of(), true, ""));
+    network.report(node(3), new Connectivity.Report(2, false, Map.of(), true, ""));
     now += Connectivity.SETTLE_TIME.toNanos();
     assertThat(network.brokenLinks()).isEmpty();
   }

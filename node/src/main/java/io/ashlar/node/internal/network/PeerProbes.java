@@ -1,90 +1,104 @@
 package io.ashlar.node.internal.network;
 
-import io.ashlar.control.HostPort;
+import io.ashlar.control.internal.network.LinkMapping;
 import io.ashlar.control.v1.NetworkReport;
 import io.ashlar.control.v1.NodeAddress;
+import io.ashlar.env.Clock;
+import io.ashlar.internal.network.LinkHistory;
+import io.ashlar.internal.network.LinkQuality;
+import io.ashlar.internal.network.ProbeResult;
 import io.ashlar.model.NodeId;
-import java.io.IOException;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
-import java.nio.channels.SocketChannel;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
- * Finds the peers whose replication port accepts no connection. A round tries a few peers in turn
- * and those that have failed, so a healthy cluster costs each node the same whatever its size.
+ * Chooses the peers to probe, and reports their links. A round tries a few peers in turn and those
+ * that have shown a fault, so a healthy cluster costs each node the same whatever its size.
  * Confined to one thread.
  */
 final class PeerProbes {
   static final int PEERS_PER_ROUND = 4;
+  static final int GOOD_LINKS_REPORTED = 16;
 
-  /** Outlasts a restart of the peer's daemon, and the time in which a dead one counts as alive. */
-  static final int FAILURES_TO_REPORT = 4;
-
-  private static final int FAILING_MAX = 256;
-  private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(1500);
-
-  /** Connects to all addresses at once, and returns those that accepted. */
   @FunctionalInterface
-  interface Dialer {
-    Set<String> accepting(Set<String> addresses) throws IOException;
+  interface Prober {
+    CompletableFuture<ProbeResult> probe(String address, boolean measures);
   }
 
   private final NodeId self;
-  private final Dialer dialer;
-  private final Map<NodeAddress, Integer> failures = new HashMap<>();
+  private final Prober prober;
+  private final Clock clock;
+  private final Map<NodeAddress, LinkHistory> histories = new HashMap<>();
 
   /**
    * The rotation continues after this node. Each starts behind itself, which spreads the probes.
    */
   private String last;
 
-  PeerProbes(NodeId self, Dialer dialer) {
+  PeerProbes(NodeId self, Prober prober, Clock clock) {
     this.self = self;
-    this.dialer = dialer;
+    this.prober = prober;
+    this.clock = clock;
     this.last = self.value();
   }
 
-  NetworkReport.Builder round(List<NodeAddress> nodes) throws IOException {
-    failures.keySet().retainAll(new HashSet<>(nodes)); // a peer with a new address starts afresh
-    List<NodeAddress> probed = new ArrayList<>(next(nodes));
-    probed.addAll(failures.keySet());
-    Set<String> accepting =
-        dialer.accepting(
-            probed.stream().map(NodeAddress::getReplicationAddress).collect(Collectors.toSet()));
-    for (NodeAddress peer : probed) {
-      if (accepting.contains(peer.getReplicationAddress())) {
-        failures.remove(peer);
-      } else if (failures.size() < FAILING_MAX || failures.containsKey(peer)) {
-        failures.merge(peer, 1, (count, _) -> Math.min(count + 1, FAILURES_TO_REPORT));
+  /**
+   * Blocks until all probes have ended.
+   *
+   * @param measures whether the feature level allows more than a test of reachability
+   */
+  NetworkReport.Builder round(List<NodeAddress> nodes, boolean measures) {
+    histories.keySet().retainAll(new HashSet<>(nodes)); // a peer with a new address starts afresh
+    Map<NodeAddress, CompletableFuture<ProbeResult>> probes = new HashMap<>();
+    Stream.concat(next(nodes).stream(), watched())
+        .forEach(peer -> probes.put(peer, prober.probe(peer.getReplicationAddress(), measures)));
+    probes.forEach(
+        (peer, probe) ->
+            histories
+                .computeIfAbsent(peer, _ -> new LinkHistory())
+                .add(probe.join(), clock.nanos()));
+
+    NetworkReport.Builder report =
+        NetworkReport.newBuilder()
+            .setReachesPeer(
+                probes.values().stream()
+                    .anyMatch(it -> it.join().kind() == ProbeResult.Kind.PASSED));
+    Stream<NodeAddress> good = known().filter(peer -> !isWatched(peer)).limit(GOOD_LINKS_REPORTED);
+    for (NodeAddress peer : Stream.concat(watched(), good).limit(LinkMapping.LINKS_MAX).toList()) {
+      LinkQuality link = histories.get(peer).quality(clock.nanos());
+      if (!link.reachable()) {
+        report.addUnreachablePeers(peer.getNodeId());
+      }
+      if (measures) {
+        report.addLinks(LinkMapping.message(peer.getNodeId(), link));
       }
     }
-    return NetworkReport.newBuilder()
-        .setReachesPeer(!accepting.isEmpty())
-        .addAllUnreachablePeers(
-            failures.entrySet().stream()
-                .filter(it -> it.getValue() == FAILURES_TO_REPORT)
-                .map(it -> it.getKey().getNodeId())
-                .sorted()
-                .toList());
+    return report;
+  }
+
+  private Stream<NodeAddress> known() {
+    return histories.keySet().stream().sorted(after(self.value()));
+  }
+
+  private Stream<NodeAddress> watched() {
+    return known().filter(this::isWatched).limit(LinkMapping.LINKS_MAX);
+  }
+
+  private boolean isWatched(NodeAddress peer) {
+    LinkHistory history = histories.get(peer);
+    return history != null && history.needsWatching(clock.nanos());
   }
 
   private List<NodeAddress> next(List<NodeAddress> nodes) {
     List<NodeAddress> next =
         nodes.stream()
-            .filter(it -> !it.getNodeId().equals(self.value()) && !failures.containsKey(it))
-            .sorted(
-                Comparator.comparing((NodeAddress it) -> it.getNodeId().compareTo(last) <= 0)
-                    .thenComparing(NodeAddress::getNodeId))
+            .filter(it -> !it.getNodeId().equals(self.value()) && !isWatched(it))
+            .sorted(after(last))
             .limit(PEERS_PER_ROUND)
             .toList();
     if (!next.isEmpty()) {
@@ -93,55 +107,8 @@ final class PeerProbes {
     return next;
   }
 
-  /** The {@link Dialer} over TCP. It sends nothing, so the peer logs nothing. */
-  static Set<String> connect(Set<String> addresses) throws IOException {
-    Set<String> accepting = new HashSet<>();
-    List<SocketChannel> sockets = new ArrayList<>();
-    try (Selector selector = Selector.open()) {
-      int pending = 0;
-      for (String address : addresses) {
-        SocketChannel socket = SocketChannel.open();
-        sockets.add(socket);
-        socket.configureBlocking(false);
-        try {
-          if (socket.connect(HostPort.parse(address).address())) {
-            accepting.add(address);
-          } else {
-            socket.register(selector, SelectionKey.OP_CONNECT, address);
-            pending++;
-          }
-        } catch (IOException | IllegalArgumentException noRoute) {
-          socket.close();
-        }
-      }
-      long endNanos = System.nanoTime() + CONNECT_TIMEOUT.toNanos();
-      while (pending > 0
-          && endNanos - System.nanoTime() > 0
-          && !Thread.currentThread().isInterrupted()) {
-        long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime()));
-        pending -= selector.select(key -> finish(key, accepting), millis);
-      }
-      selector.selectNow(key -> finish(key, accepting)); // in case this thread was starved
-    } finally {
-      for (SocketChannel socket : sockets) {
-        socket.close();
-      }
-    }
-    return accepting;
-  }
-
-  private static void finish(SelectionKey key, Set<String> accepting) {
-    key.cancel();
-    if (isConnected((SocketChannel) key.channel())) {
-      accepting.add((String) key.attachment());
-    }
-  }
-
-  private static boolean isConnected(SocketChannel socket) {
-    try {
-      return socket.finishConnect();
-    } catch (IOException refused) {
-      return false;
-    }
+  private static Comparator<NodeAddress> after(String name) {
+    return Comparator.comparing((NodeAddress it) -> it.getNodeId().compareTo(name) <= 0)
+        .thenComparing(NodeAddress::getNodeId);
   }
 }

@@ -9,6 +9,7 @@ import io.ashlar.guard.RareLog;
 import io.ashlar.internal.network.LocalAddress;
 import io.ashlar.internal.network.NetworkSelector;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.node.agent.HeartbeatListener;
 import io.ashlar.node.gateway.GatewayFiles;
 import java.io.IOException;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the replication server and the NFS gateway on the node's address in the storage network,
- * and reports in heartbeats which peers cannot be reached. Runs on a thread of its own.
+ * and reports its links to the peers in heartbeats. Runs on a thread of its own.
  */
 public final class StorageNetwork implements HeartbeatListener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StorageNetwork.class);
@@ -42,6 +43,7 @@ public final class StorageNetwork implements HeartbeatListener, AutoCloseable {
   }
 
   private final ReplicationAddress address;
+  private final TcpProber prober = new TcpProber();
   private final PeerProbes probes;
   private final GatewayFiles gateway;
   private final ScheduledExecutorService thread =
@@ -50,6 +52,7 @@ public final class StorageNetwork implements HeartbeatListener, AutoCloseable {
   private volatile List<NodeAddress> peers = List.of();
   private volatile Optional<NetworkReport> report = Optional.empty();
   private volatile HostPort listening;
+  private volatile boolean measures;
   private Runnable stopListening = () -> {};
   private long rounds;
 
@@ -60,7 +63,7 @@ public final class StorageNetwork implements HeartbeatListener, AutoCloseable {
       NodeId node, Optional<NetworkSelector> selector, HostPort configured, GatewayFiles gateway)
       throws IOException {
     this.address = new ReplicationAddress(selector, configured, LocalAddress::all);
-    this.probes = new PeerProbes(node, PeerProbes::connect);
+    this.probes = new PeerProbes(node, prober, System::nanoTime);
     this.gateway = gateway;
     address.refresh();
     this.listening = address.current();
@@ -93,7 +96,7 @@ public final class StorageNetwork implements HeartbeatListener, AutoCloseable {
       if (rounds++ % ROUNDS_PER_REFRESH == 0) {
         follow(server, advertise);
       }
-      publish(probes.round(peers).setMissingNetwork(address.missingNetwork()).build());
+      publish(probes.round(peers, measures).setMissingNetwork(address.missingNetwork()).build());
     } catch (IOException | RuntimeException failed) {
       RARE.warn("round", "event=network_check_failed reason=\"{}\"", failed.toString());
     }
@@ -129,11 +132,16 @@ public final class StorageNetwork implements HeartbeatListener, AutoCloseable {
   @Override
   public Consumer<HeartbeatReply> sending(HeartbeatRequest.Builder request) {
     report.ifPresent(request::setNetwork);
-    return _ -> {};
+    return reply -> {
+      if (Feature.LINK_REPORTS.enabledAt(reply.getFeatureLevel())) {
+        measures = true;
+      }
+    };
   }
 
   @Override
   public void close() {
     thread.shutdownNow();
+    prober.close();
   }
 }

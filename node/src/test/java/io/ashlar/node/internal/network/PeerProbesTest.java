@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.control.v1.NetworkReport;
 import io.ashlar.control.v1.NodeAddress;
+import io.ashlar.internal.network.LinkHistory;
+import io.ashlar.internal.network.ProbeResult;
 import io.ashlar.model.NodeId;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -14,7 +15,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -24,20 +25,26 @@ final class PeerProbesTest {
   private final PeerProbes probes =
       new PeerProbes(
           new NodeId("n05"),
-          addresses -> {
-            dialled.add(addresses);
-            return addresses.stream().filter(it -> !down.contains(it)).collect(Collectors.toSet());
-          });
+          (address, _) -> {
+            dialled.getLast().add(address);
+            return CompletableFuture.completedFuture(
+                ProbeResult.of(
+                    down.contains(address) ? ProbeResult.Kind.REFUSED : ProbeResult.Kind.PASSED));
+          },
+          () -> 0);
+  private boolean measures;
 
   private static NodeAddress node(String name, String address) {
     return NodeAddress.newBuilder().setNodeId(name).setReplicationAddress(address).build();
   }
 
-  private NetworkReport rounds(int count, List<NodeAddress> nodes) throws IOException {
-    for (int round = 1; round < count; round++) {
-      var _ = probes.round(nodes);
+  private NetworkReport rounds(int count, List<NodeAddress> nodes) {
+    NetworkReport last = null;
+    for (int round = 0; round < count; round++) {
+      dialled.add(new HashSet<>());
+      last = probes.round(nodes, measures).build();
     }
-    return probes.round(nodes).build();
+    return last;
   }
 
   @Test
@@ -50,13 +57,21 @@ final class PeerProbesTest {
     assertThat(dialled.stream().flatMap(Set::stream).distinct())
         .hasSize(40)
         .doesNotContain("n05:1");
+
+    measures = true;
+    down.add("n03:1");
+    assertThat(rounds(14, nodes).getLinksList())
+        .hasSize(1 + PeerProbes.GOOD_LINKS_REPORTED)
+        .filteredOn(it -> !it.getReachable())
+        .extracting(it -> it.getPeer())
+        .containsExactly("n03");
   }
 
   @Test
   void aPeerIsReportedAfterSeveralFailuresUntilItRespondsOrMoves() throws Exception {
     List<NodeAddress> nodes = List.of(node("a", "a:1"), node("b", "b:1"));
     down.add("a:1");
-    assertThat(rounds(PeerProbes.FAILURES_TO_REPORT - 1, nodes).getUnreachablePeersList())
+    assertThat(rounds(LinkHistory.FAILURES_TO_REPORT - 1, nodes).getUnreachablePeersList())
         .isEmpty();
     assertThat(rounds(1, nodes))
         .isEqualTo(
@@ -74,17 +89,24 @@ final class PeerProbesTest {
   }
 
   @Test
-  void onlyAListeningPortAccepts() throws Exception {
+  void aListeningPortIsMeasuredEvenIfItsDaemonIsStuck() throws Exception {
     InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
-    try (ServerSocket open = new ServerSocket(0, 1, loopback);
+    try (TcpProber tcp = new TcpProber();
+        ServerSocket open = new ServerSocket(0, 1, loopback);
         Socket notListening = new Socket()) {
       notListening.bind(new InetSocketAddress(loopback, 0));
       String accepting = "127.0.0.1:" + open.getLocalPort();
 
-      assertThat(
-              PeerProbes.connect(
-                  Set.of(accepting, "127.0.0.1:" + notListening.getLocalPort(), "no port")))
-          .containsExactly(accepting);
+      ProbeResult measured = tcp.probe(accepting, true).join();
+      assertThat(measured.kind()).isEqualTo(ProbeResult.Kind.PASSED);
+      assertThat(measured.packets()).isPositive();
+      assertThat(measured.lost()).isZero();
+      assertThat(measured.frameBytes()).isGreaterThanOrEqualTo(1500);
+      assertThat(tcp.probe(accepting, false).join())
+          .isEqualTo(ProbeResult.of(ProbeResult.Kind.PASSED));
+      for (String closed : List.of("127.0.0.1:" + notListening.getLocalPort(), "no port")) {
+        assertThat(tcp.probe(closed, true).join().kind()).isEqualTo(ProbeResult.Kind.REFUSED);
+      }
     }
   }
 }

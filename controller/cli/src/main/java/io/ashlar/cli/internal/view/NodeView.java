@@ -1,9 +1,11 @@
 package io.ashlar.cli.internal.view;
 
 import io.ashlar.cli.internal.client.generated.Node;
+import io.ashlar.cli.internal.client.generated.PeerLink;
 import io.ashlar.cli.internal.client.generated.Pool;
 import io.ashlar.cli.internal.client.generated.Scheduling;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.ToLongFunction;
 
 /** Nodes as text. */
@@ -11,7 +13,16 @@ public final class NodeView implements View<Node> {
   @Override
   public List<String> columns() {
     return List.of(
-        "NAME", "STATE", "SIZE", "FREE", "COPIES", "ATTACHED", "VERSION", "ZONE", "FRONT-END");
+        "NAME",
+        "STATE",
+        "SIZE",
+        "FREE",
+        "COPIES",
+        "ATTACHED",
+        "VERSION",
+        "ZONE",
+        "FRONT-END",
+        "LINKS");
   }
 
   @Override
@@ -25,7 +36,32 @@ public final class NodeView implements View<Node> {
         Long.toString(node.attached()),
         node.version(),
         Tables.orDash(node.zone().orElse("")),
-        frontEnd(node));
+        frontEnd(node),
+        links(node));
+  }
+
+  /** The faulty ones: "lossy:node3", or "lossy (at fault)" on the node that causes them. */
+  private static String links(Node node) {
+    List<PeerLink> links = node.links().orElse(List.of());
+    List<PeerLink> faulty = links.stream().filter(it -> !it.state().equals("ok")).toList();
+    if (faulty.isEmpty()) {
+      return links.isEmpty() ? "-" : "ok";
+    }
+    PeerLink first = faulty.getFirst();
+    return node.linkAtFault().orElse(false)
+        ? first.state() + " (at fault)"
+        : first.state() + ":" + first.peer() + (faulty.size() > 1 ? "+" + (faulty.size() - 1) : "");
+  }
+
+  private static String describe(PeerLink link) {
+    return link.state().equals("ok")
+        ? String.format(
+            Locale.ROOT,
+            "%s ok, round trip %.2f ms, MTU %d",
+            link.peer(),
+            link.roundTripMicros() / 1000.0,
+            link.mtu())
+        : "%s %s, %s".formatted(link.peer(), link.state(), link.detail());
   }
 
   private static String frontEnd(Node node) {
@@ -75,6 +111,8 @@ public final class NodeView implements View<Node> {
                         + it.diskClass().map(DiskView::classNote).orElse("")));
     lines.add("Attached", node.attached());
     node.topology().forEach((key, value) -> lines.add("Topology", key + "=" + value));
-    return lines.add("Replication", node.replicationAddress()).text();
+    lines.add("Replication", node.replicationAddress());
+    node.links().orElse(List.of()).forEach(link -> lines.add("Link", describe(link)));
+    return lines.text();
   }
 }

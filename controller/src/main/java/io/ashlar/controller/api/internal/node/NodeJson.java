@@ -5,6 +5,7 @@ import io.ashlar.control.v1.NodeStatsReply;
 import io.ashlar.controller.placement.Candidate;
 import io.ashlar.controller.state.NodeRecord;
 import io.ashlar.controller.state.PoolState;
+import io.ashlar.internal.network.LinkGraph;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -28,13 +29,16 @@ record NodeJson(
     String replicationAddress,
     List<DiskJson> disks,
     String frontEnd,
-    String frontEndWarning) {
+    String frontEndWarning,
+    List<LinkJson> links,
+    boolean linkAtFault) {
 
   /**
    * @param node with what the volumes' records have put on it
    * @param attached volumes there
    */
-  static NodeJson of(Candidate node, long attached, Optional<NodeStatsReply> stats) {
+  static NodeJson of(
+      Candidate node, long attached, Optional<NodeStatsReply> stats, LinkGraph links) {
     NodeRecord record = node.node().record();
     return new NodeJson(
         record.id().value(),
@@ -53,6 +57,8 @@ record NodeJson(
         record.replicationAddress(),
         stats.map(it -> DiskJson.allOf(record.id(), it)).orElse(null),
         stats.map(NodeStatsReply::getFrontEnd).orElse(null),
-        stats.map(NodeStatsReply::getFrontEndWarning).filter(it -> !it.isEmpty()).orElse(null));
+        stats.map(NodeStatsReply::getFrontEndWarning).filter(it -> !it.isEmpty()).orElse(null),
+        LinkJson.allOf(record.id(), links),
+        node.node().cutOff());
   }
 }

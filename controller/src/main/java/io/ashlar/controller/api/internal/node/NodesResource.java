@@ -133,7 +133,8 @@ public final class NodesResource implements Resource {
                 NodeJson.of(
                     node,
                     volumes.stream().filter(each -> each.usedBy(node.id())).count(),
-                    Optional.ofNullable(samples.get(node.id()))))
+                    Optional.ofNullable(samples.get(node.id())),
+                    cluster.nodes().connectivity().links()))
         .toList();
   }
 }
