@@ -46,6 +46,9 @@ final class Documents {
       manifest.putIfAbsent("hookFailure", manifest.textNode(""));
       manifest.putIfAbsent("lineage", manifest.nullNode());
       manifest.putIfAbsent("intervalSeconds", manifest.nullNode());
+      if (manifest.path("lineage") instanceof ObjectNode lineage) {
+        lineage.putIfAbsent("formerNames", lineage.arrayNode());
+      }
       if (manifest.path("volume") instanceof ObjectNode volume) {
         volume.putIfAbsent("claimMetadata", volume.nullNode());
       }

@@ -7,6 +7,7 @@ import io.ashlar.model.VolumeId;
 import io.ashlar.wire.Message;
 import io.ashlar.wire.Message.Source;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The side effects of a {@link ReplicaMachine}. Implementations never call back synchronously. Loop
@@ -29,10 +30,13 @@ public interface ReplicaEffects {
     return false;
   }
 
-  /**
-   * Whether a linked clone reads another snapshot of the volume than these. It starts to flatten.
-   */
+  /** Whether a linked clone reads another snapshot of the volume than these. */
   default boolean sharesOtherSnapshots(VolumeId volume, List<Snapshot> wanted) {
     return false;
+  }
+
+  /** The volume's snapshots that linked clones in the pool read, and whether each is complete. */
+  default Map<Snapshot, Boolean> sharedSnapshots(VolumeId volume) {
+    return Map.of();
   }
 }

@@ -3,7 +3,9 @@ package io.ashlar.runtime;
 import io.ashlar.model.CloneSource;
 import io.ashlar.model.ReplicaMeta;
 import io.ashlar.model.Snapshot;
+import io.ashlar.model.Version;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.CloneLink;
 import io.ashlar.protocol.ReplicaMachine;
 import io.ashlar.runtime.ClonedStore.SourceState;
 import io.ashlar.store.ReplicaStore;
@@ -116,7 +118,10 @@ final class PoolClones implements ClonedStore.Sources {
     find(volume).ifPresent(it -> it.hydrator.endDeferral("requested"));
   }
 
-  /** The volume's snapshots that clones read although they are not wanted. Those clones hydrate. */
+  /**
+   * The volume's snapshots that clones read although they are not wanted. Full clones then hydrate.
+   * Linked ones wait for the controller, which knows whether their copies fit.
+   */
   List<CloneSource> retain(VolumeId volume, List<Snapshot> wanted) {
     List<CloneSource> retained = new ArrayList<>();
     clones.forEach(
@@ -130,9 +135,25 @@ final class PoolClones implements ClonedStore.Sources {
                 .ifPresent(
                     it -> {
                       retained.add(it);
-                      ports.timers().after(0, () -> startHydration(id));
+                      if (!it.isShared()) {
+                        ports.timers().after(0, () -> startHydration(id));
+                      }
                     }));
     return retained;
+  }
+
+  Map<Snapshot, Boolean> sharedSnapshots(VolumeId volume) {
+    Map<Snapshot, Boolean> complete = new TreeMap<>(OLDEST_FIRST);
+    clones.values().stream()
+        .flatMap(it -> it.store.meta().source().stream())
+        .filter(it -> it.volume().equals(volume) && it.link() != CloneLink.NONE)
+        .forEach(it -> complete.put(it.snapshot(), state(it) == SourceState.HERE));
+    return complete;
+  }
+
+  /** A resync that is under way has not accounted for a new link. */
+  boolean canClone(CloneSource source) {
+    return state(source.withLink(CloneLink.NONE)) == SourceState.HERE;
   }
 
   @Override
@@ -147,9 +168,7 @@ final class PoolClones implements ClonedStore.Sources {
       return SourceState.STARTING;
     }
     ReplicaStore own = store instanceof ClonedStore clone ? clone.own() : store;
-    if (below != SourceState.HERE
-        || !own.isComplete()
-        || mayDiffer(machine.meta(), own, source.snapshot())) {
+    if (below != SourceState.HERE || !own.isComplete() || mayDiffer(machine.meta(), own, source)) {
       return SourceState.INCOMPLETE;
     }
     // Every read asks, and an image has a snapshot for each of its clones.
@@ -158,11 +177,16 @@ final class PoolClones implements ClonedStore.Sources {
         : SourceState.GONE;
   }
 
-  /** A resync leaves the snapshots below its base alone, unless a shard was lost (I33). */
-  private static boolean mayDiffer(ReplicaMeta meta, ReplicaStore store, Snapshot snapshot) {
+  /**
+   * A resync leaves the snapshots below its base alone, unless a shard was lost (I33). One at the
+   * base may have been created empty, but not if a linked clone read it when the resync began.
+   */
+  private static boolean mayDiffer(ReplicaMeta meta, ReplicaStore store, CloneSource source) {
+    long version = source.snapshot().version();
+    long baseMin =
+        source.link() == CloneLink.NONE || version == Version.NONE ? version + 1 : version;
     return meta.incomplete()
-        .filter(
-            it -> it.attempt() < 0 || it.base() <= snapshot.version() || !store.fresh().isEmpty())
+        .filter(it -> it.attempt() < 0 || it.base() < baseMin || !store.fresh().isEmpty())
         .isPresent();
   }
 

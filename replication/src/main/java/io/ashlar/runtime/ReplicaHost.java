@@ -218,8 +218,8 @@ public final class ReplicaHost {
   }
 
   /**
-   * The volume's snapshots that clones in this pool still read, other than the wanted ones. Those
-   * clones start to hydrate. The controller overlooks a clone whose record was lost.
+   * The volume's snapshots that clones in this pool still read, other than the wanted ones. Full
+   * clones among them start to hydrate. The controller overlooks a clone whose record was lost.
    */
   public List<Snapshot> retainForClones(VolumeId volume, List<Snapshot> wanted) {
     checkLoop();
@@ -250,7 +250,7 @@ public final class ReplicaHost {
       }
       return;
     }
-    if (meta.source().filter(it -> clones.state(it) != SourceState.HERE).isPresent()) {
+    if (meta.source().filter(it -> !clones.canClone(it)).isPresent()) {
       done.accept(Optional.of("no whole copy of " + meta.source().get() + " is here"));
       return;
     }
@@ -461,6 +461,11 @@ public final class ReplicaHost {
     @Override
     public boolean hasSource(CloneSource source) {
       return clones.state(source) != SourceState.GONE;
+    }
+
+    @Override
+    public Map<Snapshot, Boolean> sharedSnapshots(VolumeId volume) {
+      return clones.sharedSnapshots(volume);
     }
 
     @Override

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of linked clones (I32, I33), on the production store and protocol. */
 final class LinkedCloneTest {
@@ -161,6 +163,38 @@ final class LinkedCloneTest {
     assertThat(ownBlocks(second)).isEqualTo(EXTENTS * EXTENT_BLOCKS + 8);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anIdleCloneStaysCompleteWhileItsSourceCatchesUp(boolean missesASnapshot) {
+    clone.detach();
+    second.kill();
+    if (missesASnapshot) {
+      source.snapshot(ALL);
+    }
+    Liveness.fill(source, EXTENTS, EXTENT_BLOCKS);
+    second.start();
+    cluster.await("the catch-up", 60, () -> source.store(second).meta().incomplete().isPresent());
+    first.losePower();
+    cluster.pass(5);
+
+    assertThat(source.isInSync(second)).isFalse();
+    assertThat(clone.store(second).isComplete()).isTrue();
+    clone.attach(second);
+    write(0, 1);
+    assertContent(clone);
+  }
+
+  @Test
+  void clonesStayReadableWhileTheirSourceIsWrittenAndResyncs() {
+    assertThat(LongStream.range(0, Long.getLong("familySeeds", 2)))
+        .allSatisfy(
+            seed ->
+                new SweepChurn(cluster(seed, DiskProfile.HDD))
+                    .linked((int) (seed % 2))
+                    .beneathClones()
+                    .run());
+  }
+
   @Test
   void aSourceThatIsBeingRebuiltIsNotRead() {
     LiveNode third = cluster.node(2);
@@ -194,6 +228,13 @@ final class LinkedCloneTest {
     Liveness.fill(source, 1, 1);
     source.change(old -> MembershipRules.withoutSnapshot(old, image.number()));
     second.start();
+    cluster.pass(30);
+    assertThat(clone.store(first).storedBytes() + clone.store(second).storedBytes())
+        .as("copied unasked")
+        .isZero();
+    assertContent(clone);
+
+    second.host.startHydration(clone.id());
     awaitInSync(source, second);
 
     assertContent(clone);

@@ -29,11 +29,14 @@ import io.ashlar.protocol.CoordinatorMachine;
 import io.ashlar.runtime.NodePorts;
 import io.ashlar.runtime.VolumeCoordinator;
 import io.ashlar.store.ReplicaStore;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
@@ -51,6 +54,7 @@ final class LiveVolume implements RecordStore {
   private final TreeMap<Long, Long> content = new TreeMap<>();
 
   private final Map<Integer, Map<Long, Long>> snapshots = new HashMap<>();
+  private final Set<Snapshot> cloned = new HashSet<>();
   private Membership membership;
   private long revision;
   private VolumeCoordinator coordinator;
@@ -90,6 +94,7 @@ final class LiveVolume implements RecordStore {
             cluster.nodes.stream().filter(this::isInSync).toList(),
             Optional.of(new CloneSource(id, snapshot, CloneLink.KEPT)));
     clone.content.putAll(snapshots.get(snapshot.number()));
+    cloned.add(snapshot);
     clone.attach(cluster.node(0));
     return clone;
   }
@@ -238,11 +243,13 @@ final class LiveVolume implements RecordStore {
     return membership.snapshot(number).orElseThrow();
   }
 
-  /** Deletes snapshots at random until this many are left. */
+  /** Deletes snapshots at random until this many are left besides those of clones. */
   void thinSnapshots(int keep) {
-    while (membership.snapshots().size() > keep) {
-      int victim = cluster.rng.nextInt(membership.snapshots().size());
-      change(old -> MembershipRules.withoutSnapshot(old, old.snapshots().get(victim).number()));
+    List<Snapshot> free = new ArrayList<>(membership.snapshots());
+    free.removeAll(cloned);
+    while (free.size() > keep) {
+      Snapshot victim = free.remove(cluster.rng.nextInt(free.size()));
+      change(old -> MembershipRules.withoutSnapshot(old, victim.number()));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile;
 
+import io.ashlar.controller.internal.health.UnrecordedReplicas;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.internal.space.SpaceAdmission;
@@ -81,9 +82,9 @@ public record Cluster(
     return new CloneSources(volumes);
   }
 
-  /** See {@link CloneSources#isNeeded}. */
+  /** See {@link CloneSources#isNeeded}. Also counts clones that have lost their records. */
   public boolean isNeeded(VolumeRecord volume, int snapshot) {
-    return cloneSources().isNeeded(volume, snapshot);
+    return cloneSources().isNeeded(volume, snapshot) || UnrecordedReplicas.mayRead(this, volume);
   }
 
   /** See {@link CloneSources#madeFrom}. */

@@ -1,9 +1,12 @@
 package io.ashlar.backup.internal;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.backup.Manifest;
 import io.ashlar.model.StoredAs;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Where a volume's data comes from. It is in the volume's record and in each of its manifests, so
@@ -17,6 +20,7 @@ import java.util.List;
  * @param promoted it was a standby, so its predecessor must take no more writes
  * @param forkedFrom the cluster from which the data was restored without a switchover, or empty
  * @param supersedes what it is known to replace, oldest first
+ * @param formerNames of the volumes that held its claim before it; absent while empty
  */
 public record Lineage(
     @StoredAs("cluster") String cluster,
@@ -26,7 +30,9 @@ public record Lineage(
     @StoredAs("forkPoint") int forkPoint,
     @StoredAs("promoted") boolean promoted,
     @StoredAs("forkedFrom") String forkedFrom,
-    @StoredAs("supersedes") List<Superseded> supersedes) {
+    @StoredAs("supersedes") List<Superseded> supersedes,
+    @StoredAs(value = "formerNames", since = 5) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<String> formerNames) {
 
   /** As a snapshot number: all that the volume holds or will hold. */
   public static final int EVERYTHING = Integer.MAX_VALUE;
@@ -40,11 +46,12 @@ public record Lineage(
 
   public Lineage {
     supersedes = List.copyOf(supersedes);
+    formerNames = List.copyOf(Objects.requireNonNullElse(formerNames, List.of()));
   }
 
   /** Of a volume that replaces nothing. An empty cluster is unknown. */
   public static Lineage root(String cluster) {
-    return new Lineage(cluster, 0, 0, "", 0, false, "", List.of());
+    return new Lineage(cluster, 0, 0, "", 0, false, "", List.of(), List.of());
   }
 
   /** The last snapshot of that volume that this one replaces; -1 if it does not know the volume. */
@@ -77,12 +84,21 @@ public record Lineage(
         forkPoint,
         promoted,
         forkedFrom,
-        supersedes);
+        supersedes,
+        formerNames);
   }
 
   public Lineage from(String volume, int snapshot, boolean asStandby, String fromCluster) {
     return new Lineage(
-        cluster, sequence, sinceMillis, volume, snapshot, asStandby, fromCluster, supersedes);
+        cluster,
+        sequence,
+        sinceMillis,
+        volume,
+        snapshot,
+        asStandby,
+        fromCluster,
+        supersedes,
+        formerNames);
   }
 
   public Lineage superseding(String volume, long itsSequence, int upTo) {
@@ -97,6 +113,25 @@ public record Lineage(
         forkPoint,
         promoted,
         forkedFrom,
-        next.subList(Math.max(0, next.size() - SUPERSEDED_MAX), next.size()));
+        next.subList(Math.max(0, next.size() - SUPERSEDED_MAX), next.size()),
+        formerNames);
+  }
+
+  /** Beyond the limit it keeps the first name and the latest ones. */
+  public Lineage withFormerNames(Stream<String> oldestFirst) {
+    List<String> names = new ArrayList<>(oldestFirst.distinct().toList());
+    while (names.size() > SUPERSEDED_MAX) {
+      names.remove(1);
+    }
+    return new Lineage(
+        cluster,
+        sequence,
+        sinceMillis,
+        predecessor,
+        forkPoint,
+        promoted,
+        forkedFrom,
+        supersedes,
+        names);
   }
 }

@@ -89,6 +89,12 @@ public enum Feature {
   REPLICA_PROBES(4),
   /** Resyncs and rollbacks find changed blocks with sweep messages. */
   SWEEPS(4),
+  /** A backup's record lists the further targets that hold it. */
+  BACKUP_COPIES(5),
+  /** Rewinds and promotions are recorded in backup targets. */
+  HISTORY_NOTES(5),
+  /** A volume's lineage has the names of its claim's earlier volumes. */
+  FORMER_NAMES(5),
   /** Nodes probe the quality of their links, and the controller acts on their reports. */
   LINK_REPORTS(5);
 

@@ -16,6 +16,7 @@ import io.ashlar.wire.Message.Outcome;
 import io.ashlar.wire.internal.Sweep;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -104,7 +105,7 @@ final class SweepTarget {
         source.filter(it -> it.isShared() && context.effects().hasSource(it));
     // Without its source, a clone lacks blocks in extents that it never changed (I33).
     boolean unlinks = !link.equals(source);
-    long base = unlinks ? Version.NONE : Math.min(knownBase, cap);
+    long base = unlinks ? Version.NONE : baseBeneathClones(knownBase, cap, kept, wanted);
     ResyncMarks marks =
         metaWriter
             .latest()
@@ -124,6 +125,22 @@ final class SweepTarget {
                 .withSource(link)
                 .withSizeBytes(Math.max(old.sizeBytes(), begin.sizeBytes())),
         unlessClosed(() -> storeMarks(_ -> marks, () -> createSnapshots(begin, kept, prepared))));
+  }
+
+  /**
+   * Linked clones may read the snapshots up to the base (I33). The known base lags, but a complete
+   * snapshot proves that the replica durably has every write up to its version (I16).
+   */
+  private long baseBeneathClones(
+      long knownBase, long cap, List<Snapshot> kept, List<Snapshot> wanted) {
+    Map<Snapshot, Boolean> shared = context.effects().sharedSnapshots(store.meta().volume());
+    long proven =
+        kept.stream()
+            .filter(it -> shared.getOrDefault(it, false))
+            .mapToLong(Snapshot::version)
+            .reduce(knownBase, Math::max);
+    boolean recreatesShared = wanted.stream().skip(kept.size()).anyMatch(shared::containsKey);
+    return Math.min(proven, recreatesShared ? Math.max(Version.NONE, cap - 1) : cap);
   }
 
   private void createSnapshots(Sweep.Begin begin, List<Snapshot> kept, Runnable then) {

@@ -12,6 +12,8 @@ public enum Presence {
   UNKNOWN("not reported by its node"),
   MISSING("not on the node's disks"),
   SHARD_MISSING("partly on a disk that is absent or has failed"),
+  /** A node reports both causes in the same way. */
+  CLONE_INCOMPLETE("incomplete: its source's replica there is not complete, or a disk is absent"),
   /** Recorded as in sync, but its disk was reset to an earlier state. */
   STALE("older than its last recorded writes");
 
@@ -31,7 +33,7 @@ public enum Presence {
       return MISSING;
     }
     if (replica.get().shardMissing()) {
-      return SHARD_MISSING;
+      return replica.get().needsSource() ? CLONE_INCOMPLETE : SHARD_MISSING;
     }
     return member.inSync() && replica.get().promisedEpoch() < Version.epoch(settled)
         ? STALE

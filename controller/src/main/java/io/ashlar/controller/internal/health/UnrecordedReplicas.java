@@ -4,10 +4,14 @@ import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.Grave;
 import io.ashlar.controller.state.VolumeKeys;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The replicas on reachable nodes that have neither a record nor a tombstone.
@@ -17,24 +21,35 @@ import java.util.stream.Collectors;
 public record UnrecordedReplicas(int volumes, long bytes) {
   /** From caches and the nodes' last reports. Does not block. */
   public static UnrecordedReplicas of(Cluster cluster) {
+    List<ObservedReplica> found =
+        on(
+            cluster,
+            cluster.nodes().all().stream().filter(NodeStatus::reachable).map(NodeStatus::id));
+    return new UnrecordedReplicas(
+        (int) found.stream().map(ObservedReplica::volume).distinct().count(),
+        found.stream().mapToLong(it -> it.storedBytes() + it.snapshotBytes()).sum());
+  }
+
+  /** Whether a clone without a record lies beside the volume, and may read any of its snapshots. */
+  public static boolean mayRead(Cluster cluster, VolumeRecord volume) {
+    return on(cluster, volume.replicas().stream().map(Member::node)).stream()
+        .anyMatch(ObservedReplica::needsSource);
+  }
+
+  private static List<ObservedReplica> on(Cluster cluster, Stream<NodeId> nodes) {
     List<ObservedReplica> unnamed =
-        cluster.nodes().all().stream()
-            .filter(NodeStatus::reachable)
-            .flatMap(node -> cluster.nodes().observations().unnamed(node.id()).stream())
+        nodes
+            .flatMap(node -> cluster.nodes().observations().unnamed(node).stream())
             .filter(replica -> !hasRecord(cluster, replica.volume()))
             .toList();
     if (unnamed.isEmpty()) {
-      return new UnrecordedReplicas(0, 0);
+      return unnamed;
     }
     Set<Long> tombstoned =
         cluster.graves().cached().values().stream()
             .map(Grave::incarnation)
             .collect(Collectors.toSet());
-    List<ObservedReplica> found =
-        unnamed.stream().filter(it -> !tombstoned.contains(it.incarnation())).toList();
-    return new UnrecordedReplicas(
-        (int) found.stream().map(ObservedReplica::volume).distinct().count(),
-        found.stream().mapToLong(it -> it.storedBytes() + it.snapshotBytes()).sum());
+    return unnamed.stream().filter(it -> !tombstoned.contains(it.incarnation())).toList();
   }
 
   private static boolean hasRecord(Cluster cluster, VolumeId volume) {

@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.controller.internal.clone.CloneModes;
 import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
@@ -136,7 +137,7 @@ public final class ClaimLabelSync {
     ParameterLocks.requireKept(Parameters.ofVolume(record), changes);
     VolumeSpec next = Parameters.changes(changes).applied(record.spec()).withClaim(claim, changes);
     DiskClassChecks.requireChange(cluster, record.spec(), next);
-    CloneModes.requireLevel(cluster, next);
+    CloneModes.requireChange(cluster, record, next);
     Capacity.requireWritable(cluster, record, next);
     if (write(volume, next) && !changes.isEmpty()) {
       events.volume(record.id(), Events.normal("LabelsApplied", "Applied %s", changes));

@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.controller.internal.clone.CloneModes;
 import io.ashlar.controller.internal.request.Checks;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Reconciliation;
@@ -237,6 +238,9 @@ final class VolumeCreator {
       Placement.Plan plan) {
     // One replica is enough for a clone: the others are rebuilt from it.
     int needed = source.isPresent() ? 1 : spec.failureMode().copiesToWrite(spec.replicas());
+    if (source.isPresent() && plan.chosen().isEmpty()) {
+      throw noSiteFor(spec, source.get(), plan);
+    }
     if (plan.chosen().size() < needed) {
       // The provisioner retries RESOURCE_EXHAUSTED only after a minute.
       boolean temporary = plan.chosen().size() + plan.unreachable() >= needed;
@@ -286,6 +290,19 @@ final class VolumeCreator {
                 .map(it -> VolumeHistory.withLineage(record, it))
                 .orElse(record))
         .map(Versioned::value);
+  }
+
+  private static RefusedException noSiteFor(
+      VolumeSpec clone, SnapshotContent source, Placement.Plan plan) {
+    SortedMap<NodeId, String> rejected = new TreeMap<>(plan.rejected());
+    rejected.keySet().retainAll(source.nodes());
+    Placement.Plan asked = new Placement.Plan(List.of(), rejected);
+    return new RefusedException(
+        asked.unreachable() > 0 ? Kind.UNREACHABLE : Kind.EXHAUSTED,
+        "clone '%s' must start on a node with an in-sync replica of its source, and none can take"
+            + " it; %s. Make one of them available, or give the source another replica",
+        clone.name(),
+        asked.reasons());
   }
 
   private void requireMatch(VolumeRecord existing, Validated wanted) {

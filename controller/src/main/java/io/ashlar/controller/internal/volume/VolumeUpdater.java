@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.controller.internal.clone.CloneModes;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.Reconciliation;
 import io.ashlar.controller.internal.request.VolumeRecords;
@@ -37,7 +38,7 @@ final class VolumeUpdater {
     VolumeRecords.requireRevision(found, expected);
     requireHeadroom(before, update.applied(before.spec()).sizeBytes() - before.spec().sizeBytes());
     DiskClassChecks.requireChange(cluster, before.spec(), update.applied(before.spec()));
-    CloneModes.requireLevel(cluster, update.applied(before.spec()));
+    CloneModes.requireChange(cluster, before, update.applied(before.spec()));
     boolean upgraded = cluster.volumes().allows(Feature.VOLUME_SETTINGS);
     Versioned<VolumeRecord> changed =
         records

@@ -1,10 +1,12 @@
 package io.ashlar.controller.reconcile.replica;
 
+import io.ashlar.controller.internal.clone.Family;
 import io.ashlar.controller.internal.space.GoodReplicas;
 import io.ashlar.controller.placement.PlacementRules;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.internal.SourceLink;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
 import io.ashlar.model.MembershipRules;
@@ -100,14 +102,18 @@ public final class ReplicaEviction {
 
   /**
    * The cheapest replica to lose: out of sync, then unreachable, then misplaced, then remote from
-   * the attachment. Ties prefer a replica that shares its zone.
+   * the attachment. Ties prefer a replica that fewer linked clones read, then a full copy, then one
+   * that shares its zone.
    */
   private Member surplus(VolumeRecord record) {
+    Family family = Family.of(cluster, record);
     List<Member> staying =
         record.membership().members().stream().filter(member -> !member.leaving()).toList();
     return staying.stream()
         .min(
             Comparator.comparingInt((Member member) -> cost(record, member))
+                .thenComparingLong(family::readersOf)
+                .thenComparing(member -> SourceLink.shares(record, member))
                 .thenComparing(
                     member -> isAlone(PlacementRules.of(record.spec()), member, staying)))
         .orElseThrow();

@@ -1,5 +1,6 @@
 package io.ashlar.controller.reconcile.snapshot;
 
+import io.ashlar.controller.internal.health.UnrecordedReplicas;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
@@ -46,7 +47,8 @@ final class SnapshotRelease {
 
   /** False also while the latest listing is too old to tell and too young to be replaced. */
   boolean isUnused(VolumeRecord volume, int snapshot) {
-    if (cluster.cloneSources().among(cluster.volumes().cached().all()).isNeeded(volume, snapshot)) {
+    if (cluster.cloneSources().among(cluster.volumes().cached().all()).isNeeded(volume, snapshot)
+        || UnrecordedReplicas.mayRead(cluster, volume)) {
       return false;
     }
     Listing listing =

@@ -134,7 +134,7 @@ final class ReplicaRequests {
             .filter(it -> it.meta().incarnation() == incarnation)
             .isPresent()
         && !pool.replicas().retainForClones(volume, List.of()).isEmpty()) {
-      done.accept(Optional.of("a clone is still copying its data"));
+      done.accept(Optional.of("a clone still reads its data"));
     } else {
       pool.replicas().delete(volume, incarnation, done);
     }

@@ -1,4 +1,4 @@
-package io.ashlar.controller.internal.volume;
+package io.ashlar.controller.internal.clone;
 
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.RefusedException;
@@ -9,17 +9,17 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.internal.Feature;
 
 /** Decides whether a new clone is linked. One that cannot be becomes a full clone. */
-final class CloneModes {
+public final class CloneModes {
   private CloneModes() {}
 
   /** Earlier releases do not know the setting. */
-  static void requireLevel(Cluster cluster, VolumeSpec spec) {
+  public static void requireLevel(Cluster cluster, VolumeSpec spec) {
     if (SourceLink.isWantedBy(spec)) {
       requireLevel(cluster);
     }
   }
 
-  static void requireLevel(Cluster cluster) {
+  public static void requireLevel(Cluster cluster) {
     if (!cluster.volumes().allows(Feature.LINKED_CLONES)) {
       throw new RefusedException(
           RefusedException.Kind.WRONG_STATE,
@@ -29,11 +29,17 @@ final class CloneModes {
     }
   }
 
-  static boolean mayLink(Cluster cluster, VolumeSpec spec, VolumeRecord source) {
+  public static boolean mayLink(Cluster cluster, VolumeSpec spec, VolumeRecord source) {
     return SourceLink.isWantedBy(spec)
         && spec.diskClass().equals(source.spec().diskClass())
         && !source.changesClass()
         && SourceLink.sources(source, id -> cluster.volume(id).map(Versioned::value)).size()
             < SourceLink.DEPTH_MAX;
+  }
+
+  /** Checks a change of an existing volume's parameters. */
+  public static void requireChange(Cluster cluster, VolumeRecord volume, VolumeSpec next) {
+    requireLevel(cluster, next);
+    Family.of(cluster, volume).requireSharing(next, () -> cluster.space().view().ledger());
   }
 }

@@ -1,0 +1,74 @@
+package io.ashlar.controller.internal.clone;
+
+import io.ashlar.controller.internal.space.ByteText;
+import io.ashlar.controller.internal.space.Ledger;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.VolumeSpec;
+import io.ashlar.controller.state.internal.SourceLink;
+import io.ashlar.model.Member;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * A source, live or deleted, with the clones that want to share its blocks.
+ *
+ * @param clones the direct ones
+ */
+public record Family(VolumeRecord source, List<VolumeRecord> clones) {
+  /** From the cache. */
+  public static Family of(Cluster cluster, VolumeRecord source) {
+    return new Family(
+        source,
+        cluster
+            .cloneSources()
+            .linkedTo(source.id())
+            .filter(it -> it.exists() && SourceLink.isKept(it))
+            .toList());
+  }
+
+  /** How many clones share the blocks of this replica of the source. */
+  public long readersOf(Member replica) {
+    return clones.stream()
+        .flatMap(Family::linkedReplicas)
+        .filter(it -> it.node().equals(replica.node()))
+        .count();
+  }
+
+  private static Stream<Member> linkedReplicas(VolumeRecord clone) {
+    return clone.replicas().stream().filter(it -> !it.leaving() && SourceLink.shares(clone, it));
+  }
+
+  /** How many of a clone's replicas would find no replica of the changed source to share. */
+  private long strandedBy(VolumeSpec next, VolumeRecord clone) {
+    long linked = Math.min(clone.spec().copies(), linkedReplicas(clone).count());
+    if (clone.changesClass()) {
+      return 0;
+    }
+    if (!next.diskClass().equals(source.spec().diskClass())
+        && !next.diskClass().equals(clone.spec().diskClass())) {
+      return linked;
+    }
+    return next.copies() < source.spec().copies() ? Math.max(0, linked - next.copies()) : 0;
+  }
+
+  /** Refuses a change of the source that would flatten clones, which cannot be undone. */
+  public void requireSharing(VolumeSpec next, Supplier<Ledger> ledger) {
+    List<VolumeRecord> affected = clones.stream().filter(it -> strandedBy(next, it) > 0).toList();
+    if (!affected.isEmpty()) {
+      throw new RefusedException(
+          RefusedException.Kind.WRONG_STATE,
+          "this change of volume '%s' would flatten replicas of %d linked clone%s, and copy up to"
+              + " %s. First make the same change to the clones, set clone-mode=full on them, or"
+              + " delete them, also from the trash",
+          source.spec().name(),
+          affected.size(),
+          affected.size() == 1 ? "" : "s",
+          ByteText.of(
+              ledger.get().ofClone(source, false).bytes()
+                  * affected.stream().mapToLong(it -> strandedBy(next, it)).sum()));
+    }
+  }
+}
