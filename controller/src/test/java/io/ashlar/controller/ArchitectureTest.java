@@ -79,7 +79,7 @@ final class ArchitectureTest {
             "csi|api|kubernetes|admission",
             "backup|internal.(volume|snapshot|attachment|status|operation|request|node|diagnosis)",
             "reconcile|failover|recovery|share|health|internal.(observe|expand)",
-            "placement|internal.(health|history|space|tenancy)",
+            "placement|internal.(health|history|location|clone|space|tenancy)",
             "nodes|orchestrator|store|internal.ports",
             "state");
     for (int i = 1; i < layers.size(); i++) {

@@ -6,6 +6,7 @@ import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.control.v1.ManifestRef;
 import io.ashlar.control.v1.ManifestText;
+import io.ashlar.controller.internal.location.Locations;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.orchestrator.Events;
 import io.ashlar.controller.reconcile.Cluster;
@@ -68,7 +69,13 @@ final class BackupReconciler {
 
   boolean wanted(BackupRecord backup) {
     return (backup.busy() && backup.attempt().isDue(cluster.platform().epochMillis()))
-        || catalog.targets.cached().get(backup.target()).isEmpty();
+        || deletedTarget(backup).isPresent();
+  }
+
+  private Optional<String> deletedTarget(BackupRecord backup) {
+    return Locations.of(backup).stream()
+        .filter(it -> catalog.targets.cached().get(it).isEmpty())
+        .findFirst();
   }
 
   Step step(String key) {
@@ -83,9 +90,10 @@ final class BackupReconciler {
 
   private Step step(Versioned<BackupRecord> stored) {
     BackupRecord backup = stored.value();
-    if (catalog.targets.cached().get(backup.target()).isEmpty()) {
-      if (catalog.targets.get(backup.target()).isEmpty() && movers.cancel(backup.attempt())) {
-        catalog.backups.delete(stored);
+    Optional<String> deleted = deletedTarget(backup);
+    if (deleted.isPresent()) {
+      if (catalog.targets.get(deleted.get()).isEmpty() && movers.cancel(backup.attempt())) {
+        var _ = catalog.forget(stored, deleted.get());
       }
       return Step.DONE;
     }

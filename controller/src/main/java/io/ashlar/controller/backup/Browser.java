@@ -35,12 +35,13 @@ record Browser(Catalog catalog, Movers movers, TargetCredentials credentials)
         request(backup.id(), keySecret, query),
         opening -> {
           Backups.requireReady(backup);
+          String target = catalog.readableIn(backup, 0);
           opening
-              .setTarget(credentials.access(backup.target()))
+              .setTarget(credentials.access(target))
               .setPoint(credentials.point(backup.manifest(), keySecret));
           // Until the target's next listing, which sees the node's lease.
           catalog.targets.update(
-              backup.target(),
+              target,
               it ->
                   it.withOpen(Stream.concat(it.open().stream(), Stream.of(backup.id())).toList()));
         });

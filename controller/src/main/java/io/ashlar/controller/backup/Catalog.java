@@ -6,6 +6,7 @@ import com.google.common.cache.CacheBuilder;
 import io.ashlar.backup.Manifest;
 import io.ashlar.controller.backup.internal.Standby;
 import io.ashlar.controller.internal.history.Histories;
+import io.ashlar.controller.internal.location.Locations;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
@@ -105,7 +106,22 @@ public final class Catalog implements AutoCloseable {
   }
 
   Stream<BackupRecord> ofVolume(String volumeId, String target) {
-    return ofVolume(volumeId).stream().filter(it -> it.target().equals(target));
+    return ofVolume(volumeId).stream().filter(it -> it.isIn(target));
+  }
+
+  /** The target to read the backup from, after this many failures. */
+  String readableIn(BackupRecord backup, int failures) {
+    return Locations.forReading(
+        backup,
+        name -> targets.cached().get(name).filter(it -> it.value().available()).isPresent(),
+        failures);
+  }
+
+  /** Records that a target no longer holds the backup. False after a lost race. */
+  boolean forget(Versioned<BackupRecord> stored, String target) {
+    return Locations.without(stored.value(), target)
+        .map(it -> backups.swap(stored, it).isPresent())
+        .orElseGet(() -> backups.delete(stored));
   }
 
   List<BackupRecord> groupOf(BackupRecord member) {
@@ -130,7 +146,7 @@ public final class Catalog implements AutoCloseable {
 
   /** What the volume's next backup builds on. */
   Optional<BackupRecord> base(String volumeId, String target) {
-    return newest(volumeId, target, it -> it.good() && it.base());
+    return newest(volumeId, target, it -> it.good() && it.base() && it.target().equals(target));
   }
 
   /** A standby beside the backups that it follows, from the caches. */

@@ -1,5 +1,7 @@
 package io.ashlar.controller.backup;
 
+import io.ashlar.backup.Manifest;
+import io.ashlar.backup.internal.Lineage;
 import io.ashlar.controller.internal.history.Branch;
 import io.ashlar.controller.internal.history.ClaimHistory;
 import io.ashlar.controller.internal.history.RestorePoint;
@@ -19,7 +21,7 @@ import java.util.stream.Stream;
 /**
  * Chooses the point that a new claim comes back from. Pure.
  *
- * @param all the backups in the target, of any claim
+ * @param all the backups in all targets, of any claim
  * @param restored ids of the backups from which existing volumes of the same claim were restored
  * @param pending whether the claim exists, so that the user chooses by labelling it
  */
@@ -46,7 +48,26 @@ record ClaimChoice(
     if (history.isForked()) {
       throw undecided("its history has forked");
     }
+    Optional<Branch> promoted = heads.stream().findFirst().flatMap(history::promotedFrom);
+    if (promoted.isPresent()) {
+      throw undecided(
+          "its history has forked: its standby was promoted in cluster %s"
+              .formatted(promoted.get().lineage().cluster()));
+    }
     return heads.stream().findFirst().map(this::newestOf);
+  }
+
+  /** The same, if it needs no backup from outside these targets. */
+  Optional<RestorePoint> newestIn(Set<String> targets) {
+    Optional<RestorePoint> newest = newest();
+    Optional<BackupRecord> elsewhere =
+        newest.flatMap(RestorePoint::backup).filter(it -> targets.stream().noneMatch(it::isIn));
+    if (elsewhere.isPresent()) {
+      throw undecided(
+          "its newest backup is in another target, '%s'".formatted(elsewhere.get().target()),
+          it -> targets.stream().anyMatch(it::isIn));
+    }
+    return newest;
   }
 
   /**
@@ -101,7 +122,11 @@ record ClaimChoice(
                 LASTING.and(
                     it ->
                         it.volume().equals(head.volume())
-                            && it.backup().map(this::isUsable).orElse(true)))
+                            && it.backup()
+                                .map(
+                                    backup ->
+                                        isUsable(backup) || hasLeftItsGroup(backup, _ -> true))
+                                .orElse(true)))
             .orElseThrow(
                 () ->
                     undecided(
@@ -116,6 +141,10 @@ record ClaimChoice(
         && lastBackup.filter(it -> it.manifest().groupSize() > 1).isPresent()) {
       throw undecided("a snapshot has newer data than the last backup of its group");
     }
+    // A namespace's plan shows its choice first, and takes the whole group from one instant.
+    if (pending && readable(head).filter(it -> it.number() > point.number()).isPresent()) {
+      throw undecided("its newest backup belongs to an incomplete group", this::isUsable);
+    }
     return point
         .backup()
         .flatMap(it -> atRestoredInstant(head, it))
@@ -125,6 +154,11 @@ record ClaimChoice(
 
   /** A refusal that lists the choices. */
   RefusedException undecided(String why) {
+    return undecided(why, _ -> false);
+  }
+
+  /** Also offers the newest backup that meets a condition. */
+  private RefusedException undecided(String why, Predicate<BackupRecord> alternative) {
     if (!pending) {
       return new RefusedException(RefusedException.Kind.WRONG_STATE, "%s", why);
     }
@@ -138,6 +172,13 @@ record ClaimChoice(
                         it ->
                             Stream.of(
                                 readable(it),
+                                it.newest(
+                                    point ->
+                                        point
+                                                .backup()
+                                                .filter(alternative.and(BackupRecord::good))
+                                                .isPresent()
+                                            && !it.isDiscarded(point)),
                                 it.newest(
                                     point ->
                                         point.backup().filter(BackupRecord::good).isPresent()))))
@@ -199,6 +240,37 @@ record ClaimChoice(
               .formatted(bound.get().id()));
     }
     return bound;
+  }
+
+  /**
+   * Whether its schedule has since backed up the group without its volume. The other members'
+   * backups of its instant then expire, which must not make an older backup the claim's newest.
+   */
+  boolean hasLeftItsGroup(BackupRecord member, Predicate<BackupRecord> witnesses) {
+    Manifest own = member.manifest();
+    if (!member.good() || own.groupSize() == 1 || own.schedule().isEmpty()) {
+      return false;
+    }
+    Set<String> groupsWithIt =
+        all.stream()
+            .filter(it -> it.volumeId().equals(member.volumeId()))
+            .map(it -> it.manifest().group())
+            .collect(Collectors.toSet());
+    return all.stream()
+        .filter(it -> it.manifest().schedule().equals(own.schedule()))
+        .filter(
+            it ->
+                it.manifest()
+                        .lineage()
+                        .map(Lineage::cluster)
+                        .equals(own.lineage().map(Lineage::cluster))
+                    || own.lineage().isEmpty())
+        .filter(
+            it ->
+                it.createdMillis() > member.createdMillis()
+                    && !groupsWithIt.contains(it.manifest().group()))
+        .filter(witnesses)
+        .anyMatch(this::isUsable);
   }
 
   boolean isUsable(BackupRecord backup) {

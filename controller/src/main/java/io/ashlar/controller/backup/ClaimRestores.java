@@ -7,6 +7,7 @@ import io.ashlar.controller.internal.history.Branch;
 import io.ashlar.controller.internal.history.ClaimHistory;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.history.RestorePoint;
+import io.ashlar.controller.internal.location.Locations;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.request.VolumeRecords;
 import io.ashlar.controller.internal.tenancy.DataAccess;
@@ -37,7 +38,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -45,8 +45,8 @@ import java.util.stream.Stream;
 
 /**
  * Serves {@code ashlar.io/restore-from}: a new claim gets its newest data, from the trash, a
- * snapshot or a backup. It stays empty only if the target was read and has none. The provisioner
- * repeats a call until it succeeds.
+ * snapshot or a backup. It stays empty only if its target was read, and no target has any. The
+ * provisioner repeats a call until it succeeds.
  */
 record ClaimRestores(
     Cluster cluster,
@@ -129,7 +129,7 @@ record ClaimRestores(
     }
     String name = from.target();
     TargetRecord target = awaitListing(name, request, deadline);
-    ClaimChoice choice = choice(target, request);
+    ClaimChoice choice = choice(name, request);
     if (from.point().isEmpty()) {
       requireRecorded(choice);
     }
@@ -139,7 +139,7 @@ record ClaimRestores(
     Optional<RestorePoint> chosen =
         overwritten.isPresent()
             ? Optional.empty()
-            : from.point().map(choice::chosen).or(choice::newest);
+            : from.point().map(choice::chosen).or(() -> choice.newestIn(namesOf(target)));
     if (chosen.isEmpty() && !target.message().isEmpty()) {
       throw new RefusedException(
           Kind.WRONG_STATE,
@@ -150,15 +150,10 @@ record ClaimRestores(
           VolumeParameter.RESTORE_FROM.key());
     }
     ClaimHistory history = choice.history();
-    ClaimHistory everywhere = histories.ofClaim(choice.claim().toString());
+
     Lineage lineage =
         history
-            .superseding(
-                Lineage.root(history.cluster()),
-                Stream.concat(
-                        everywhere.branches().stream().filter(everywhere::isOwn),
-                        history.branches().stream())
-                    .toList())
+            .superseding(Lineage.root(history.cluster()), history.branches())
             .since(cluster.platform().epochMillis());
     if (chosen.isEmpty()) {
       return volumeService.create(request.withLineage(lineage), deadline);
@@ -172,7 +167,7 @@ record ClaimRestores(
           point,
           deadline);
     } finally {
-      announce(request, point, everywhere);
+      announce(request, point, history);
     }
   }
 
@@ -221,9 +216,9 @@ record ClaimRestores(
   }
 
   /** From consistent reads. */
-  private ClaimChoice choice(TargetRecord target, VolumeRequest request) {
+  private ClaimChoice choice(String target, VolumeRequest request) {
     String claim = claimOf(request).toString();
-    List<Versioned<BackupRecord>> backups = backupsIn(target, request);
+    List<Versioned<BackupRecord>> backups = backupsSeenFrom(target, request);
     List<VolumeRecord> volumes =
         cluster.volumes().listFor("spec", request.claimName()).stream()
             .map(Versioned::value)
@@ -347,26 +342,30 @@ record ClaimRestores(
     return target;
   }
 
-  /** A backup is recorded once, under the first target that listed it. A consistent read. */
-  private List<Versioned<BackupRecord>> backupsIn(TargetRecord target, VolumeRequest request) {
-    Map<String, String> locations =
-        catalog.targets.list().stream()
-            .collect(Collectors.toMap(Versioned::key, it -> it.value().spec().location()));
+  /** Several targets may name one repository. */
+  private Set<String> namesOf(TargetRecord target) {
+    return catalog.targets.list().stream()
+        .filter(it -> it.value().spec().location().equals(target.spec().location()))
+        .map(Versioned::key)
+        .collect(Collectors.toSet());
+  }
+
+  /** Those of all targets. A consistent read. */
+  private List<Versioned<BackupRecord>> backupsSeenFrom(String target, VolumeRequest request) {
+    List<String> names = catalog.targets.list().stream().map(Versioned::key).toList();
     List<Versioned<BackupRecord>> found = new ArrayList<>();
     for (Versioned<BackupRecord> stored :
         catalog.backups.listFor("manifest", request.claimName())) {
       BackupRecord backup = stored.value();
-      String location = locations.get(backup.target());
-      if (location == null && Histories.claimOf(backup).equals(claimOf(request).toString())) {
+      if (!names.contains(backup.target())
+          && Histories.claimOf(backup).equals(claimOf(request).toString())) {
         throw new RefusedException(
             Kind.IN_PROGRESS,
             "backup %s of the deleted target '%s' is still being forgotten",
             backup.id(),
             backup.target());
       }
-      if (target.spec().location().equals(location)) {
-        found.add(stored);
-      }
+      found.add(Locations.seenFrom(stored, target));
     }
     return found;
   }

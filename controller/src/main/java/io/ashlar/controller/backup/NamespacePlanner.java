@@ -1,7 +1,6 @@
 package io.ashlar.controller.backup;
 
 import com.google.common.collect.Sets;
-import io.ashlar.backup.Manifest;
 import io.ashlar.controller.backup.internal.NamespacePlan;
 import io.ashlar.controller.backup.internal.NamespacePlan.Action;
 import io.ashlar.controller.backup.internal.NamespacePlan.Request;
@@ -9,6 +8,7 @@ import io.ashlar.controller.backup.internal.NamespacePlan.Step;
 import io.ashlar.controller.internal.history.Branch;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.history.RestorePoint;
+import io.ashlar.controller.internal.location.Locations;
 import io.ashlar.controller.internal.request.Deadline;
 import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.reconcile.Cluster;
@@ -46,8 +46,8 @@ record NamespacePlanner(
     // Of all namespaces, because a group is usable only if it is complete.
     List<Versioned<BackupRecord>> stored =
         catalog.backups.listFor("manifest", namespace).stream()
-            .filter(
-                it -> request.target().isEmpty() || it.value().target().equals(request.target()))
+            .filter(it -> request.target().isEmpty() || it.value().isIn(request.target()))
+            .map(it -> Locations.seenFrom(it, request.target()))
             .toList();
     List<BackupRecord> all = stored.stream().map(Versioned::value).toList();
     Map<String, List<Versioned<BackupRecord>>> backups =
@@ -73,6 +73,7 @@ record NamespacePlanner(
                 false);
         if (isSelected(choice, request)) {
           steps.add(step(choice, request));
+          newerElsewhere(claim, request.target()).ifPresent(warnings::add);
         }
       }
     }
@@ -85,6 +86,17 @@ record NamespacePlanner(
     }
     return new NamespacePlan(
         steps.stream().map(it -> unlessRivalled(it, steps)).toList(), warnings);
+  }
+
+  private Optional<String> newerElsewhere(String claim, String target) {
+    return histories
+        .ofClaim(claim)
+        .newestBackup()
+        .filter(it -> !target.isEmpty() && !it.isIn(target))
+        .map(
+            it ->
+                "The newest backup of %s, %s, is in target '%s'"
+                    .formatted(claim, it.id(), it.target()));
   }
 
   /** Returns a warning for each target with unreadable backups. */
@@ -207,7 +219,7 @@ record NamespacePlanner(
     if (point.kind() == RestorePoint.Kind.SNAPSHOT) {
       throw choice.undecided(point.describe() + " is newer than its backups");
     }
-    if (point.backup().filter(it -> hasLeftItsGroup(choice, it)).isPresent()) {
+    if (point.backup().filter(it -> hasLeftItsNamespace(choice, it)).isPresent()) {
       throw choice.undecided(
           "later backups of its group lack it, so it was probably deleted on purpose");
     }
@@ -223,30 +235,10 @@ record NamespacePlanner(
             : "");
   }
 
-  private static boolean hasLeftItsGroup(ClaimChoice choice, BackupRecord backup) {
-    Manifest own = backup.manifest();
-    if (own.groupSize() == 1 || own.schedule().isEmpty()) {
-      return false;
-    }
-    Set<String> members =
-        choice.all().stream()
-            .filter(it -> it.manifest().group().equals(own.group()))
-            .map(BackupRecord::volumeId)
-            .collect(Collectors.toSet());
-    Set<String> groupsWithIt =
-        choice.all().stream()
-            .filter(it -> it.volumeId().equals(backup.volumeId()))
-            .map(it -> it.manifest().group())
-            .collect(Collectors.toSet());
-    return choice.all().stream()
-        .filter(
-            it ->
-                members.contains(it.volumeId()) && it.manifest().schedule().equals(own.schedule()))
-        .filter(
-            it ->
-                it.createdMillis() > backup.createdMillis()
-                    && !groupsWithIt.contains(it.manifest().group()))
-        .anyMatch(choice::isUsable);
+  /** A group that goes on only in other namespaces says nothing about this claim. */
+  private static boolean hasLeftItsNamespace(ClaimChoice choice, BackupRecord backup) {
+    return choice.hasLeftItsGroup(
+        backup, it -> it.manifest().volume().namespace().equals(choice.claim().namespace()));
   }
 
   private static Step unlessRivalled(Step step, List<Step> all) {

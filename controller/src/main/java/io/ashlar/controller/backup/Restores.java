@@ -69,7 +69,12 @@ public record Restores(BackupContext context) {
       VolumeRequest request, BackupRecord backup, boolean standby, String keySecret) {
     Restore restore =
         Restore.begin(
-            new Restore.Source(backup.id(), backup.target(), backup.volumeId(), keySecret, false),
+            new Restore.Source(
+                backup.id(),
+                context.catalog().readableIn(backup, 0),
+                backup.volumeId(),
+                keySecret,
+                false),
             standby ? Phase.STANDBY : Phase.RESTORING);
     VolumeRecord volume =
         create(
@@ -232,8 +237,13 @@ public record Restores(BackupContext context) {
     }
     Restore.Applying applying = restore.applying().orElseThrow();
     BackupRecord backup = new Backups(context).get(applying.backup());
+    // A drill must not pass because a copy is intact.
+    String target =
+        restore.phase() == Phase.DRILL
+            ? backup.target()
+            : context.catalog().readableIn(backup, restore.attempt().failures());
     return JobSpec.newBuilder()
-        .setTarget(context.credentials().access(backup.target()))
+        .setTarget(context.credentials().access(target))
         .setRestore(
             RestoreJob.newBuilder()
                 .setManifest(backup.manifest().toJson())

@@ -16,6 +16,7 @@ import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.controller.state.backup.internal.RetentionState;
 import io.ashlar.controller.state.internal.SnapshotTerms;
+import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Durations;
 import java.time.Instant;
@@ -100,10 +101,7 @@ final class RetentionPlan {
     if (volume.filter(it -> !cluster.isSure(it)).isPresent()) {
       return List.of();
     }
-    List<RestorePoint> points =
-        points(volumeId, volume)
-            .sorted(Comparator.comparingInt(RestorePoint::number).reversed())
-            .toList();
+    List<RestorePoint> points = newestFirst(volumeId);
     Map<String, Map<Hold.Kind, Hold>> holds = new HashMap<>();
     BiConsumer<RestorePoint, Hold> hold =
         (point, it) ->
@@ -138,6 +136,12 @@ final class RetentionPlan {
                     holds.containsKey(it.id())
                         ? List.copyOf(holds.get(it.id()).values())
                         : grace(it)))
+        .toList();
+  }
+
+  private List<RestorePoint> newestFirst(String volume) {
+    return points(volume, cluster.cachedVolume(volume))
+        .sorted(Comparator.comparingInt(RestorePoint::number).reversed())
         .toList();
   }
 
@@ -201,6 +205,17 @@ final class RetentionPlan {
    * A backup does not lose its tier because another of its group is gone, or to damage that may be
    * repaired. Neither does such a backup take the place of a better one.
    */
+  private void holdTiers(List<RestorePoint> points, BiConsumer<RestorePoint, Hold> hold) {
+    for (Predicate<BackupRecord> wanted :
+        List.<Predicate<BackupRecord>>of(
+            catalog::isUsable, BackupRecord::good, it -> it.phase() == BackupRecord.Phase.READY)) {
+      tiers.hold(
+          points.stream().filter(it -> it.backup().stream().allMatch(wanted)).toList(),
+          this::due,
+          hold);
+    }
+  }
+
   private void holdBackups(List<RestorePoint> points, BiConsumer<RestorePoint, Hold> hold) {
     Function<Predicate<BackupRecord>, List<RestorePoint>> only =
         wanted -> points.stream().filter(it -> wanted.test(it.backup().orElseThrow())).toList();
@@ -213,9 +228,7 @@ final class RetentionPlan {
             .map(BackupRecord::id)
             .collect(Collectors.toSet());
     holdNewest(only.apply(it -> !expired.contains(it.id())), hold);
-    tiers.hold(only.apply(catalog::isUsable), this::due, hold);
-    tiers.hold(only.apply(BackupRecord::good), this::due, hold);
-    tiers.hold(only.apply(it -> it.phase() == BackupRecord.Phase.READY), this::due, hold);
+    holdTiers(points, hold);
     if (spec.drill().isPresent()) {
       only.apply(it -> expired.contains(it.id()) && drills.keeps(it))
           .forEach(it -> hold.accept(it, new Hold(Hold.Kind.DRILL, name)));
@@ -233,23 +246,82 @@ final class RetentionPlan {
     }
   }
 
-  /** The time counts from the deletion, however old the volume's last run was by then. */
+  /** The claims that a deleted volume's points were taken of. */
+  private List<String> claimsOf(String volume) {
+    return Stream.concat(
+            catalog.ofVolume(volume).stream().map(Histories::claimOf),
+            cluster.cachedVolume(volume).stream()
+                .flatMap(
+                    it ->
+                        Stream.of(
+                            Histories.claimOf(it),
+                            VolumeHistory.of(it)
+                                .formerClaim()
+                                .map(VolumeHistory.FormerClaim::claim)
+                                .orElse(""))))
+        .filter(it -> !it.isEmpty())
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * What a deleted volume's expiry counts from: its own deletion, and that of each of its claims
+   * that has no volume now. These are the keys of {@link ScheduleRecord#deletedMillis}.
+   */
+  Stream<String> deletions(String volume) {
+    return Stream.concat(Stream.of(volume), claimsOf(volume).stream().filter(it -> !hasVolume(it)));
+  }
+
+  private boolean hasVolume(String claim) {
+    return cluster.volumes().cached().withTerm(VolumeHistory.claimTerm(claim)).stream()
+        .anyMatch(
+            it ->
+                !isDeleted(Optional.of(it.value())) && Histories.claimOf(it.value()).equals(claim));
+  }
+
+  /** The time counts from the deletion, however old the last run was by then. */
+  private Optional<Long> expiryOf(String deleted) {
+    return spec.expireDeleted()
+        .map(
+            it ->
+                schedule.deletedMillis().getOrDefault(deleted, nowMillis)
+                    + Durations.parse(it).toMillis());
+  }
+
+  /** The schedule's rules count the points of a claim across its volumes. */
+  private void holdForClaim(
+      String claim, String volume, List<RestorePoint> points, BiConsumer<RestorePoint, Hold> hold) {
+    List<RestorePoint> all =
+        Stream.concat(
+                histories.ofClaim(claim).successorsOf(volume).stream()
+                    .flatMap(it -> newestFirst(it.volume()).stream()),
+                points.stream())
+            .toList();
+    holdNewest(all.stream().filter(RestorePoint::isReadable).limit(spec.keep()).toList(), hold);
+    holdTiers(all, hold);
+  }
+
   private void holdDeleted(
       String volume, List<RestorePoint> points, BiConsumer<RestorePoint, Hold> hold) {
-    Optional<Long> end =
-        spec.expireDeleted()
-            .map(
-                it ->
-                    schedule.deletedMillis().getOrDefault(volume, nowMillis)
-                        + Durations.parse(it).toMillis());
-    if (end.isEmpty() || nowMillis < end.get()) {
-      points.forEach(
-          it ->
-              hold.accept(
-                  it,
-                  end.isEmpty()
-                      ? new Hold(Hold.Kind.MANUAL, "")
-                      : new Hold(Hold.Kind.EXPIRE_DELETED, name, end)));
+    Optional<Long> end = expiryOf(volume);
+    if (end.isEmpty()) {
+      points.forEach(it -> hold.accept(it, new Hold(Hold.Kind.MANUAL, "")));
+      return;
+    }
+    for (String claim : claimsOf(volume)) {
+      Optional<Long> claimEnd = expiryOf(claim);
+      if (hasVolume(claim)) {
+        holdForClaim(claim, volume, points, hold);
+      } else if (nowMillis < claimEnd.orElseThrow()) {
+        holdForClaim(
+            claim,
+            volume,
+            points,
+            (it, _) -> hold.accept(it, new Hold(Hold.Kind.EXPIRE_DELETED, name, claimEnd)));
+      }
+    }
+    if (nowMillis < end.get()) {
+      points.forEach(it -> hold.accept(it, new Hold(Hold.Kind.EXPIRE_DELETED, name, end)));
     } else {
       points.stream()
           .flatMap(it -> it.backup().stream())
@@ -263,7 +335,7 @@ final class RetentionPlan {
     }
   }
 
-  /** The claim lives on in a volume without a backup, or a fork of this one is undecided. */
+  /** Another cluster has forked the claim, and no later volume here has a backup. */
   private boolean isNewestCopy(BackupRecord backup) {
     ClaimHistory history = histories.ofClaim(Histories.claimOf(backup));
     List<Branch> heads = history.heads();
@@ -276,13 +348,8 @@ final class RetentionPlan {
                         && it.newest(point -> point.backup().filter(BackupRecord::good).isPresent())
                             .isPresent());
     return !replaced
-        && (history.branches().stream()
-                .flatMap(it -> it.record().stream())
-                .anyMatch(
-                    it -> !it.deleted() && Histories.claimOf(it).equals(Histories.claimOf(backup)))
-            || heads.stream()
-                .anyMatch(
-                    it ->
-                        !history.isOwn(it) && it.lineage().forkedFrom().equals(history.cluster())));
+        && heads.stream()
+            .anyMatch(
+                it -> !history.isOwn(it) && it.lineage().forkedFrom().equals(history.cluster()));
   }
 }

@@ -50,7 +50,9 @@ record ScheduleExpiry(
       List<HeldPoint> points = plan.of(volume);
       boolean deleted = RetentionPlan.isDeleted(cluster.cachedVolume(volume));
       if (deleted && !points.isEmpty() && schedule.spec().expireDeleted().isPresent()) {
-        deletedMillis.put(volume, schedule.deletedMillis().getOrDefault(volume, nowMillis));
+        plan.deletions(volume)
+            .forEach(
+                it -> deletedMillis.put(it, schedule.deletedMillis().getOrDefault(it, nowMillis)));
       }
       points.stream()
           .filter(HeldPoint::isExpiring)

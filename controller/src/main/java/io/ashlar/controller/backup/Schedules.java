@@ -12,6 +12,7 @@ import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.ScheduleRecord;
 import io.ashlar.controller.state.backup.ScheduleSpec;
 import io.ashlar.controller.state.backup.internal.RetentionState;
+import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.internal.labels.ClaimMetadata;
@@ -136,9 +137,12 @@ public record Schedules(BackupContext context) {
 
   private static boolean matches(String pattern, VolumeRecord volume) {
     return pattern.endsWith("*")
-        ? volume.spec().name().startsWith(pattern.substring(0, pattern.length() - 1))
+        ? VolumeHistory.names(volume)
+                .anyMatch(it -> it.startsWith(pattern.substring(0, pattern.length() - 1)))
             && volume.spec().claimMetadata().filter(ClaimMetadata::temporary).isEmpty()
-        : pattern.equals(volume.spec().name()) || pattern.equals(volume.id().value());
+        : VolumeHistory.names(volume).anyMatch(pattern::equals)
+            || VolumeHistory.succeeds(volume, pattern)
+            || pattern.equals(volume.id().value());
   }
 
   private Records<ScheduleRecord> records() {

@@ -5,6 +5,8 @@ import io.ashlar.control.v1.ListManifestsRequest;
 import io.ashlar.control.v1.ManifestRef;
 import io.ashlar.control.v1.ManifestText;
 import io.ashlar.control.v1.ReadManifestRequest;
+import io.ashlar.controller.internal.location.Locations;
+import io.ashlar.controller.internal.location.PendingNotes;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.Step;
 import io.ashlar.controller.state.RefusedException;
@@ -16,13 +18,18 @@ import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.internal.Feature;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +47,11 @@ final class TargetSync {
   private final Movers movers;
   private final TargetCredentials credentials;
   private final DamageMarks marks;
+  private final PendingNotes pendingNotes;
   private final Map<String, Long> listedNanos = new ConcurrentHashMap<>();
+
+  /** By target. Notes that it has refused wait for its periodic listing. */
+  private final Map<String, List<String>> offeredNotes = new ConcurrentHashMap<>();
 
   /** Moves to another node after a failure. */
   private final Map<String, Integer> turns = new ConcurrentHashMap<>();
@@ -56,6 +67,7 @@ final class TargetSync {
     this.movers = movers;
     this.credentials = credentials;
     this.marks = marks;
+    pendingNotes = new PendingNotes(cluster.volumes(), catalog::ofVolume);
   }
 
   boolean wanted(Versioned<TargetRecord> stored) {
@@ -67,7 +79,14 @@ final class TargetSync {
             : Math.min(RETRY_SECONDS, target.spec().pollSeconds());
     return target.pending()
         || last == null
-        || cluster.platform().nanos() - last > TimeUnit.SECONDS.toNanos(seconds);
+        || cluster.platform().nanos() - last > TimeUnit.SECONDS.toNanos(seconds)
+        || !offeredNotes
+            .getOrDefault(stored.key(), List.of())
+            .containsAll(notesFor(stored.key(), target));
+  }
+
+  private List<String> notesFor(String name, TargetRecord target) {
+    return target.spec().readOnly() ? List.of() : pendingNotes.in(name);
   }
 
   Step step(String name) {
@@ -96,6 +115,8 @@ final class TargetSync {
   }
 
   private TargetRecord list(String name, TargetRecord target) {
+    List<String> notes = notesFor(name, target);
+    offeredNotes.put(name, notes);
     try {
       NodeId node =
           Movers.pick(movers.all(), turns.getOrDefault(name, 0))
@@ -110,6 +131,7 @@ final class TargetSync {
               ListManifestsRequest.newBuilder()
                   .setTarget(credentials.access(keyed.target()))
                   .setCreate(target.mayCreate())
+                  .addAllAddNotes(notes)
                   .build());
       return keyed
           .target()
@@ -141,11 +163,12 @@ final class TargetSync {
             .filter(it -> it.getOpen() && catalog.targets.allows(Feature.TARGET_OPTIONS))
             .map(ManifestRef::getBackupId)
             .toList();
+    List<ManifestRef> listed = List.copyOf(found.values());
     Map<String, String> lost = new TreeMap<>();
     for (Versioned<BackupRecord> stored : known) {
       BackupRecord backup = stored.value();
       if (found.remove(backup.id()) == null
-          && backup.target().equals(name)
+          && backup.isIn(name)
           && backup.phase() == Phase.READY
           && !backup.busy()) {
         ManifestRef ref =
@@ -154,11 +177,12 @@ final class TargetSync {
                 .setBackupId(backup.id())
                 .build();
         // In a read-only target the mark could never be deleted; the writing cluster reports it.
-        if (!target.spec().readOnly()
+        if (backup.target().equals(name)
+            && !target.spec().readOnly()
             && target.initialized().equals(target.spec().location())
             && read(node, request, ref).getLost()) {
           lost.put(backup.id(), "its manifest is missing from the target");
-        } else if (catalog.backups.delete(stored)) {
+        } else if (catalog.forget(stored, name)) {
           log.info("backup is no longer in its target backup={} target={}", backup.id(), name);
         }
       }
@@ -173,6 +197,11 @@ final class TargetSync {
         Manifest manifest = Manifest.parse(text.getJson());
         if (!catalog.backups.allows(Feature.LINEAGE)) {
           manifest = manifest.withHistory(Optional.empty(), Optional.empty()).withHookFailure("");
+        } else if (!catalog.backups.allows(Feature.FORMER_NAMES)) {
+          manifest =
+              manifest.withHistory(
+                  manifest.lineage().map(it -> it.withFormerNames(Stream.empty())),
+                  manifest.intervalSeconds());
         }
         catalog.backups.create(
             ref.getBackupId(),
@@ -183,7 +212,51 @@ final class TargetSync {
                     : manifest.withSwitchover("", "")));
       }
     }
+    if (!listed.isEmpty() && catalog.backups.allows(Feature.BACKUP_COPIES)) {
+      listed.stream()
+          .collect(
+              Collectors.groupingBy(ManifestRef::getVolumeId, TreeMap::new, Collectors.toList()))
+          .forEach((volume, refs) -> recordListing(name, volume, refs));
+    }
     return new Listing(open, warning);
+  }
+
+  /** Adds the target to a volume's listed backups, and the volume's notes to the newest of them. */
+  private void recordListing(String name, String volume, List<ManifestRef> refs) {
+    Set<String> ids = refs.stream().map(ManifestRef::getBackupId).collect(Collectors.toSet());
+    List<BackupRecord> ready =
+        catalog.ofVolume(volume).stream()
+            .filter(it -> it.phase() == Phase.READY && ids.contains(it.id()))
+            .toList();
+    ready.forEach(it -> change(it, now -> locatedIn(name, now)));
+    List<String> notes = refs.stream().flatMap(it -> it.getNotesList().stream()).toList();
+    ready.stream()
+        .max(Comparator.comparingInt(BackupRecord::snapshot))
+        .ifPresent(
+            it ->
+                change(
+                    it,
+                    now ->
+                        now.withListing(
+                            now.copies(),
+                            Stream.concat(now.notes().stream(), notes.stream()).toList())));
+  }
+
+  /** Whichever was listed first, a writable target owns the backup, so that it can be deleted. */
+  private BackupRecord locatedIn(String name, BackupRecord backup) {
+    return backup.good() && !backup.busy() && isReadOnly(backup.target()) && !isReadOnly(name)
+        ? Locations.ownedBy(backup, name)
+        : Locations.with(backup, name);
+  }
+
+  private boolean isReadOnly(String name) {
+    return catalog.targets.cached().get(name).map(it -> it.value().spec().readOnly()).orElse(true);
+  }
+
+  private void change(BackupRecord cached, UnaryOperator<BackupRecord> change) {
+    if (!change.apply(cached).equals(cached)) {
+      catalog.update(cached.id(), now -> now.phase() == Phase.READY ? change.apply(now) : now);
+    }
   }
 
   private ManifestText read(String node, ListManifestsRequest listing, ManifestRef ref) {

@@ -28,7 +28,7 @@ public record Targets(BackupContext context) {
   /** The wrapping keys that its backups of encrypted volumes need, by their oldest backup. */
   public List<String> volumeKeys(String name) {
     return context.catalog().backups.cached().values().stream()
-        .filter(it -> it.target().equals(name))
+        .filter(it -> it.isIn(name))
         .sorted(Comparator.comparingLong(BackupRecord::createdMillis))
         .flatMap(it -> it.manifest().volume().key().stream())
         .map(WrappedKey::wrappedBy)

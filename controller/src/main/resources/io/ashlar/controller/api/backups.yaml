@@ -8,6 +8,7 @@ paths:
         - {name: after, in: query, schema: {type: string}}
         - {name: volume, in: query, schema: {type: string}}
         - {name: target, in: query, schema: {type: string}}
+        - {name: newestOf, in: query, schema: {type: string}, description: "NAMESPACE/CLAIM. Only the newest intact backup from which its data descends; 409 if its history does not decide that."}
       responses:
         "200":
           description: Success.
@@ -87,6 +88,7 @@ components:
         finalBackup: {type: boolean, description: "Made by the demotion of its volume."}
         wrappedBy: {type: string, description: "The wrapping key that a restore needs, if its volume is encrypted."}
         hookFailure: {type: string, description: "Why a hook around its snapshot failed, or empty."}
+        copies: {type: array, items: {type: string}, description: "The other targets that hold it."}
     BackupPage:
       type: object
       additionalProperties: false

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.backup.internal.Lineage;
+import io.ashlar.backup.internal.history.HistoryNotes;
+import io.ashlar.backup.internal.history.OfflineHistory;
+import io.ashlar.backup.internal.history.Reversion;
 import io.ashlar.controller.internal.history.ClaimHistory;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.history.RestorePoint;
@@ -12,10 +15,12 @@ import io.ashlar.controller.internal.volume.ClaimName;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.store.Records.Versioned;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +58,10 @@ final class ClaimChoiceTest {
     return choice(claim, "here").newest().flatMap(RestorePoint::backup);
   }
 
+  private Optional<Manifest> offline(Map<String, List<String>> notes) {
+    return OfflineHistory.newest(all.stream().map(BackupRecord::manifest).toList(), notes);
+  }
+
   private ClaimChoice choice(String name, String cluster) {
     ClaimName claim = new ClaimName("shop", name);
     ClaimHistory history =
@@ -88,6 +97,7 @@ final class ClaimChoiceTest {
     BackupRecord misdated = backUpIn(Lineage.root("old"), "", 900, 1);
     BackupRecord later = backUpIn(after(misdated, "old", ""), "", 2, 3);
     assertThat(choose("a")).contains(later);
+    assertThat(offline(Map.of())).contains(later.manifest());
   }
 
   @Test
@@ -105,6 +115,9 @@ final class ClaimChoiceTest {
     }
     assertThatThrownBy(() -> choice("b", "production").chosen(real.id()))
         .hasMessageContaining("names none");
+    assertThatThrownBy(() -> offline(Map.of()))
+        .hasMessageContainingAll("forked", real.id(), trial.id());
+    assertThat(choice("a", "production").history().newestBackup()).isEmpty();
     all.remove(real);
     assertThatThrownBy(choice("a", "production")::newest).hasMessageContaining("forked");
   }
@@ -114,6 +127,7 @@ final class ClaimChoiceTest {
     BackupRecord last = backUpIn(Lineage.root("here"), Manifest.FINAL, 1, 1);
     BackupRecord continued = backUpIn(after(last, "west", ""), "", 2, 3);
     assertThat(choose("a")).contains(continued);
+    assertThat(offline(Map.of())).contains(continued.manifest());
   }
 
   @Test
@@ -126,11 +140,12 @@ final class ClaimChoiceTest {
   }
 
   @Test
-  void skipsAGroupWithADamagedMember() {
+  void offersTheLastCompleteGroupBesideANewerBackup() {
     List<BackupRecord> older = backUp(1, 1, 2);
     damage(backUp(2, 1, 2).getLast());
 
-    assertThat(choose("a")).contains(older.getFirst());
+    assertThatThrownBy(() -> choose("a"))
+        .hasMessageContainingAll("incomplete group", older.getFirst().id(), all.get(2).id());
     assertThat(choose("b")).contains(older.getLast());
   }
 
@@ -158,5 +173,28 @@ final class ClaimChoiceTest {
     List<BackupRecord> later = backUp(2, 3, 2);
 
     assertThat(choose("b")).contains(later.getLast());
+  }
+
+  @Test
+  void notesGiveTheAncestorAfterAnyRewinds() {
+    for (int seed = 0; seed < 50; seed++) {
+      Random random = new Random(seed);
+      all.clear();
+      List<String> notes =
+          new ArrayList<>(List.of("rewound.1.9.2", "rewound.1.2." + "9".repeat(20), "later.kind"));
+      BackupRecord current = backUp(1, 1).getFirst();
+      for (int step = 0; step < 10; step++) {
+        if (random.nextBoolean()) {
+          current = backUp(all.size() + 1L, 1).getFirst();
+        } else {
+          current = all.get(random.nextInt(all.size()));
+          notes.add(HistoryNotes.of(new Reversion(step, current.snapshot(), all.size())));
+        }
+      }
+      Collections.shuffle(notes, random);
+      assertThat(offline(Map.of(current.volumeId(), notes)))
+          .as("seed %d", seed)
+          .contains(current.manifest());
+    }
   }
 }

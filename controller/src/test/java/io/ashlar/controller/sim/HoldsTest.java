@@ -88,17 +88,15 @@ final class HoldsTest {
   }
 
   @Test
-  void aClaimKeepsItsLastBackupUntilItsNewVolumeHasOne() {
+  void aScheduleOfOneVolumeIdFollowsItsClaim() {
     VolumeId first = claim("db", Map.of());
     schedule(first.value(), "");
     passNights(2);
     site.delete(first);
     VolumeId second = claim("db", Map.of());
     passNights(1);
-    assertThat(target.of(first)).hasSize(1);
-    var _ = site.backUp(second);
-    timeline.runUntilCalm();
-    assertThat(target.of(first)).isEmpty();
+    assertThat(target.of(first)).hasSize(2);
+    assertThat(target.of(second)).hasSize(1);
   }
 
   @Test

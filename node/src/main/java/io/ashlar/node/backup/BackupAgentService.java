@@ -8,6 +8,7 @@ import io.ashlar.backup.Repository;
 import io.ashlar.backup.internal.Decisions;
 import io.ashlar.backup.internal.ReadLease;
 import io.ashlar.backup.internal.RepositoryKeys;
+import io.ashlar.backup.internal.history.HistoryNotes;
 import io.ashlar.control.v1.BackupAgentGrpc;
 import io.ashlar.control.v1.DecideReply;
 import io.ashlar.control.v1.DecideRequest;
@@ -32,13 +33,20 @@ import io.ashlar.keys.WrappedKey;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The gRPC face of the data mover. */
 public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBase
     implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupAgentService.class);
+
   private final DataMover mover;
   private final Dependencies dependencies;
   private final Jobs jobs;
@@ -88,6 +96,8 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
               request.getCreate() && request.getTarget().getRepositoryKey().isEmpty()
                   ? Repository.openOrCreate(store)
                   : TargetStores.repository(store, request.getTarget());
+          addNotes(store, request.getAddNotesList());
+          Map<String, List<String>> notes = HistoryNotes.list(store);
           Set<String> open = ReadLease.holders(store, Instant.now());
           repository.list(
               (volume, backup) ->
@@ -96,8 +106,18 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
                           .setVolumeId(volume)
                           .setBackupId(backup)
                           .setOpen(open.contains(backup))
+                          .addAllNotes(Objects.requireNonNullElse(notes.remove(volume), List.of()))
                           .build()));
         });
+  }
+
+  /** A target that refuses writes must still be listed. The controller offers the notes again. */
+  private static void addNotes(ObjectStore store, List<String> notes) {
+    try {
+      notes.forEach(it -> HistoryNotes.add(store, it));
+    } catch (BackupException | IllegalArgumentException failed) {
+      LOG.warn("event=history_not_recorded reason=\"{}\"", failed.getMessage());
+    }
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.ashlar.backup.Manifest;
 import io.ashlar.backup.Meter;
 import io.ashlar.backup.Repository;
 import io.ashlar.backup.VolumeSink;
+import io.ashlar.backup.internal.history.OfflineHistory;
 import io.ashlar.seal.DataKey;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -25,7 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 
 /** Reads backups straight from a target, without a cluster. */
 record BackupExport(Repository repository, Consumer<String> warnings) {
@@ -55,7 +56,7 @@ record BackupExport(Repository repository, Consumer<String> warnings) {
   }
 
   /** By id or name, or the newest of NAMESPACE/CLAIM. */
-  Optional<Manifest> select(String backup) {
+  Optional<Manifest> select(String backup, Supplier<Map<String, List<String>>> notes) {
     if (Manifest.isId(backup)) {
       return find(backup::equals).stream().findFirst();
     }
@@ -66,9 +67,12 @@ record BackupExport(Repository repository, Consumer<String> warnings) {
         "backup name '%s' is ambiguous; use one of the ids %s",
         backup,
         named.stream().map(Manifest::id).toList());
-    return Stream.concat(
-            named.stream(), all.reversed().stream().filter(it -> claim(it).equals(backup)))
-        .findFirst();
+    return named.stream()
+        .findFirst()
+        .or(
+            () ->
+                OfflineHistory.newest(
+                    all.stream().filter(it -> claim(it).equals(backup)).toList(), notes.get()));
   }
 
   /** Empty if its volume had none. */

@@ -6,6 +6,7 @@ import io.ashlar.backup.BackupException;
 import io.ashlar.backup.Manifest;
 import io.ashlar.backup.Meter;
 import io.ashlar.backup.ObjectStore;
+import io.ashlar.backup.internal.history.HistoryNotes;
 import io.ashlar.keys.KeyException;
 import io.ashlar.seal.DataKey;
 import java.io.IOException;
@@ -79,7 +80,7 @@ final class ExportMain implements Callable<Integer> {
               || (!file.equals("-") && !Files.exists(Path.of(file), LinkOption.NOFOLLOW_LINKS)),
           "%s is not a new file: name one that does not exist",
           file);
-      Optional<Manifest> found = export.select(backup);
+      Optional<Manifest> found = export.select(backup, () -> HistoryNotes.list(store));
       if (found.isEmpty()) {
         return fail(
             EXIT_NOT_FOUND,

@@ -1,12 +1,16 @@
 package io.ashlar.controller.internal.history;
 
 import io.ashlar.backup.internal.Lineage;
+import io.ashlar.backup.internal.history.HistoryNotes;
+import io.ashlar.backup.internal.history.Reversion;
+import io.ashlar.backup.internal.history.VolumeLine;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * One volume's part of a history. Pure.
@@ -15,11 +19,17 @@ import java.util.function.Predicate;
  * @param points oldest first
  */
 public record Branch(
-    String volume, Lineage lineage, Optional<VolumeRecord> record, List<RestorePoint> points) {
+    String volume, Lineage lineage, Optional<VolumeRecord> record, List<RestorePoint> points)
+    implements VolumeLine {
   /** A point, and since when the volume is known to have had its content. */
   record State(RestorePoint point, long sinceMillis) {}
 
-  /** The number of its newest point. */
+  @Override
+  public long tipMillis() {
+    return points.getLast().millis();
+  }
+
+  @Override
   public int tip() {
     return points.isEmpty() ? 0 : points.getLast().number();
   }
@@ -28,7 +38,7 @@ public record Branch(
     return points.stream().anyMatch(it -> !it.isTemporary());
   }
 
-  /** Whether it ends with a final backup, which invites another cluster to continue. */
+  @Override
   public boolean isHandedOver() {
     return points.stream()
         .filter(it -> it.number() == tip())
@@ -36,24 +46,43 @@ public record Branch(
         .anyMatch(BackupRecord::isFinal);
   }
 
-  /** Whether this one's lineage accounts for all that the other holds. */
-  boolean covers(Branch other) {
-    return lineage.supersededUpTo(other.volume) >= other.tip();
+  /** Whether only a note in a target tells of this volume. */
+  boolean isOnlyNoted() {
+    return record.isEmpty() && points.isEmpty();
+  }
+
+  /** Its name, after those of its claim's earlier volumes if they are known. */
+  public Stream<String> names() {
+    return Stream.concat(
+        lineage.formerNames().stream(),
+        Stream.concat(
+                record.map(it -> it.spec().name()).stream(),
+                backups().map(it -> it.manifest().volume().name()))
+            .limit(1));
+  }
+
+  private Stream<BackupRecord> backups() {
+    return points.stream().flatMap(it -> it.backup().stream());
+  }
+
+  List<String> notes() {
+    return backups().flatMap(it -> it.notes().stream()).toList();
   }
 
   boolean wasPromotedFrom(Branch other) {
     return lineage.promoted() && lineage.predecessor().equals(other.volume);
   }
 
-  private List<VolumeHistory.Reversion> reversions() {
-    return record.map(VolumeHistory::of).orElse(VolumeHistory.NONE).reversions();
+  private List<Reversion> reversions() {
+    return record
+        .map(it -> VolumeHistory.of(it).reversions())
+        .orElseGet(() -> HistoryNotes.reversions(notes()));
   }
 
   /** After a rollback, the content is that of its target and not of the newest point. */
   Optional<State> at(long millis, Predicate<RestorePoint> wanted) {
     Optional<RestorePoint> newest = newest(wanted.and(it -> it.millis() <= millis));
-    Optional<VolumeHistory.Reversion> reversion =
-        reversionAfter(newest, it -> it.atMillis() <= millis);
+    Optional<Reversion> reversion = reversionAfter(newest, it -> it.atMillis() <= millis);
     return reversion.isPresent()
         ? upTo(reversion.get().snapshot(), wanted)
             .map(it -> new State(it, reversion.get().atMillis()))
@@ -62,14 +91,12 @@ public record Branch(
 
   /** That snapshot, or else the newest point from which it descends. */
   Optional<RestorePoint> upTo(int snapshot, Predicate<RestorePoint> wanted) {
-    Optional<RestorePoint> newest = newest(wanted.and(it -> it.number() <= snapshot));
-    return reversionAfter(newest, it -> it.lastSnapshot() < snapshot)
-        .map(it -> upTo(it.snapshot(), wanted))
-        .orElse(newest);
+    return Reversion.ancestor(
+        snapshot, reversions(), points.stream().filter(wanted).toList(), RestorePoint::number);
   }
 
-  private Optional<VolumeHistory.Reversion> reversionAfter(
-      Optional<RestorePoint> point, Predicate<VolumeHistory.Reversion> among) {
+  private Optional<Reversion> reversionAfter(
+      Optional<RestorePoint> point, Predicate<Reversion> among) {
     return reversions().reversed().stream()
         .filter(among)
         .findFirst()

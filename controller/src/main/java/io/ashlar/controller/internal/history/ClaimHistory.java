@@ -1,6 +1,8 @@
 package io.ashlar.controller.internal.history;
 
 import io.ashlar.backup.internal.Lineage;
+import io.ashlar.backup.internal.history.VolumeLine;
+import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import java.util.Comparator;
 import java.util.List;
@@ -67,9 +69,7 @@ public record ClaimHistory(String cluster, List<Branch> branches) {
             .filter(Branch::hasData)
             .sorted(Comparator.comparing(it -> !isOwn(it)))
             .toList();
-    List<Branch> heads =
-        all.stream().filter(it -> all.stream().noneMatch(other -> replaces(other, it))).toList();
-    return heads.isEmpty() ? all : heads;
+    return VolumeLine.heads(all, this::isOwn);
   }
 
   /** Whether a user has to say which data the claim continues with. */
@@ -79,26 +79,30 @@ public record ClaimHistory(String cluster, List<Branch> branches) {
         || heads.stream().anyMatch(it -> !isOwn(it) && it.lineage().forkedFrom().equals(cluster));
   }
 
+  /** A volume in another cluster that continues the head's data, and has no backup yet. */
+  public Optional<Branch> promotedFrom(Branch head) {
+    return rivalsOf(head).stream().filter(Branch::isOnlyNoted).findFirst();
+  }
+
   /**
-   * A restore in another cluster may be a rehearsal, so it replaces its source only in the view of
-   * that cluster, or after a switchover.
+   * The newest intact backup from which the claim's data descends. The claim's volume in this
+   * cluster decides at a fork; without one, a fork has no such backup.
    */
-  private boolean replaces(Branch later, Branch earlier) {
-    Lineage one = later.lineage();
-    Lineage other = earlier.lineage();
-    boolean sameCluster =
-        one.cluster().equals(other.cluster())
-            || (other.cluster().isEmpty()
-                && one.supersededUpTo(earlier.volume()) == Lineage.EVERYTHING);
-    if (one.sequence() == 0 && other.sequence() == 0) {
-      // Backups up to 0.3.0 have only their times.
-      return (sameCluster || other.cluster().isEmpty())
-          && later.points().getLast().millis() > earlier.points().getLast().millis();
-    }
-    return later.covers(earlier)
-        && ((sameCluster || earlier.isHandedOver())
-            ? one.sequence() > other.sequence()
-            : isOwn(later));
+  public Optional<BackupRecord> newestBackup() {
+    return branches.reversed().stream()
+        .filter(it -> it.newest(point -> point.kind() == RestorePoint.Kind.VOLUME).isPresent())
+        .findFirst()
+        .or(() -> heads().stream().findFirst().filter(_ -> !isForked()))
+        .flatMap(head -> at(head, NOW, it -> it.backup().filter(BackupRecord::good).isPresent()))
+        .flatMap(RestorePoint::backup);
+  }
+
+  /** The volumes that have held the claim in this cluster after this one, newest first. */
+  public List<Branch> successorsOf(String volume) {
+    long sequence = branch(volume).map(it -> it.lineage().sequence()).orElse(Long.MAX_VALUE);
+    return branches.reversed().stream()
+        .filter(it -> isOwn(it) && it.lineage().sequence() > sequence)
+        .toList();
   }
 
   /**
@@ -145,7 +149,12 @@ public record ClaimHistory(String cluster, List<Branch> branches) {
    */
   public List<Branch> rivalsOf(Branch writer) {
     return branches.stream()
-        .filter(it -> !isOwn(it) && it.hasData() && !it.isHandedOver() && !writer.covers(it))
+        .filter(
+            it ->
+                !isOwn(it)
+                    && (it.hasData() || it.isOnlyNoted())
+                    && !it.isHandedOver()
+                    && !writer.covers(it))
         .filter(
             it ->
                 it.wasPromotedFrom(writer)

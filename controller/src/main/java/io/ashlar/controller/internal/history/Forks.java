@@ -2,7 +2,6 @@ package io.ashlar.controller.internal.history;
 
 import io.ashlar.backup.internal.Lineage;
 import io.ashlar.controller.state.VolumeRecord;
-import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.model.VolumeParameter;
@@ -40,7 +39,9 @@ public record Forks(Histories histories) {
         .filter(
             it ->
                 it.points().stream()
-                    .anyMatch(point -> point.backup().map(BackupRecord::target).equals(target)))
+                    .anyMatch(
+                        point ->
+                            point.backup().filter(backup -> backup.isIn(target.get())).isPresent()))
         .toList();
   }
 

@@ -3,6 +3,7 @@ package io.ashlar.controller.internal.history;
 import com.google.common.collect.Sets;
 import io.ashlar.backup.Manifest;
 import io.ashlar.backup.internal.Lineage;
+import io.ashlar.backup.internal.history.HistoryNotes;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeRecord;
@@ -102,20 +103,37 @@ public record Histories(Cluster cluster, Backups backups) {
                         || it.value().phase() == BackupRecord.Phase.RUNNING)
             .filter(it -> seen.add(it.value().id()))
             .collect(Collectors.groupingBy(it -> it.value().volumeId()));
+    Map<String, Branch> branches = new TreeMap<>();
+    for (String id : Sets.union(records.keySet(), byVolume.keySet())) {
+      branches.put(
+          id,
+          branch(
+              claim,
+              id,
+              Optional.ofNullable(records.get(id)),
+              byVolume.getOrDefault(id, List.of())));
+    }
+    for (Branch source : List.copyOf(branches.values())) {
+      HistoryNotes.promotions(source.notes()).stream()
+          .filter(it -> !it.cluster().equals(backups.clusterId.get()))
+          .forEach(it -> branches.putIfAbsent(it.volume(), noted(source, it)));
+    }
     return new ClaimHistory(
         backups.clusterId.get(),
-        Sets.union(records.keySet(), byVolume.keySet()).stream()
-            .map(
-                id ->
-                    branch(
-                        claim,
-                        id,
-                        Optional.ofNullable(records.get(id)),
-                        byVolume.getOrDefault(id, List.of())))
+        branches.values().stream()
             .sorted(
                 Comparator.comparingLong((Branch it) -> it.lineage().sequence())
                     .thenComparing(Branch::volume))
             .toList());
+  }
+
+  private static Branch noted(Branch source, HistoryNotes.Promotion promotion) {
+    return new Branch(
+        promotion.volume(),
+        Lineage.root(promotion.cluster())
+            .from(source.volume(), 0, true, source.lineage().cluster()),
+        Optional.empty(),
+        List.of());
   }
 
   private Branch branch(

@@ -92,7 +92,7 @@ public final class GroupSnapshotService {
       List<VolumeRecord> volumes =
           volumeIds.stream().map(id -> records.require(id).value()).toList();
       volumes.forEach(this::requireIndependent);
-      volumes.forEach(snapshots::requireMemory);
+      volumes.forEach(it -> snapshots.requireMemory(it, name));
       if (attempt == 0) {
         deadline = SnapshotSync.run(cluster, volumes, deadline);
       }

@@ -13,6 +13,7 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.SnapshotIds;
 import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.SnapshotTerms;
 import io.ashlar.controller.store.Records.Versioned;
@@ -139,7 +140,7 @@ public final class SnapshotService {
       return record;
     }
     requirePossible(record);
-    requireMemory(record);
+    requireMemory(record, name);
     return SnapshotChanges.wanted(record, name, hidden, "", cluster.platform().epochMillis());
   }
 
@@ -151,8 +152,14 @@ public final class SnapshotService {
         .orElse(record);
   }
 
-  /** Each snapshot takes heap on every node with a replica. */
-  void requireMemory(VolumeRecord record) {
+  /**
+   * Each snapshot takes heap on every node with a replica. That of a backup is exempt, because it
+   * replaces the previous backup's.
+   */
+  void requireMemory(VolumeRecord record, String name) {
+    if (name.startsWith(BackupRecord.SNAPSHOT_PREFIX)) {
+      return;
+    }
     for (Member member : record.replicas()) {
       Optional<String> shortage = cluster.nodes().dependencies().memoryShortage(member.node());
       if (shortage.isPresent()) {

@@ -87,6 +87,9 @@ record HistoryFindings(
   }
 
   private static String describe(Branch other) {
+    if (other.points().isEmpty()) {
+      return "its standby was promoted in cluster " + other.lineage().cluster();
+    }
     return "the other volume's last backup is from %s%s"
         .formatted(
             Instant.ofEpochSecond(other.points().getLast().millis() / 1000),

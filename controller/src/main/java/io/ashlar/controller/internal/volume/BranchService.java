@@ -20,6 +20,7 @@ import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.ClaimTemplate;
 import io.ashlar.controller.state.internal.SnapshotTerms;
+import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.VolumeId;
 import io.ashlar.model.VolumeParameter;
@@ -100,7 +101,8 @@ public final class BranchService {
   }
 
   public static boolean isBranch(VolumeRecord volume) {
-    return volume.source().isPresent() && volume.spec().name().startsWith(NAME_PREFIX);
+    return (volume.source().isPresent() && volume.spec().name().startsWith(NAME_PREFIX))
+        || VolumeHistory.formerNames(volume).stream().anyMatch(it -> it.startsWith(NAME_PREFIX));
   }
 
   public Result create(Request request, Deadline deadline) {

@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.backup.internal.history.Reversion;
 import io.ashlar.controller.internal.ports.ClaimObjects;
 import io.ashlar.controller.internal.snapshot.SnapshotService;
 import io.ashlar.controller.orchestrator.Events;
@@ -313,7 +314,7 @@ public final class RewindReconciler {
     Rewind rewind = volume.rewind().orElseThrow();
     long stoppedMillis =
         VolumeHistory.of(volume).reversions().stream()
-            .mapToLong(VolumeHistory.Reversion::atMillis)
+            .mapToLong(Reversion::atMillis)
             .reduce(rewind.requestedMillis(), Math::max);
     return volume.shared()
         && rewind.failure().isEmpty()

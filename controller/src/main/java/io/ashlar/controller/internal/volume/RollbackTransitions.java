@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.backup.internal.history.Reversion;
 import io.ashlar.controller.state.FormatState;
 import io.ashlar.controller.state.RecoveredRollback;
 import io.ashlar.controller.state.RefusedException;
@@ -150,7 +151,7 @@ final class RollbackTransitions {
         .withHistory(
             VolumeHistory.withoutPending(record)
                 .with(
-                    new VolumeHistory.Reversion(
+                    new Reversion(
                         nowMillis, safety.get().number(), record.snapshots().lastNumber())))
         .withRewind(rewind.failed(Rewind.CANCELLED));
   }

@@ -1,5 +1,6 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.backup.internal.history.Reversion;
 import io.ashlar.controller.internal.space.Ledger;
 import io.ashlar.controller.internal.space.PoolId;
 import io.ashlar.controller.internal.space.RollbackSpace;
@@ -68,7 +69,7 @@ record Rollbacks(Cluster cluster) {
                             .withHistory(
                                 VolumeHistory.withoutPending(now)
                                     .with(
-                                        new VolumeHistory.Reversion(
+                                        new Reversion(
                                             cluster.platform().epochMillis(),
                                             to.number(),
                                             now.snapshots().lastNumber())))

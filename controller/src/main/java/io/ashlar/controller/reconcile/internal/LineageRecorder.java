@@ -13,11 +13,13 @@ import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Records that a volume has taken a claim over from this cluster's earlier volumes: after a
@@ -38,6 +40,8 @@ public final class LineageRecorder {
   /** The bindings that need no change. */
   private Map<VolumeId, ClaimState> recorded = Map.of();
 
+  private boolean recordsNames;
+
   public LineageRecorder(Cluster cluster, Histories histories, Optional<Claims> claims) {
     this.cluster = cluster;
     this.histories = histories;
@@ -49,6 +53,10 @@ public final class LineageRecorder {
         leads ? cluster.volumes().cached().where(CLAIMED) : List.of();
     Map<VolumeId, ClaimState> next = new HashMap<>();
     if (!claimed.isEmpty() && histories.recordsLineage()) {
+      if (recordsNames != cluster.volumes().allows(Feature.FORMER_NAMES)) {
+        recordsNames = !recordsNames;
+        recorded = Map.of();
+      }
       Optional<Map<VolumeId, ClaimState>> bound = claims.map(Claims::bound);
       int budget = VOLUMES_PER_STEP;
       for (Versioned<VolumeRecord> volume : claimed) {
@@ -84,10 +92,18 @@ public final class LineageRecorder {
             .filter(it -> !searched || it.record().isPresent() || it.lineage().knows(id))
             .filter(it -> claims.isPresent() || it.record().filter(VolumeRecord::visible).isEmpty())
             .toList();
-    if (earlier.isEmpty()) {
+    Lineage known =
+        earlier.isEmpty()
+            ? lineage
+            : history.superseding(lineage, earlier).since(cluster.platform().epochMillis());
+    Stream<String> names =
+        history.branches().stream()
+            .filter(it -> recordsNames && known.knows(it.volume()))
+            .flatMap(Branch::names);
+    Lineage next = known.withFormerNames(Stream.concat(known.formerNames().stream(), names));
+    if (next.equals(lineage)) {
       return true;
     }
-    Lineage next = history.superseding(lineage, earlier).since(cluster.platform().epochMillis());
     return claims
             .map(it -> it.reread(volume.id(), volume.spec().claim().orElseThrow()).isPresent())
             .orElse(true)

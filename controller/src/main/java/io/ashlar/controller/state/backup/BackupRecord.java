@@ -4,10 +4,12 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.ashlar.backup.Manifest;
 import io.ashlar.backup.internal.Lineage;
+import io.ashlar.backup.internal.history.HistoryNotes;
 import io.ashlar.controller.state.Indexed;
 import io.ashlar.controller.state.backup.internal.Drill;
 import io.ashlar.controller.state.internal.VolumeHistory;
 import io.ashlar.model.StoredAs;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -20,6 +22,9 @@ import java.util.stream.Stream;
  * @param manifest a draft until the backup is ready
  * @param base the volume's next backup may build on it
  * @param damage why it cannot be restored; outlasts later verifications until one passes
+ * @param copies the other targets that list it. Only reads use them; verification, damage and
+ *     deletion concern {@code target}.
+ * @param notes the {@link HistoryNotes} of its volume, if it was the newest when they were listed
  */
 public record BackupRecord(
     @StoredAs(value = "target", since = 2) String target,
@@ -32,7 +37,9 @@ public record BackupRecord(
     @StoredAs("doneBytes") long doneBytes,
     @StoredAs("totalBytes") long totalBytes,
     @StoredAs(value = "damage", since = 3) String damage,
-    @StoredAs(value = "drill", since = 3) Optional<Drill> drill)
+    @StoredAs(value = "drill", since = 3) Optional<Drill> drill,
+    @StoredAs(value = "copies", since = 5) List<String> copies,
+    @StoredAs(value = "notes", since = 5) List<String> notes)
     implements Indexed {
   /** Below this feature level, only {@code verification} says that a backup is damaged. */
   public static final int DAMAGE_LEVEL = 3;
@@ -70,6 +77,41 @@ public record BackupRecord(
   public BackupRecord {
     damage = requireNonNullElse(damage, "");
     drill = requireNonNullElse(drill, Optional.empty());
+    copies =
+        requireNonNullElse(copies, List.<String>of()).stream()
+            .filter(it -> !it.equals(target))
+            .distinct()
+            .sorted()
+            .toList();
+    notes = requireNonNullElse(notes, List.<String>of()).stream().distinct().sorted().toList();
+  }
+
+  public BackupRecord(
+      String target,
+      Phase phase,
+      Manifest manifest,
+      Options options,
+      boolean base,
+      Verification verification,
+      Attempt attempt,
+      long doneBytes,
+      long totalBytes,
+      String damage,
+      Optional<Drill> drill) {
+    this(
+        target,
+        phase,
+        manifest,
+        options,
+        base,
+        verification,
+        attempt,
+        doneBytes,
+        totalBytes,
+        damage,
+        drill,
+        List.of(),
+        List.of());
   }
 
   public BackupRecord(
@@ -170,7 +212,9 @@ public record BackupRecord(
         doneBytes,
         totalBytes,
         lasting ? ended.message() : "",
-        drill);
+        drill,
+        copies,
+        notes);
   }
 
   public boolean busy() {
@@ -188,6 +232,7 @@ public record BackupRecord(
             volumeId(),
             manifest.group(),
             manifest.sameAs(),
+            HistoryNotes.promotions(notes).isEmpty() ? "" : VolumeHistory.successorTerm(volumeId()),
             manifest.volume().claim().isEmpty()
                 ? ""
                 : VolumeHistory.claimTerm(
@@ -226,7 +271,9 @@ public record BackupRecord(
         doneBytes,
         totalBytes,
         damage,
-        drill);
+        drill,
+        copies,
+        notes);
   }
 
   public BackupRecord with(Verification next) {
@@ -241,12 +288,26 @@ public record BackupRecord(
         doneBytes,
         totalBytes,
         next == Verification.PASSED ? "" : damage,
-        drill);
+        drill,
+        copies,
+        notes);
   }
 
   public BackupRecord withProgress(long done, long total) {
     return new BackupRecord(
-        target, phase, manifest, options, base, verification, attempt, done, total, damage, drill);
+        target,
+        phase,
+        manifest,
+        options,
+        base,
+        verification,
+        attempt,
+        done,
+        total,
+        damage,
+        drill,
+        copies,
+        notes);
   }
 
   public BackupRecord notBase() {
@@ -261,7 +322,9 @@ public record BackupRecord(
         doneBytes,
         totalBytes,
         damage,
-        drill);
+        drill,
+        copies,
+        notes);
   }
 
   public BackupRecord withDrill(Drill next) {
@@ -276,7 +339,9 @@ public record BackupRecord(
         doneBytes,
         totalBytes,
         damage,
-        Optional.of(next));
+        Optional.of(next),
+        copies,
+        notes);
   }
 
   public boolean drilling() {
@@ -286,5 +351,26 @@ public record BackupRecord(
   /** The last backup of a demoted volume. */
   public boolean isFinal() {
     return manifest.role().equals(Manifest.FINAL);
+  }
+
+  public boolean isIn(String name) {
+    return target.equals(name) || copies.contains(name);
+  }
+
+  public BackupRecord withListing(List<String> nextCopies, List<String> nextNotes) {
+    return new BackupRecord(
+        target,
+        phase,
+        manifest,
+        options,
+        base,
+        verification,
+        attempt,
+        doneBytes,
+        totalBytes,
+        damage,
+        drill,
+        nextCopies,
+        nextNotes);
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.controller.state.internal;
 
 import io.ashlar.backup.internal.Lineage;
+import io.ashlar.backup.internal.history.Reversion;
 import io.ashlar.controller.state.ClaimState;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.model.StoredAs;
@@ -23,15 +24,6 @@ public record VolumeHistory(
   public static final VolumeHistory NONE =
       new VolumeHistory(Optional.empty(), List.of(), Optional.empty());
   private static final int REVERSIONS_MAX = 32;
-
-  /**
-   * A rollback to {@code snapshot}, which discarded what the later ones up to {@code lastSnapshot}
-   * hold.
-   */
-  public record Reversion(
-      @StoredAs(value = "atMillis", identity = true) long atMillis,
-      @StoredAs("snapshot") int snapshot,
-      @StoredAs("lastSnapshot") int lastSnapshot) {}
 
   /**
    * The claim that the snapshots up to {@code lastSnapshot} were taken of, as before a migration.
@@ -86,7 +78,7 @@ public record VolumeHistory(
   public static VolumeHistory withoutPending(VolumeRecord volume) {
     VolumeHistory history = of(volume);
     List<Reversion> all = history.reversions;
-    return !all.isEmpty() && all.getLast().snapshot == volume.membership().rollback()
+    return !all.isEmpty() && all.getLast().snapshot() == volume.membership().rollback()
         ? new VolumeHistory(history.lineage, all.subList(0, all.size() - 1), history.formerClaim)
         : history;
   }
@@ -98,5 +90,19 @@ public record VolumeHistory(
             .skip(Math.max(0, reversions.size() + 1 - REVERSIONS_MAX))
             .toList(),
         formerClaim);
+  }
+
+  public static List<String> formerNames(VolumeRecord volume) {
+    return of(volume).lineage.map(Lineage::formerNames).orElse(List.of());
+  }
+
+  /** The names by which a rule selects the volume, so that the rule follows its claim. */
+  public static Stream<String> names(VolumeRecord volume) {
+    return Stream.concat(formerNames(volume).stream(), Stream.of(volume.spec().name()));
+  }
+
+  /** Whether the volume has taken over the claim of the one with this id. */
+  public static boolean succeeds(VolumeRecord volume, String id) {
+    return of(volume).lineage.filter(it -> it.supersededUpTo(id) == Lineage.EVERYTHING).isPresent();
   }
 }

@@ -6,6 +6,7 @@ import io.ashlar.controller.state.backup.internal.Drill;
 import io.ashlar.keys.WrappedKey;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Locale;
 
 /** A backup in the API. */
@@ -37,7 +38,8 @@ record BackupJson(
     String drillMessage,
     boolean finalBackup,
     String wrappedBy,
-    String hookFailure) {
+    String hookFailure,
+    List<String> copies) {
   static BackupJson of(BackupRecord backup) {
     Manifest manifest = backup.manifest();
     Manifest.Volume volume = manifest.volume();
@@ -75,7 +77,8 @@ record BackupJson(
         backup.drill().map(Drill::problem).orElse(""),
         backup.isFinal(),
         volume.key().map(WrappedKey::wrappedBy).orElse(""),
-        manifest.hookFailure());
+        manifest.hookFailure(),
+        backup.copies());
   }
 
   static String word(Enum<?> value) {

@@ -13,7 +13,10 @@ import io.ashlar.controller.api.internal.http.Resource.Route;
 import io.ashlar.controller.api.internal.volume.VolumeRequests;
 import io.ashlar.controller.backup.Backups;
 import io.ashlar.controller.backup.Targets;
+import io.ashlar.controller.internal.history.ClaimHistory;
+import io.ashlar.controller.internal.history.RestorePoint;
 import io.ashlar.controller.internal.request.Page;
+import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.store.Records.Versioned;
@@ -53,13 +56,15 @@ public record BackupsResource(ApiServices api, Backups backups) implements Resou
   }
 
   private void list(Context exchange) {
-    Requests.requireOnly(exchange, Set.of("limit", "after", "volume", "target"));
+    Requests.requireOnly(exchange, Set.of("limit", "after", "volume", "target", "newestOf"));
     Optional<String> volume = Requests.query(exchange, "volume");
     Optional<String> target = Requests.query(exchange, "target");
     Stream<BackupRecord> wanted =
-        backups.list().stream()
+        Requests.query(exchange, "newestOf")
+            .map(it -> newestOf(it, Scope.of(exchange)).stream())
+            .orElseGet(() -> backups.list().stream())
             .filter(Scope.of(exchange)::sees)
-            .filter(it -> target.map(it.target()::equals).orElse(true))
+            .filter(it -> target.map(it::isIn).orElse(true))
             .filter(it -> volume.map(names(it.manifest().volume())::contains).orElse(true));
     Page<BackupRecord> page =
         Page.of(
@@ -69,6 +74,36 @@ public record BackupsResource(ApiServices api, Backups backups) implements Resou
             Requests.pageSize(exchange),
             Requests.query(exchange, "after").orElse(""));
     respond(exchange, page.entries(), page.nextToken());
+  }
+
+  private Optional<BackupRecord> newestOf(String claim, Scope scope) {
+    require(claim.matches("[^/]+/[^/]+"), "invalid claim '%s': expected NAMESPACE/NAME", claim);
+    ClaimHistory history = api.services().histories().ofClaim(claim);
+    List<String> choices =
+        history.branches().reversed().stream()
+            .flatMap(
+                branch ->
+                    branch
+                        .newest(
+                            it ->
+                                it.backup()
+                                    .filter(BackupRecord::good)
+                                    .filter(scope::sees)
+                                    .isPresent())
+                        .stream())
+            .map(RestorePoint::describe)
+            .toList();
+    Optional<BackupRecord> newest = history.newestBackup();
+    if (newest.isEmpty() && !choices.isEmpty()) {
+      throw new RefusedException(
+          RefusedException.Kind.CONFLICT,
+          "the history of claim %s has forked, or its data descends from none of its backups. Name"
+              + " one: %s. 'ashlar volume history %s' lists all",
+          claim,
+          String.join(", or ", choices),
+          claim);
+    }
+    return newest;
   }
 
   /** From the manifest: the volume may be gone, or in another cluster. */

@@ -4,8 +4,6 @@ import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
 import io.ashlar.cli.internal.client.generated.Backup;
-import io.ashlar.cli.internal.client.generated.BackupState;
-import io.ashlar.cli.internal.client.generated.BackupVerification;
 import io.ashlar.cli.internal.client.generated.FileContent;
 import io.ashlar.cli.internal.client.generated.FileRead;
 import io.ashlar.cli.internal.client.generated.Operations;
@@ -32,14 +30,7 @@ final class FileCommands {
     if (!reference.contains("/")) {
       return api.call(Operations.getBackup(reference));
     }
-    return api
-        .all(Operations.listBackups().volume(reference), Backup::createdAt)
-        .reversed()
-        .stream()
-        .filter(
-            it ->
-                it.state().is(BackupState.READY)
-                    && !it.verification().is(BackupVerification.DAMAGED))
+    return api.all(Operations.listBackups().newestOf(reference), Backup::id).stream()
         .findFirst()
         .orElseThrow(
             () ->

@@ -1,0 +1,71 @@
+package io.ashlar.controller.internal.location;
+
+import io.ashlar.backup.internal.Lineage;
+import io.ashlar.backup.internal.history.HistoryNotes;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.internal.VolumeHistory;
+import io.ashlar.controller.store.Records;
+import io.ashlar.controller.store.Records.Versioned;
+import io.ashlar.model.internal.Feature;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Finds the rewinds and promotions of this cluster that a target has yet to record.
+ *
+ * @param backupsOf a volume, from the cache
+ */
+public record PendingNotes(
+    Records<VolumeRecord> volumes, Function<String, List<BackupRecord>> backupsOf) {
+  private static final Predicate<VolumeRecord> NOTABLE =
+      it -> !VolumeHistory.of(it).reversions().isEmpty() || promotion(it).isPresent();
+
+  /** A switchover needs no note, because it leaves no second writer. */
+  private static Optional<Lineage> promotion(VolumeRecord volume) {
+    return VolumeHistory.of(volume)
+        .lineage()
+        .filter(it -> it.promoted() && !it.forkedFrom().isEmpty());
+  }
+
+  /** Each as {@code VOLUME/NOTE}. */
+  public List<String> in(String target) {
+    List<String> pending = new ArrayList<>();
+    for (Versioned<VolumeRecord> stored : volumes.cached().where(NOTABLE)) {
+      VolumeRecord volume = stored.value();
+      String id = volume.id().value();
+      pending.addAll(
+          missing(
+              target,
+              id,
+              VolumeHistory.withoutPending(volume).reversions().stream().map(HistoryNotes::of)));
+      promotion(volume)
+          .ifPresent(
+              it ->
+                  pending.addAll(
+                      missing(
+                          target,
+                          it.predecessor(),
+                          Stream.of(
+                              HistoryNotes.of(new HistoryNotes.Promotion(it.cluster(), id))))));
+    }
+    return pending.isEmpty() || volumes.allows(Feature.HISTORY_NOTES) ? pending : List.of();
+  }
+
+  private List<String> missing(String target, String volume, Stream<String> notes) {
+    List<BackupRecord> backups =
+        backupsOf.apply(volume).stream()
+            .filter(it -> it.target().equals(target) && it.phase() == BackupRecord.Phase.READY)
+            .toList();
+    return notes
+        .filter(
+            note ->
+                !backups.isEmpty() && backups.stream().noneMatch(it -> it.notes().contains(note)))
+        .map(it -> volume + "/" + it)
+        .toList();
+  }
+}

@@ -1,0 +1,295 @@
+package io.ashlar.controller.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.backup.Manifest;
+import io.ashlar.controller.backup.Backups;
+import io.ashlar.controller.backup.Restores;
+import io.ashlar.controller.backup.Schedules;
+import io.ashlar.controller.internal.history.Forks;
+import io.ashlar.controller.internal.volume.SizeRange;
+import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.sim.ModelRepositories.Bucket;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.model.VolumeId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A claim has one history, whatever happens to its volumes and to its targets. */
+final class ClaimHistoryTest {
+  private static final Map<String, String> FROM_COPY = Map.of("ashlar.io/restore-from", "copy");
+
+  private final Bucket original = new Bucket();
+  private final Map<Long, Long> written = new HashMap<>();
+  private final ModelSite site = new ModelSite(1, original.content, written, this::timeline);
+  private final ModelSite other = new ModelSite(2, original.content, written, this::timeline);
+  private final ModelRepositories repositories = new ModelRepositories(site);
+  private final ModelRepositories otherRepositories = new ModelRepositories(other);
+  private final Timeline timeline = new Timeline(List.of(site.world, other.world), this::round);
+
+  private Timeline timeline() {
+    return timeline;
+  }
+
+  private void round() {
+    repositories.step();
+    otherRepositories.step();
+    site.checkRound();
+    other.checkRound();
+  }
+
+  @BeforeEach
+  void install() {
+    timeline.runUntilCalm();
+    repositories.addTarget(ModelSite.TARGET, original, false);
+    otherRepositories.addTarget(ModelSite.TARGET, original, false);
+  }
+
+  private void pass(Duration time) {
+    timeline.note("waits", time);
+    timeline.run(time);
+  }
+
+  private void settle() {
+    pass(Duration.ofMinutes(5));
+  }
+
+  private void passNight() {
+    pass(site.untilMidnight());
+    settle();
+  }
+
+  private VolumeId claim(String name) {
+    return site.provision(name, Map.of());
+  }
+
+  private long writeAndBackUp(VolumeId volume) {
+    long token = site.write(volume);
+    var _ = site.backUp(volume);
+    return token;
+  }
+
+  private void purge(VolumeId volume) {
+    site.purge(volume);
+    settle();
+  }
+
+  private void schedule(
+      String cron, String volumes, boolean group, int days, String expireDeleted) {
+    ScheduleSpec spec =
+        new ScheduleSpec(
+            cron,
+            "",
+            ModelSite.TARGET,
+            "",
+            "",
+            List.of(volumes),
+            group,
+            2,
+            false,
+            Optional.empty(),
+            Optional.of(days),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(expireDeleted),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    site.call(() -> new Schedules(site.backups()).put("regular", spec));
+  }
+
+  private VolumeId restore(ModelSite in, String backup, boolean standby) {
+    BackupRecord found = in.awaitBackup(backup, _ -> true);
+    VolumeRequest request =
+        VolumeRequest.of(in.newName("restored"), SizeRange.ANY, SimClient.USE, Map.of());
+    VolumeId volume = in.get(() -> in.restores().create(request, found, standby, "")).id();
+    settle();
+    assertThat(RestoreChanges.of(in.record(volume)).consistent()).as("restored").isTrue();
+    return volume;
+  }
+
+  @Test
+  void aCopyServesTheBackupsOfALostRepository() {
+    VolumeId volume = claim("db");
+    long token = writeAndBackUp(volume);
+    purge(volume);
+    repositories.addTarget("copy", original.copy(), true);
+    original.lost = true;
+
+    assertThat(site.read(site.provision("db", FROM_COPY))).isEqualTo(token);
+    assertThat(site.read(restore(site, original.content.of(volume).getLast().id(), false)))
+        .isEqualTo(token);
+  }
+
+  @Test
+  void aCopyServesBackupsThatVanishedFromTheOriginal() {
+    VolumeId volume = claim("db");
+    long token = writeAndBackUp(volume);
+    purge(volume);
+    Bucket copy = original.copy();
+    original.vanished.addAll(original.content.manifests.keySet());
+    original.content.manifests.clear();
+    settle();
+    repositories.addTarget("copy", copy, true);
+
+    assertThat(site.read(site.provision("db", FROM_COPY))).isEqualTo(token);
+    assertThat(new Backups(site.backups()).list()).singleElement().matches(BackupRecord::damaged);
+  }
+
+  @Test
+  void anOutdatedCopyMakesTheClaimWait() {
+    VolumeId volume = claim("db");
+    long older = writeAndBackUp(volume);
+    repositories.addTarget("copy", original.copy(), true);
+    var _ = writeAndBackUp(volume);
+    purge(volume);
+    original.lost = true;
+    List<String> ids = original.content.of(volume).stream().map(Manifest::id).toList();
+
+    assertThatThrownBy(() -> site.provision("db", FROM_COPY))
+        .hasMessageContainingAll(
+            "restore-point=" + ids.getFirst(), "restore-point=" + ids.getLast());
+    assertThat(
+            site.read(
+                site.provision(
+                    "db",
+                    Map.of(
+                        "ashlar.io/restore-from",
+                        "copy",
+                        "ashlar.io/restore-point",
+                        ids.getFirst()))))
+        .isEqualTo(older);
+  }
+
+  @Test
+  void aClaimWithBackupsInAnotherTargetDoesNotStartEmpty() {
+    VolumeId volume = claim("db");
+    var _ = writeAndBackUp(volume);
+    purge(volume);
+    repositories.addTarget("copy", new Bucket(), false);
+
+    assertThatThrownBy(() -> site.provision("db", FROM_COPY))
+        .hasMessageContaining(ModelSite.TARGET);
+  }
+
+  @Test
+  void aClaimThatLeftItsGroupGetsItsLastBackup() {
+    VolumeId volume = claim("a");
+    var _ = site.write(claim("b"));
+    var _ = site.write(volume);
+    schedule("0 */3 * * *", "*", true, 30, "");
+    passNight();
+    passNight();
+    long today = site.write(volume);
+    pass(Duration.ofHours(3));
+    settle();
+    purge(volume);
+    for (int run = 0; run < 4; run++) {
+      pass(Duration.ofHours(3));
+    }
+
+    assertThat(site.read(claim("a"))).isEqualTo(today);
+  }
+
+  @Test
+  void tiersFollowAClaimThatReturns() {
+    VolumeId first = claim("db");
+    schedule("@daily", "*", false, 4, "60s");
+    for (int night = 0; night < 4; night++) {
+      var _ = site.write(first);
+      passNight();
+    }
+    List<Manifest> dailies = original.content.of(first);
+    site.delete(first);
+    VolumeId second = claim("db");
+    settle();
+    assertThat(original.content.of(first)).hasSize(4);
+
+    passNight();
+    assertThat(original.content.of(first)).isEqualTo(dailies.subList(1, 4));
+
+    site.delete(second);
+    pass(Duration.ofSeconds(40));
+    assertThat(original.content.of(first)).hasSize(3);
+    settle();
+    settle();
+    assertThat(original.content.manifests).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"db-1", "db-*"})
+  void aScheduleFollowsAClaimThroughItsVolumes(String pattern) {
+    VolumeId volume = claim("db");
+    schedule("@daily", pattern, false, 0, "1h");
+    for (int turn = 0; turn < 2; turn++) {
+      var _ = site.write(volume);
+      passNight();
+      VolumeId next = restore(site, original.content.of(volume).getLast().id(), false);
+      site.delete(volume);
+      site.bind(next, "db");
+      volume = next;
+      settle();
+      for (int night = 0; night < 3; night++) {
+        passNight();
+      }
+      assertThat(original.content.of(volume)).hasSize(2);
+    }
+  }
+
+  @Test
+  void anotherClusterDoesNotRestoreWhatARewindDiscarded() {
+    VolumeId volume = claim("db");
+    long good = writeAndBackUp(volume);
+    String snapshot = site.snapshot(volume);
+    var _ = writeAndBackUp(volume);
+    site.stopPod(volume);
+    site.call(() -> site.client().rewind(volume, snapshot));
+    assertThat(site.awaitRewind(volume)).isEmpty();
+    pass(Duration.ofSeconds(5));
+
+    assertThat(other.read(other.provision("db", Map.of()))).isEqualTo(good);
+  }
+
+  @Test
+  void aPromotionIsReportedBeforeItsFirstBackup() {
+    VolumeId volume = claim("db");
+    var _ = site.write(volume);
+    VolumeId standby = restore(other, site.backUp(volume).id(), true);
+    other.call(() -> other.restores().promote(other.record(standby), Restores.Promotion.NOW));
+    settle();
+    assertThat(site.reports("SplitBrain", volume)).isTrue();
+
+    site.call(
+        () ->
+            site.services()
+                .records()
+                .update(volume.value(), new Forks(site.services().histories())::acknowledged));
+    settle();
+    assertThat(site.reports("SplitBrain", volume)).isFalse();
+  }
+
+  @Test
+  void aNodeOverItsMemoryBudgetStopsNoBackup() {
+    List<VolumeId> volumes = List.of(claim("a"), claim("b"));
+    volumes.forEach(site::write);
+    site.world.nodes.values().forEach(it -> it.overMemoryBudget = true);
+    settle();
+    schedule("@daily", "*", true, 0, "");
+    passNight();
+
+    assertThat(original.content.manifests).hasSize(2);
+    assertThat(site.backUp(volumes.getFirst()).good()).isTrue();
+    assertThatThrownBy(() -> site.snapshot(volumes.getFirst())).hasMessageContaining("memory");
+  }
+}
