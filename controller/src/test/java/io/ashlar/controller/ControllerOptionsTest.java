@@ -24,7 +24,7 @@ final class ControllerOptionsTest {
                 + " replaceGrace=PT10M, callWait=PT30S], space=SpacePolicy[overProvisioning=10,"
                 + " reservePercent=5], api=ApiConfig[socket=/var/lib/ashlar/controller/api.sock,"
                 + " remote=Optional.empty], keyFile=Optional.empty,"
-                + " automation=Automation[maxFeatureLevel=4, podFailover=true,"
+                + " automation=Automation[maxFeatureLevel=5, podFailover=true,"
                 + " drainGuardTemplate=Optional.empty, rebalance=true, featureLevelSoak=PT0S,"
                 + " keepDeleted=PT0S],"
                 + " integrations=Integrations[clusterKeySecret=Optional.empty,"
