@@ -27,6 +27,10 @@ record ReleaseFixtures(Path directory) {
     return hasLevel2() && !directory.endsWith("ec534e11");
   }
 
+  boolean hasLevel4() {
+    return hasLevel3() && !directory.endsWith("94c827a4");
+  }
+
   byte[] database() throws IOException {
     return gunzip("cluster.db.gz");
   }

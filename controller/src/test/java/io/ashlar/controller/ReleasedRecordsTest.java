@@ -132,6 +132,16 @@ final class ReleasedRecordsTest {
           .keySet()
           .removeAll(List.of("classed", "trashed", "rewound", "multi-attached", "demoted"));
     }
+    var pending =
+        volumes.get(release.hasLevel4() ? "encrypted-deferred" : "rolled-back").membership();
+    assertThat(pending.rollback()).isEqualTo(1);
+    if (release.hasLevel4()) {
+      assertLevel4Records(store, volumes);
+      volumes.keySet().removeAll(List.of("linked", "pair-a", "pair-b", "encrypted-deferred"));
+    }
+    if (release.hasLevel2()) {
+      assertThat(pending.rollbackUnstarted()).contains(true);
+    }
     assertVolumes(volumes);
     assertThat(readAll(store, Collection.NODES, NodeRecord.class))
         .extracting(NodeRecord::scheduling)
@@ -178,7 +188,6 @@ final class ReleasedRecordsTest {
     assertThat(volumes.get("lz4").snapshots().numbered(2).orElseThrow().isOfGroup()).isTrue();
     assertThat(volumes.get("encrypted-clone").source().orElseThrow().origins()).hasSize(1);
     assertThat(volumes.get("ext4").format()).isEqualTo(FormatState.FORMATTED);
-    assertThat(volumes.get("rolled-back").membership().rollback()).isEqualTo(1);
     assertThat(volumes.get("orphan").snapshots().sourceDeleted()).isTrue();
   }
 
@@ -194,7 +203,6 @@ final class ReleasedRecordsTest {
         .contains(Restore.Phase.STANDBY);
     assertThat(volumes.get("encrypted-restored").spec().restore().map(Restore::phase))
         .contains(Restore.Phase.DONE);
-    assertThat(volumes.get("rolled-back").membership().rollbackUnstarted()).contains(true);
   }
 
   private static void assertLevel3Records(ClusterStore store, Map<String, VolumeRecord> volumes)
@@ -220,10 +228,25 @@ final class ReleasedRecordsTest {
         .hasSize(1);
   }
 
+  private static void assertLevel4Records(ClusterStore store, Map<String, VolumeRecord> volumes)
+      throws IOException {
+    assertThat(volumes.get("linked").source().orElseThrow().link()).isPresent();
+    assertThat(volumes.get("rolled-back").history().orElseThrow().reversions()).hasSize(1);
+    assertThat(volumes.get("encrypted-deferred").rollbackJob().orElseThrow().deferred()).isTrue();
+    var rewind = volumes.get("pair-a").rewind().orElseThrow();
+    assertThat(rewind.unsaved()).contains(true);
+    assertThat(rewind.group().orElseThrow().volumes()).contains(volumes.get("pair-b").id());
+    assertThat(read(store, Collection.TARGETS, "private", TargetRecord.class).key()).isPresent();
+    assertThat(read(store, Collection.SCHEDULES, "regular", ScheduleRecord.class).retention())
+        .isPresent();
+    assertThat(readAll(store, Collection.BACKUPS, BackupRecord.class))
+        .allMatch(it -> it.manifest().lineage().isPresent());
+  }
+
   private void assertBackupRecords(ClusterStore store) throws IOException {
     List<BackupRecord> records = readAll(store, Collection.BACKUPS, BackupRecord.class);
     assertThat(records)
-        .hasSize(release.hasLevel3() ? 10 : 8)
+        .hasSize(release.hasLevel4() ? 13 : release.hasLevel3() ? 10 : 8)
         .allMatch(backup -> backup.phase() == BackupRecord.Phase.READY);
     Map<String, Manifest> backups =
         records.stream()

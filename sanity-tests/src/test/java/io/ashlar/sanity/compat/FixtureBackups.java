@@ -9,21 +9,58 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Backups in the fixture cluster's repository, through the JSON API. */
-record FixtureBackups(FixtureCluster cluster) {
+/** Backups in one of the fixture cluster's repositories, through the JSON API. */
+record FixtureBackups(FixtureCluster cluster, String target) {
   static final String TARGET = "archive";
+  static final String ENCRYPTED_TARGET = "private";
 
-  /** In the node's directory. The URL is relative to the daemon, so the archive can move. */
-  static final String REPOSITORY = "repository";
+  /** The reference file with the encrypted target's wrapping key. */
+  static final String KEY_FILE = "target-key";
 
+  FixtureBackups(FixtureCluster cluster) {
+    this(cluster, TARGET);
+  }
+
+  static List<FixtureBackups> all(FixtureCluster cluster, Release release) {
+    if (release.hasLevel4()) {
+      return List.of(new FixtureBackups(cluster), new FixtureBackups(cluster, ENCRYPTED_TARGET));
+    }
+    return release.hasLevel2() ? List.of(new FixtureBackups(cluster)) : List.of();
+  }
+
+  /** In the node's directory. */
+  String repository() {
+    return target.equals(TARGET) ? "repository" : "encrypted-repository";
+  }
+
+  void createRepository() throws Exception {
+    Files.createSymbolicLink(
+        cluster.machines().folder("node2").resolve(repository()),
+        Files.createDirectory(
+            cluster.machines().folder(FixtureCluster.NODE).resolve(repository())));
+    addTarget();
+  }
+
+  /** The paths are relative to the daemon, so the archive can move. */
   void addTarget() throws Exception {
+    String url = "file:///proc/self/cwd/" + repository();
     cluster.call(
-        "PUT", "/backup-targets/" + TARGET, Map.of("url", "file:///proc/self/cwd/" + REPOSITORY));
+        "PUT",
+        "/backup-targets/" + target,
+        target.equals(TARGET)
+            ? Map.of("url", url)
+            : Map.of(
+                "url",
+                url,
+                "encrypted",
+                true,
+                "keySecret",
+                "/proc/self/cwd/../expected/" + KEY_FILE));
     awaitTarget();
   }
 
   void awaitTarget() throws Exception {
-    Eventually.await(() -> state("/backup-targets/" + TARGET).equals("available"));
+    Eventually.await(() -> state("/backup-targets/" + target).equals("available"));
   }
 
   List<JsonNode> list() throws Exception {
@@ -37,7 +74,7 @@ record FixtureBackups(FixtureCluster cluster) {
             .call(
                 "POST",
                 "/backups",
-                Map.of("name", name, "target", TARGET, "volumes", List.of(volumes)))
+                Map.of("name", name, "target", target, "volumes", List.of(volumes)))
             .path("items");
     for (JsonNode backup : started) {
       awaitState("/backups/" + backup.path("id").asText(), "ready");

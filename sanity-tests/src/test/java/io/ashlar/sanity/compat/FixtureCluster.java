@@ -199,6 +199,11 @@ record FixtureCluster(DevCluster machines, Path tree, Path directory) implements
 
   /** Creates a block volume from a snapshot, with the encryption setting of its source. */
   CsiVolume cloneOf(String snapshotName, String name) throws IOException, InterruptedException {
+    return cloneOf(snapshotName, name, Map.of());
+  }
+
+  CsiVolume cloneOf(String snapshotName, String name, Map<String, String> parameters)
+      throws IOException, InterruptedException {
     JsonNode snapshot = get("/snapshots/" + snapshotName);
     boolean encrypted = snapshot.path("volumeName").asText().startsWith("encrypted");
     CreateVolumeRequest.Builder request =
@@ -208,6 +213,7 @@ record FixtureCluster(DevCluster machines, Path tree, Path directory) implements
             CsiVolume.BLOCK,
             Map.of("ashlar.io/encryption", Boolean.toString(encrypted)));
     request
+        .putAllParameters(parameters)
         .getVolumeContentSourceBuilder()
         .getSnapshotBuilder()
         .setSnapshotId(snapshot.path("id").asText());

@@ -134,9 +134,7 @@ final class FixtureGenerator {
     tar.addAll(List.of("-C", cluster.directory(), "controller/state", "node1/state", "node1/join"));
     tar.add("expected");
     FixtureCluster.disks(release).forEach(disk -> tar.add("node1/" + disk));
-    if (release.hasLevel2()) {
-      tar.add("node1/" + FixtureBackups.REPOSITORY);
-    }
+    FixtureBackups.all(cluster, release).forEach(it -> tar.add("node1/" + it.repository()));
     run(tar.toArray());
   }
 

@@ -58,6 +58,9 @@ final class FixtureWorkload {
     if (release.hasLevel3()) {
       new Level3Workload(cluster, this).populate();
     }
+    if (release.hasLevel4()) {
+      new Level4Workload(cluster, this).populate();
+    }
     // Leaves an outdated replica, a replica tombstone and an unfinished change in the records.
     cluster.machines().act("poweroff", "node2");
     write("attached", 2 * BLOCK);
@@ -140,7 +143,10 @@ final class FixtureWorkload {
         cluster.expected("ext4"));
   }
 
-  /** A rollback that waits for the next attach, and a snapshot that outlives its volume. */
+  /**
+   * A rollback, which below level 4 waits for the next attach, and a snapshot that outlives its
+   * volume.
+   */
   private void writePendingOperations() throws Exception {
     for (String name : List.of("rolled-back", "orphan")) {
       create(name, SIZE, Map.of());
@@ -195,6 +201,25 @@ final class FixtureWorkload {
       run("qemu-io", "-f", "raw", "-d", "unmap", "-c", command, export);
       run("qemu-io", "-f", "raw", "-d", "unmap", "-c", command, cluster.expected(name));
     }
+  }
+
+  /** A full backup, and an increment that overwrites, adds and zeroes blocks. */
+  JsonNode writeChain(FixtureBackups backups, String name) throws Exception {
+    backUp(backups, name + "-full", name);
+    CsiVolume volume = cluster.volume(name);
+    cluster.open(volume);
+    write(name, 5 * BLOCK);
+    io(name, "write -z -u 16k 4k");
+    cluster.release(volume);
+    JsonNode increment = backUp(backups, name + "-incremental", name);
+    assertThat(increment.path("incremental").asBoolean()).isTrue();
+    return increment;
+  }
+
+  JsonNode backUp(FixtureBackups backups, String name, String... volumes) throws Exception {
+    JsonNode backup = backups.create(name, volumes);
+    copyMissingImages("/backups", "id");
+    return backup;
   }
 
   /** For backups and snapshots that the product named, before their volume is written again. */

@@ -1,16 +1,12 @@
 package io.ashlar.sanity.compat;
 
 import static io.ashlar.sanity.compat.FixtureCluster.NODE;
-import static io.ashlar.sanity.compat.FixtureWorkload.BLOCK;
 import static io.ashlar.sanity.compat.FixtureWorkload.SIZE;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.sanity.cluster.CsiVolume;
 import io.ashlar.testing.Eventually;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +39,7 @@ final class Level2Workload {
             true,
             "parameters",
             Map.of("ashlar.io/replicas", "0", "ashlar.io/nfs-squash", "root")));
-    addTarget();
+    backups.createRepository();
     writeBackups();
     runSchedule();
     workload.copyMissingImages("/snapshots", "name");
@@ -70,43 +66,16 @@ final class Level2Workload {
     cluster.release(cluster.volume("claimed"));
   }
 
-  private void addTarget() throws Exception {
-    Path repository = cluster.machines().folder(NODE).resolve(FixtureBackups.REPOSITORY);
-    Files.createSymbolicLink(
-        cluster.machines().folder("node2").resolve(FixtureBackups.REPOSITORY),
-        Files.createDirectory(repository));
-    backups.addTarget();
-  }
-
   private void writeBackups() throws Exception {
-    JsonNode plain = writeChain("plain");
-    backups.restore(writeChain("encrypted-zstd"), "encrypted-restored");
+    JsonNode plain = workload.writeChain(backups, "plain");
+    backups.restore(workload.writeChain(backups, "encrypted-zstd"), "encrypted-restored");
     workload.copyImage("encrypted-zstd", "encrypted-restored");
-    backUp("group", "lz4", "encrypted-clone");
-    backUp("wide-full", "wide"); // several sections
+    workload.backUp(backups, "group", "lz4", "encrypted-clone");
+    workload.backUp(backups, "wide-full", "wide"); // several sections
     cluster.call(
         "POST", "/restores", Map.of("name", STANDBY, "backup", "plain-full", "standby", true));
     backups.awaitApplied(STANDBY, plain);
     workload.copyImage("plain", STANDBY);
-  }
-
-  /** A full backup, and an increment that overwrites, adds and zeroes blocks. */
-  private JsonNode writeChain(String name) throws Exception {
-    backUp(name + "-full", name);
-    CsiVolume volume = cluster.volume(name);
-    cluster.open(volume);
-    workload.write(name, 5 * BLOCK);
-    workload.io(name, "write -z -u 16k 4k");
-    cluster.release(volume);
-    JsonNode increment = backUp(name + "-incremental", name);
-    assertThat(increment.path("incremental").asBoolean()).isTrue();
-    return increment;
-  }
-
-  private JsonNode backUp(String name, String... volumes) throws Exception {
-    JsonNode backup = backups.create(name, volumes);
-    workload.copyMissingImages("/backups", "id");
-    return backup;
   }
 
   /** Suspended after its first run, so that the fixture does not depend on the date. */

@@ -53,6 +53,15 @@ record LiveFacts(FixtureCluster cluster, Release release) {
           "disk-class=fast",
           "disk-selector=class=fast");
 
+  private static final List<String> LEVEL_4_SETTINGS =
+      List.of(
+          "restore-point=newest",
+          "clone-mode=full",
+          "clone-mode=linked",
+          "read-policy=zone",
+          "read-policy=any",
+          "read-policy=nearest");
+
   /** The served OpenAPI document, and which of its routes reach a handler. */
   Set<String> jsonApi() throws IOException, InterruptedException {
     JsonNode document = cluster.get("/openapi.json");
@@ -127,6 +136,9 @@ record LiveFacts(FixtureCluster cluster, Release release) {
       }
       if (release.hasLevel3()) {
         probeSettings(facts, prefix, LEVEL_3_SETTINGS);
+      }
+      if (release.hasLevel4()) {
+        probeSettings(facts, prefix, LEVEL_4_SETTINGS);
       }
     }
     return facts;

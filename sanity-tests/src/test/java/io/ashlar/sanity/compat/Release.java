@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 public enum Release {
   V0_1_0("92c968b", 1),
   V0_2_0("ec534e11", 2),
-  V0_3_0("94c827a4", 3);
+  V0_3_0("94c827a4", 3),
+  V0_4_0("d3f74c57", 4);
 
   private static final long BUILD_SECONDS = 1800;
 
@@ -33,6 +34,10 @@ public enum Release {
     return commits == null
         ? List.of(values())
         : Stream.of(commits.split(",")).map(Release::ofCommit).toList();
+  }
+
+  public static Release latest() {
+    return List.of(values()).getLast();
   }
 
   static Release ofCommit(String commit) {
@@ -59,6 +64,11 @@ public enum Release {
   /** Whether it has the trash, disk classes and the other features of level 3. */
   boolean hasLevel3() {
     return featureLevel >= 3;
+  }
+
+  /** Whether it has encrypted targets, linked clones and the other features of level 4. */
+  boolean hasLevel4() {
+    return featureLevel >= 4;
   }
 
   /** The release's source tree, built on first use. */

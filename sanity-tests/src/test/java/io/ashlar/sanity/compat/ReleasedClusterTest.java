@@ -207,10 +207,8 @@ final class ReleasedClusterTest {
   static Stream<String> volumesWithIncrements() throws IOException {
     return releasedBackups()
         .map(Named::getPayload)
-        .filter(backup -> backup.path("incremental").asBoolean())
-        .map(backup -> backup.path("volumeName").asText())
-        .filter(name -> !name.equals(Level3Workload.DEMOTED))
-        .distinct();
+        .filter(backup -> backup.path("name").asText().endsWith("-incremental"))
+        .map(backup -> backup.path("volumeName").asText());
   }
 
   /** The volume was written since, so the restore needs released packs and a new one. */
@@ -218,7 +216,8 @@ final class ReleasedClusterTest {
   @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("volumesWithIncrements")
   void nextBackupIsIncremental(String volume) throws Exception {
-    JsonNode next = backups.create(volume + "-next", volume);
+    String target = cluster.get("/backups/" + volume + "-incremental").required("target").asText();
+    JsonNode next = new FixtureBackups(cluster, target).create(volume + "-next", volume);
     assertThat(next.path("incremental").asBoolean()).as("%s", next).isTrue();
     assertRestores(next, volume);
   }

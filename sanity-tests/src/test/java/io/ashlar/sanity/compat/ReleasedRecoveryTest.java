@@ -10,6 +10,7 @@ import io.ashlar.model.FeatureLevel;
 import io.ashlar.testing.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -39,21 +40,30 @@ final class ReleasedRecoveryTest {
       Eventually.await(
           () -> cluster.get("/cluster").path("featureLevel").asInt() == FeatureLevel.SUPPORTED);
       FixtureBackups backups = new FixtureBackups(cluster);
-      backups.addTarget();
+      for (FixtureBackups repository : FixtureBackups.all(cluster, release)) {
+        repository.addTarget();
+      }
       cluster.machines().cli(cluster.tree(), "cluster", "recover", "--yes", "--lost-node", "node2");
 
       assertListed(cluster, "volume", "id", "name", "sizeBytes", "parameters", "settings", "claim");
       assertListed(cluster, "snapshot", "id", "name", "sizeBytes", "createdAt");
       assertListed(cluster, "backup", "id", "name", "volumeId", "createdAt", "state");
       // The catalog has the pending rollback, but cannot tell whether it has ended since.
-      assertThatThrownBy(() -> cluster.volume("rolled-back").attach(NODE))
+      String pending = release.hasLevel4() ? Level4Workload.DEFERRED : "rolled-back";
+      assertThatThrownBy(() -> cluster.volume(pending).attach(NODE))
           .hasMessageContaining("pending rollback");
-      cluster.call("PATCH", "/volumes/rolled-back", Map.of("rollbackTo", "rolled-back-1"));
-      for (String name : List.of("plain", "encrypted-clone", "rolled-back")) {
+      cluster.call("PATCH", "/volumes/" + pending, Map.of("rollbackTo", pending + "-1"));
+      for (String name : List.of("plain", "encrypted-clone", pending)) {
         cluster.assertHolds(cluster.volume(name), name);
       }
       cluster.assertHolds(cluster.cloneOf("encrypted-1", "from-snapshot"), "encrypted-1");
-      for (String name : List.of("plain-incremental", "encrypted-zstd-incremental")) {
+      List<String> restored =
+          new ArrayList<>(List.of("plain-incremental", "encrypted-zstd-incremental"));
+      if (release.hasLevel4()) {
+        cluster.assertHolds(cluster.volume(Level4Workload.LINKED), Level4Workload.LINKED);
+        restored.add(Level4Workload.LINKED + "-incremental");
+      }
+      for (String name : restored) {
         JsonNode backup = cluster.get("/backups/" + name);
         backups.restore(backup, "from-" + name);
         cluster.assertHolds(cluster.volume("from-" + name), backup.path("id").asText());
