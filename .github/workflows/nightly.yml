@@ -30,3 +30,14 @@ jobs:
           path: |
             target/check-times
             target/*-logs
+  explore:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@v5
+        with: {persist-credentials: false}
+      - uses: ./.github/actions/toolchain
+      - run: .ci/as-root deploy/dev/explore 120
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with: {name: explore, path: target/explore-logs}
