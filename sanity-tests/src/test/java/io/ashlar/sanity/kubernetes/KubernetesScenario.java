@@ -4,7 +4,6 @@ import static io.ashlar.sanity.cluster.Report.line;
 import static io.ashlar.sanity.cluster.Report.say;
 
 import io.ashlar.sanity.cluster.Commands;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -143,22 +142,12 @@ abstract class KubernetesScenario {
     Path tree =
         Path.of(
             Commands.run(
-                    900, List.of(kube.top().resolve("deploy/dev/lib/release").toString(), commit))
+                    1800,
+                    List.of(kube.top().resolve("deploy/dev/lib/release-image").toString(), commit))
                 .lines()
                 .toList()
                 .getLast());
     Path image = tree.resolve("target/release-image.tar");
-    if (!Files.exists(image)) {
-      Path partial = tree.resolve("target/partial-image.tar");
-      Commands.run(
-          900,
-          List.of(
-              "env",
-              "SOURCE_DATE_EPOCH=0",
-              tree.resolve("deploy/image/build").toString(),
-              partial.toString()));
-      Files.move(partial, image);
-    }
     kube.machine("load", "all", image.toString());
     return tree;
   }
