@@ -17,10 +17,10 @@ final class VerifyTest {
   void createTree(@TempDir Path root) throws IOException {
     tree = new ScriptTree(root);
     tree.copy(".ci/run", "deploy/dev/verify");
-    tree.copy("deploy/dev/lib/tiers", "deploy/dev/lib/turn", "deploy/dev/lib/affected");
+    tree.copy("deploy/dev/lib/tiers", "deploy/dev/lib/schedule", "deploy/dev/lib/affected");
     tree.fake("deploy/dev/prepare", "true");
     tree.fake("deploy/dev/lib/privileges", "true");
-    tree.fake("deploy/dev/lib/times", "store ~400\nspace 400");
+    tree.fake("deploy/dev/lib/times", "store ~200\nspace 200");
     tree.fake("deploy/dev/lib/affected.map", "");
     addChecks("10-build", "60-demo", "73-faults", "79-new");
   }
@@ -32,8 +32,8 @@ final class VerifyTest {
   }
 
   private void commitWithMap() throws Exception {
-    addChecks("25-store", "57-space");
-    tree.fake("deploy/dev/lib/affected.map", "^gc/ space st*\n^log/ store");
+    addChecks("25-store", "30-planted", "57-space");
+    tree.fake("deploy/dev/lib/affected.map", "^gc/ space st*\n^log/ store\n^gc/ planted");
     assertThat(
             tree.run(
                 "git init -qb main && git add . && git -c user.name=a -c user.email=a commit -qm"
@@ -96,15 +96,52 @@ final class VerifyTest {
   }
 
   @Test
-  void ciWithoutABaseRunsTheMostImportantChecksThatFit() throws Exception {
-    tree.fake("gc/Collector.java", "");
+  void ciRunsTheShareThenThePlantedBugsThenAffectedChecksThatFit() throws Exception {
     commitWithMap();
-    for (String base : List.of("", "0000000")) {
-      assertThat(tree.run("ASHLAR_SHARE=1 ASHLAR_BASE=" + base + " .ci/run"))
-          .contains("no base commit", "ran space", "nightly run: 25-store")
-          .endsWith("4 passed, 0 failed\nexit 0");
+    assertThat(ran("ASHLAR_SHARE=4 ASHLAR_BASE=HEAD .ci/run"))
+        .endsWith("faults short", "new small");
+    assertThat(ran("ASHLAR_SHARE=4 .ci/run")).endsWith("new small", "planted small");
+    tree.fake("gc/Collector.java", "");
+    for (String base : List.of("HEAD", "0000000")) {
+      assertThat(tree.run("ASHLAR_SHARE=4 ASHLAR_BASE=" + base + " .ci/run"))
+          .containsSubsequence("nightly run: 25-store", "ran new", "ran planted", "ran space")
+          .endsWith("6 passed, 0 failed\nexit 0");
     }
-    assertThat(ran("ASHLAR_SHARE=1 ASHLAR_BASE=HEAD .ci/run")).hasSize(3);
+  }
+
+  @Test
+  void aCheckThatCanNeverFitFailsTheSelection() throws Exception {
+    tree.fake("deploy/dev/lib/times", "new 2100");
+    assertThat(tree.run(".ci/run"))
+        .contains("79-new can never fit")
+        .doesNotContain("ran ")
+        .endsWith("exit 1");
+  }
+
+  @Test
+  void everyCheckOfThisCheckoutFits() throws Exception {
+    assertThat(new ScriptTree(Path.of("..").toRealPath()).run(".ci/run --list"))
+        .contains("10-build short")
+        .endsWith("exit 0");
+  }
+
+  @Test
+  void dueRunsTheOldestPassesThatFitAndRecordsThem() throws Exception {
+    tree.fake(
+        "deploy/dev/lib/times",
+        "build 60 2003-01-01T00:00 c\n"
+            + "demo 60 2001-01-01T00:00 a\n"
+            + "faults 60 2002-01-01T00:00 b\n"
+            + "new ~60");
+    assertThat(ran("deploy/dev/verify --due 2")).containsExactly("new small", "demo small");
+    assertThat(tree.run("cat deploy/dev/lib/times"))
+        .containsPattern("new \\d+ \\S+T\\S+ \\w+")
+        .containsOnlyOnce("demo")
+        .doesNotContain("2001-");
+
+    tree.fake("sanity-tests/checks/73-faults", "false");
+    assertThat(tree.run("deploy/dev/verify --due 1")).endsWith("1 failed: 73-faults\nexit 1");
+    assertThat(tree.run("cat deploy/dev/lib/times")).contains("faults 60 2002-01-01T00:00 b");
   }
 
   @Test
@@ -116,7 +153,7 @@ final class VerifyTest {
   @Test
   void ciSkipsOnlyRotatingChecksNearItsTimeLimit() throws Exception {
     assertThat(tree.run("ASHLAR_SHARE=2 ASHLAR_CI_MINUTES=0 .ci/run"))
-        .endsWith("1 skipped: 79-new\n3 passed, 0 failed\nexit 0");
+        .endsWith("1 skipped: 79-new\n3 passed, 0 failed, 1 skipped\nexit 0");
   }
 
   @Test
@@ -126,7 +163,7 @@ final class VerifyTest {
     assertThat(tree.run("deploy/dev/verify"))
         .startsWith("verify: no FUSE")
         .contains("ran loopback")
-        .endsWith("1 skipped: 60-demo\n2 passed, 0 failed\nexit 0");
+        .endsWith("1 skipped: 60-demo\n2 passed, 0 failed, 1 skipped\nexit 0");
     for (String command :
         List.of("deploy/dev/verify demo", "CI=true deploy/dev/verify", ".ci/run")) {
       assertThat(tree.run(command)).contains("no FUSE").endsWith("exit 1");
@@ -154,7 +191,17 @@ final class VerifyTest {
   void badArgumentsRunNothing() throws Exception {
     for (String arguments :
         List.of(
-            "build typo", "--fast", "--all build", "--all --full", "''", "--part 3/2", "--part")) {
+            "build typo",
+            "--fast",
+            "--all build",
+            "--all --full",
+            "''",
+            "--part 3/2",
+            "--part",
+            "--due",
+            "--due x",
+            "--due 1",
+            "--due 30 build")) {
       assertThat(tree.run("deploy/dev/verify " + arguments))
           .startsWith("verify: ")
           .doesNotContain("ran ")

@@ -20,12 +20,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Login and renewal with the Vault binary that {@code ASHLAR_VAULT} names, on loopback. */
 @Tag("server")
-@EnabledIfEnvironmentVariable(named = "ASHLAR_VAULT", matches = ".+")
 final class RealVaultTest {
   @TempDir Path folder;
   private String address;
@@ -34,6 +32,9 @@ final class RealVaultTest {
 
   @BeforeEach
   void start() throws Exception {
+    assertThat(System.getenv("ASHLAR_VAULT"))
+        .as("ASHLAR_VAULT, which the check cluster-stores sets")
+        .isNotBlank();
     String listen = "127.0.0.1:" + EtcdServers.freePorts(1).getFirst();
     address = "http://" + listen;
     sources = new KeySources(Optional.empty(), Optional.of(folder));
