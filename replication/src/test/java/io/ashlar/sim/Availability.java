@@ -85,7 +85,10 @@ final class Availability {
     faults.begin(Kind.NONE);
   }
 
-  /** Runs for that long, and returns the longest time in which no write completed. */
+  /**
+   * Runs for that long, and returns the longest time in which requests waited and no write
+   * completed.
+   */
   private long longestStall(long nanos) {
     long end = cluster.events().now() + nanos;
     long progressAt = cluster.events().now();
@@ -93,7 +96,7 @@ final class Availability {
     while (cluster.events().now() < end) {
       long writes = cluster.summary().writes;
       cluster.events().runUntil(cluster.events().now() + SECOND / 10);
-      if (cluster.summary().writes > writes || (cluster.outstanding() == 0 && isServed())) {
+      if (cluster.summary().writes > writes || isIdle()) {
         progressAt = cluster.events().now();
       }
       longest = Math.max(longest, cluster.events().now() - progressAt);
@@ -103,8 +106,11 @@ final class Availability {
     return longest;
   }
 
-  private boolean isServed() {
-    return cluster.serving().isPresent() && !cluster.consumer().paused();
+  /** Served, with no request waiting. Those of a fenced node do not count. */
+  private boolean isIdle() {
+    return cluster.serving().isPresent()
+        && !cluster.consumer().paused()
+        && cluster.consumer().client().filter(it -> it.unanswered().isEmpty()).isPresent();
   }
 
   private List<NodeId> inSync() {
