@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,6 +19,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Deletes a backup, then collects its volume's garbage by mark and sweep. It takes no lock, and is
@@ -30,6 +33,8 @@ import java.util.stream.Collectors;
  * <p>It holds the names of one {@link IndexWalk} window and of a few sections' packs.
  */
 public final class Pruner {
+  private static final Logger LOG = LoggerFactory.getLogger(Pruner.class);
+
   /** How long a tombstone keeps fencing a stale writer. */
   private static final Duration TOMBSTONE_LIFE = Duration.ofDays(30);
 
@@ -38,6 +43,10 @@ public final class Pruner {
   private final VolumeObjects objects;
   private final Map<String, Instant> tombstones;
   private final int namesMax;
+  private final String backup;
+
+  /** Other deleted backups with an object that the bucket refused to delete. */
+  private final Set<String> retained = ConcurrentHashMap.newKeySet();
 
   /** Deleted backups with objects that others still use. */
   private final Set<String> stillShared = ConcurrentHashMap.newKeySet();
@@ -49,7 +58,8 @@ public final class Pruner {
    */
   private record Tree(String root, Optional<String> pin) {}
 
-  private Pruner(VolumeObjects objects, int namesMax) {
+  private Pruner(VolumeObjects objects, String backup, int namesMax) {
+    this.backup = backup;
     this.objects = objects;
     this.namesMax = namesMax;
     this.tombstones = listTombstones();
@@ -63,9 +73,11 @@ public final class Pruner {
   static void delete(Repository repository, String volume, String backup, int namesMax) {
     require(Manifest.isId(backup), "invalid backup id '%s'", backup);
     VolumeObjects objects = repository.of(volume);
-    objects.store().put(objects.tombstones() + backup, ByteBuffer.wrap(Documents.encode(Map.of())));
+    boolean stamped =
+        objects.putUnlessRetained(
+            objects.tombstones() + backup, ByteBuffer.wrap(Documents.encode(Map.of())));
     try {
-      new Pruner(objects, namesMax).collect(backup);
+      new Pruner(objects, backup, namesMax).collect(stamped);
     } catch (BackupException failed) {
       throw failed.kind() == BackupException.Kind.DAMAGED
           ? BackupException.damaged(
@@ -76,10 +88,16 @@ public final class Pruner {
     }
   }
 
-  private void collect(String backup) {
+  /**
+   * @param stamped whether the backup's tombstone was just written, and so shows the storage's time
+   */
+  private void collect(boolean stamped) {
     Set<String> deleted = Set.copyOf(tombstones.keySet());
     // After the tombstones: a reader writes its lease, and then looks for a tombstone.
     Set<String> open = ReadLease.expire(objects.store(), Collections.max(tombstones.values()));
+    if (!stamped && !Collections.disjoint(open, deleted)) {
+      open = ReadLease.expire(objects.store(), ReadLease.storageTime(objects.store()));
+    }
     if (open.contains(backup)) {
       throw BackupException.retryable(
           "the backup is open, and is deleted once its readers have closed it");
@@ -121,7 +139,7 @@ public final class Pruner {
             folder,
             object -> {
               if (tombstones.containsKey(ObjectNames.writer(object.name()))) {
-                objects.store().delete(object.key());
+                remove(object);
               } else if (ObjectNames.isValid(object.name())) {
                 names.add(object.name());
               }
@@ -209,19 +227,48 @@ public final class Pruner {
               if (marked.contains(object.name())) {
                 stillShared.add(writer);
               } else {
-                objects.store().delete(object.key());
+                remove(object);
               }
             });
   }
 
-  /** By the storage's clock, which has just stamped the newest one. */
+  /** A younger backup that the bucket still retains must not hold up this deletion. */
+  private void remove(ObjectStore.Listed object) {
+    String writer = ObjectNames.writer(object.name());
+    if (writer.equals(backup)) {
+      objects.store().delete(object.key());
+    } else if (!retained.contains(writer) && !tryDelete(object.key())) {
+      retained.add(writer);
+    }
+  }
+
+  /** False if the bucket refuses. The volume's next deletion tries again. */
+  private boolean tryDelete(String key) {
+    try {
+      objects.store().delete(key);
+      return true;
+    } catch (BackupException failed) {
+      if (failed.kind() != BackupException.Kind.PERMANENT) {
+        throw failed;
+      }
+      LOG.info("event=object_retained reason=\"{}\"", failed.getMessage());
+      return false;
+    }
+  }
+
+  /** By the storage's clock, and oldest first: after one that is retained, the rest are too. */
   private void expireTombstones() {
     Instant limit = Collections.max(tombstones.values()).minus(TOMBSTONE_LIFE);
-    tombstones.forEach(
-        (backup, written) -> {
-          if (written.isBefore(limit) && !stillShared.contains(backup)) {
-            objects.store().delete(objects.tombstones() + backup);
-          }
-        });
+    List<String> expired =
+        tombstones.keySet().stream()
+            .filter(it -> tombstones.get(it).isBefore(limit))
+            .filter(it -> !it.equals(backup) && !stillShared.contains(it) && !retained.contains(it))
+            .sorted(Comparator.comparing(tombstones::get))
+            .toList();
+    for (String name : expired) {
+      if (!tryDelete(objects.tombstones() + name)) {
+        return;
+      }
+    }
   }
 }

@@ -86,8 +86,29 @@ record VolumeObjects(
     ByteBuffer content =
         ByteBuffer.allocate(json.length + ObjectCipher.OVERHEAD_BYTES).put(json).flip();
     String name = seal(folder, backup, content);
-    store.put(folder + name, content);
+    var _ = putUnlessRetained(folder + name, content);
     return name;
+  }
+
+  /**
+   * A bucket's retention refuses to overwrite what an earlier attempt has stored. Returns false if
+   * the write was refused and the object already has this content.
+   */
+  boolean putUnlessRetained(String key, ByteBuffer content) {
+    try {
+      store.put(key, content);
+      return true;
+    } catch (BackupException refused) {
+      if (refused.kind() == BackupException.Kind.PERMANENT
+          && store
+              .get(
+                  key,
+                  in -> content.equals(ByteBuffer.wrap(in.readNBytes(content.remaining() + 1))))
+              .orElse(false)) {
+        return false;
+      }
+      throw refused;
+    }
   }
 
   /** Turns the content into its stored form in place, and returns its name. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +32,10 @@ final class MemoryStore implements ObjectStore {
   final Queue<String> reads = new ConcurrentLinkedQueue<>();
   Instant now = Instant.EPOCH;
   boolean refusesDeletes;
+
+  /** For this long after its upload, an object can be neither overwritten nor deleted. */
+  Duration retention = Duration.ZERO;
+
   final Set<String> archived = new HashSet<>();
   private final Map<String, Integer> revisions = new ConcurrentHashMap<>();
 
@@ -63,6 +68,7 @@ final class MemoryStore implements ObjectStore {
   @Override
   public void put(String key, ByteBuffer content) {
     request();
+    requireUnlocked(key);
     byte[] bytes = new byte[content.remaining()];
     content.duplicate().get(bytes);
     modified.put(key, now);
@@ -111,6 +117,15 @@ final class MemoryStore implements ObjectStore {
     if (refusesDeletes) {
       throw BackupException.permanent("%s is under retention", key);
     }
+    requireUnlocked(key);
     objects.remove(key);
+  }
+
+  private void requireUnlocked(String key) {
+    if (retention.isPositive()
+        && objects.containsKey(key)
+        && modified.get(key).plus(retention).isAfter(now)) {
+      throw BackupException.permanent("%s is under retention", key);
+    }
   }
 }

@@ -5,8 +5,10 @@ import io.ashlar.backup.ObjectStore;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -37,7 +39,7 @@ public final class ReadLease implements AutoCloseable {
   public ReadLease(ObjectStore store, String backup) {
     this.store = store;
     this.backup = backup;
-    keys.add(write());
+    keys.add(write(store, backup));
     timer =
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("backup-lease").daemon().factory());
@@ -56,6 +58,18 @@ public final class ReadLease implements AutoCloseable {
     return scan(store, now, key -> remove(store, key));
   }
 
+  /** Reads the storage's clock from a new lease that names no backup. */
+  public static Instant storageTime(ObjectStore store) {
+    String key = write(store, "clock");
+    List<Instant> times = new ArrayList<>();
+    store.list(key, it -> times.add(it.modified()));
+    remove(store, key);
+    return times.stream()
+        .findFirst()
+        .orElseThrow(
+            () -> BackupException.retryable("the target does not list the new object %s", key));
+  }
+
   private static Set<String> scan(ObjectStore store, Instant now, Consumer<String> expired) {
     Set<String> held = new HashSet<>();
     store.list(
@@ -71,7 +85,7 @@ public final class ReadLease implements AutoCloseable {
   }
 
   /** A new name each time, because a bucket's retention may refuse an overwrite. */
-  private String write() {
+  private static String write(ObjectStore store, String backup) {
     String next = FOLDER + backup + "." + UUID.randomUUID();
     store.put(next, ByteBuffer.wrap(new byte[] {'{', '}'}));
     return next;
@@ -79,7 +93,7 @@ public final class ReadLease implements AutoCloseable {
 
   private void renew() {
     try {
-      keys.add(write());
+      keys.add(write(store, backup));
       if (keys.size() > 2) {
         remove(store, keys.remove());
       }
