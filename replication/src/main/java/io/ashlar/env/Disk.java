@@ -23,6 +23,9 @@ public interface Disk extends AutoCloseable {
   /** Of errno(3). */
   int EIO = 5;
 
+  /** The device does not have the operation. */
+  int EOPNOTSUPP = 95;
+
   /** The usable size. It may grow while the disk is open. */
   long sizeBytes();
 

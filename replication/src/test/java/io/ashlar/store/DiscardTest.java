@@ -103,17 +103,18 @@ final class DiscardTest {
   }
 
   @Test
-  void aRefusedDiscardEndsDiscardsButNotTheDisk() {
+  void discardsBackOffAfterAnErrorAndThenContinue() {
     StoreFixture fixture = discarding(new StoreFixture(1, 24).format(), 1_000);
     fixture.disk.failWrites(0, fixture.medium.sizeBytes());
-    fixture.settle();
-    assertThat(fixture.disk.failures()).isOne();
+    fixture.pass(10 * SECOND);
+    assertThat(fixture.disk.failures()).isBetween(2L, 4L);
     fixture.disk.heal();
     fixture.create("v");
     for (int i = 0; i < 100; i++) {
       write(fixture, "v", 0, RUN);
     }
-    assertThat(fixture.store.counters().discardedBytes()).isZero();
+    idle(fixture, 30);
+    assertThat(fixture.store.counters().discardedBytes()).isPositive();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.ashlar.store.engine;
 
+import io.ashlar.env.Disk;
 import io.ashlar.env.Timers;
 import io.ashlar.store.StoreCounters;
 import io.ashlar.store.format.Format;
@@ -19,6 +20,11 @@ final class Discarder {
   /** Some devices serve nothing else during a discard, so discards get a tenth of the time. */
   private static final int PAUSE_FACTOR = 9;
 
+  /** The pause after an error doubles from the first of these to the second. */
+  private static final long BACKOFF_NANOS_MIN = 1_000_000_000;
+
+  private static final long BACKOFF_NANOS_MAX = 3600 * BACKOFF_NANOS_MIN;
+
   private final DiskScheduler scheduler;
   private final Timers timers;
   private final Segments segments;
@@ -26,6 +32,7 @@ final class Discarder {
   private final Runnable wakeWriters;
   private boolean enabled;
   private boolean busy;
+  private long backoffNanos;
 
   Discarder(
       DiskScheduler scheduler,
@@ -70,14 +77,20 @@ final class Discarder {
   private void completed(int errno, long bytes, long nanos) {
     segments.endDiscard();
     wakeWriters.run();
-    if (errno != 0) {
-      stop(); // no data depends on a discard, so the disk stays in use
+    if (errno == Disk.EOPNOTSUPP) {
+      stop();
       return;
     }
-    counters.discarded(bytes);
+    if (errno == 0) {
+      counters.discarded(bytes);
+      backoffNanos = 0;
+    } else {
+      // No data depends on a discard, so the disk stays in use and the segment is skipped.
+      backoffNanos = Math.clamp(2 * backoffNanos, BACKOFF_NANOS_MIN, BACKOFF_NANOS_MAX);
+    }
     long least = segments.hasFreedToDiscard() ? PAUSE_NANOS_MIN : INHERITED_PAUSE_NANOS;
     timers.after(
-        Math.max(least, PAUSE_FACTOR * nanos),
+        backoffNanos + Math.max(least, PAUSE_FACTOR * nanos),
         () -> {
           busy = false;
           pump();
