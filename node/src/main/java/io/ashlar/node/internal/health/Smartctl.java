@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,13 +20,8 @@ final class Smartctl {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int WORN_PERCENT = 90;
 
-  /** ATA attributes whose normalized value is the percentage of endurance that is left. */
-  private static final Set<String> LIFE_LEFT =
-      Set.of(
-          "Wear_Leveling_Count",
-          "Media_Wearout_Indicator",
-          "SSD_Life_Left",
-          "Percent_Lifetime_Remain");
+  /** In the ATA device statistics. */
+  private static final String ATA_WEAR = "Percentage Used Endurance Indicator";
 
   /** The bits of NVMe's critical warning, lowest first. */
   private static final List<String> NVME_WARNINGS =
@@ -52,6 +46,7 @@ final class Smartctl {
                       "--json=c",
                       "--health",
                       "--attributes",
+                      "--log=ssd",
                       "--nocheck=standby",
                       device.toRealPath().toString()))
               .output());
@@ -99,22 +94,27 @@ final class Smartctl {
     return warnings;
   }
 
+  /** Only from standard counters: an ATA attribute of one name counts up or down, by vendor. */
   private static Optional<Integer> wearPercent(JsonNode report) {
-    Stream<Integer> stated =
+    Stream<JsonNode> ata =
+        report
+            .at("/ata_device_statistics/pages")
+            .valueStream()
+            .flatMap(page -> page.path("table").valueStream())
+            .filter(it -> it.path("name").asText().equals(ATA_WEAR))
+            .map(it -> it.path("value"));
+    // For an ATA disk, smartctl estimates endurance_used from those attributes.
+    Stream<JsonNode> others =
         Stream.of(
                 "/nvme_smart_health_information_log/percentage_used",
-                "/scsi_percentage_used_endurance_indicator")
-            .map(report::at)
-            .filter(JsonNode::isInt)
-            .map(JsonNode::asInt);
-    // Some firmware leaves the value at 0 from the start.
-    Stream<Integer> ata =
-        report
-            .at("/ata_smart_attributes/table")
-            .valueStream()
-            .filter(
-                it -> LIFE_LEFT.contains(it.path("name").asText()) && it.path("value").asInt() > 0)
-            .map(it -> 100 - it.path("value").asInt());
-    return Stream.concat(stated, ata).filter(it -> it >= 0).findFirst();
+                "/scsi_percentage_used_endurance_indicator",
+                "/endurance_used/current_percent")
+            .filter(_ -> !report.has("ata_smart_attributes"))
+            .map(report::at);
+    return Stream.concat(ata, others)
+        .filter(JsonNode::isInt)
+        .map(JsonNode::asInt)
+        .filter(it -> it >= 0)
+        .findFirst();
   }
 }

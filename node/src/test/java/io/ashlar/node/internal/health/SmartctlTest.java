@@ -6,6 +6,7 @@ import io.ashlar.control.v1.SmartHealth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,9 @@ final class SmartctlTest {
     SmartHealth health =
         parse(
                 true,
-                "'ata_smart_attributes':{'table':[{'name':'Wear_Leveling_Count','value':93},"
+                "'ata_device_statistics':{'pages':[{'number':7,'table':["
+                    + "{'name':'Percentage Used Endurance Indicator','value':7}]}]},"
+                    + "'ata_smart_attributes':{'table':["
                     + "{'name':'Current_Pending_Sector','value':100,'raw':{'value':8}}]}")
             .orElseThrow();
     assertThat(health.getWearPercent()).isEqualTo(7);
@@ -51,5 +54,25 @@ final class SmartctlTest {
   void withoutDataADiskIsNotCalledHealthy(@TempDir Path folder) throws IOException {
     assertThat(Smartctl.parse("")).isEmpty();
     assertThat(Smartctl.read(Files.createFile(folder.resolve("disk")))).isEmpty();
+  }
+
+  @Test
+  void aVendorsAttributeIsNotTakenForWear() throws IOException {
+    assertThat(
+            parse(
+                true,
+                "'endurance_used':{'current_percent':99},'ata_smart_attributes':{'table':["
+                    + "{'id':230,'name':'Media_Wearout_Indicator','value':1}]}"))
+        .contains(SmartHealth.getDefaultInstance());
+  }
+
+  @Test
+  void aScsiDiskWarnsOfWearUnderEitherKey() throws IOException {
+    for (String field :
+        List.of(
+            "'scsi_percentage_used_endurance_indicator':95",
+            "'endurance_used':{'current_percent':95}")) {
+      assertThat(parse(true, field).orElseThrow().getWarning()).startsWith("95%");
+    }
   }
 }
