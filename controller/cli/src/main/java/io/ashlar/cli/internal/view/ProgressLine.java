@@ -2,6 +2,7 @@ package io.ashlar.cli.internal.view;
 
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 
 /** Shows progress: redrawn in place on a terminal, and as occasional lines elsewhere. */
 public final class ProgressLine implements AutoCloseable {
@@ -10,6 +11,7 @@ public final class ProgressLine implements AutoCloseable {
   private static final Duration REDRAW_INTERVAL = Duration.ofMillis(100);
 
   private final PrintWriter out;
+  private final LongSupplier nanos;
   private final boolean terminal = Terminal.console().isPresent();
   private String shown = "";
   private String latest = "";
@@ -18,6 +20,11 @@ public final class ProgressLine implements AutoCloseable {
   private long startDone = -1;
 
   public ProgressLine(PrintWriter out) {
+    this(out, System::nanoTime);
+  }
+
+  public ProgressLine(PrintWriter out, LongSupplier nanos) {
+    this.nanos = nanos;
     this.out = out;
   }
 
@@ -37,7 +44,16 @@ public final class ProgressLine implements AutoCloseable {
 
   /** Progress in bytes, with the mean rate since the first call and the time left. */
   public void transfer(String label, long doneBytes, long totalBytes) {
-    double rate = rate(doneBytes);
+    transfer(label, doneBytes, totalBytes, doneBytes);
+  }
+
+  /**
+   * Progress of one of several transfers.
+   *
+   * @param movedBytes of all of them so far, which gives the rate
+   */
+  public void transfer(String label, long doneBytes, long totalBytes, long movedBytes) {
+    double rate = rate(movedBytes);
     String line =
         "%s %s %s of %s"
             .formatted(
@@ -66,9 +82,9 @@ public final class ProgressLine implements AutoCloseable {
   private double rate(long done) {
     if (startDone < 0 || done < startDone) {
       startDone = done;
-      startNanos = System.nanoTime();
+      startNanos = nanos.getAsLong();
     }
-    return (done - startDone) * 1e9 / Math.max(1, System.nanoTime() - startNanos);
+    return (done - startDone) * 1e9 / Math.max(1, nanos.getAsLong() - startNanos);
   }
 
   private static String eta(long left, double rate) {
@@ -78,7 +94,7 @@ public final class ProgressLine implements AutoCloseable {
   public void show(String line) {
     latest = Terminal.printable(line);
     if (shown.isEmpty()
-        || System.nanoTime() - shownAtNanos
+        || nanos.getAsLong() - shownAtNanos
             > (terminal ? REDRAW_INTERVAL : LOG_INTERVAL).toNanos()) {
       draw();
     }
@@ -95,7 +111,7 @@ public final class ProgressLine implements AutoCloseable {
       out.print(terminal ? Terminal.overwriteLine(latest) : latest + "\n");
       out.flush();
       shown = latest;
-      shownAtNanos = System.nanoTime();
+      shownAtNanos = nanos.getAsLong();
     }
   }
 

@@ -58,9 +58,13 @@ final class FileCommands {
                 + " or key file.")
     private String keySecret;
 
-    final RemoteFiles open(Api api) throws Failure, InterruptedException {
-      String id =
-          snapshot ? api.call(Operations.getSnapshot(source)).id() : findBackup(api, source).id();
+    final String sourceId(Api api) throws Failure, InterruptedException {
+      return snapshot
+          ? api.call(Operations.getSnapshot(source)).id()
+          : findBackup(api, source).id();
+    }
+
+    final RemoteFiles open(Api api, String id) {
       return request -> {
         FileRead read = request.keySecret(keySecret).build();
         api.restartTimeout(timeout());
@@ -89,7 +93,7 @@ final class FileCommands {
 
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
-      RemoteFiles files = open(api);
+      RemoteFiles files = open(api, sourceId(api));
       String encoded = RawPaths.encode(path);
       FileContent found = files.read(FileRead.builder().path(encoded));
       printList(
@@ -105,6 +109,7 @@ final class FileCommands {
       mixinStandardHelpOptions = true,
       description = {
         "Copies a file or directory out of a backup or snapshot. Overwrites nothing.",
+        "Repeat the command to resume an interrupted copy.",
         "Example: ashlar backup cp monday /uploads/report.pdf ."
       })
   static final class Cp extends FileVerb {
@@ -120,11 +125,12 @@ final class FileCommands {
     @Override
     protected void run(Api api) throws Failure, InterruptedException {
       try (ProgressLine progress = new ProgressLine(notes())) {
-        FileDownload download = new FileDownload(open(api), progress, notes());
+        String id = sourceId(api);
+        FileDownload download = new FileDownload(open(api, id), progress, notes());
         if (destination.toString().equals("-")) {
           download.toStream(RawPaths.encode(path), new FileOutputStream(FileDescriptor.out));
         } else {
-          download.to(RawPaths.encode(path), destination);
+          download.to(id, RawPaths.encode(path), destination);
         }
       } catch (FileAlreadyExistsException exists) {
         throw new Failure(
@@ -133,7 +139,7 @@ final class FileCommands {
         throw new Failure(
             ExitCodes.FAILED,
             "cannot write " + destination + ": " + failed,
-            "Check the directory and its free space.");
+            "Check the directory and its free space, and repeat the command to resume.");
       }
     }
   }
