@@ -4,13 +4,8 @@ import static io.ashlar.model.Invariants.require;
 
 import io.ashlar.internal.memory.NodeSizing;
 import io.ashlar.model.ByteSizes;
+import io.ashlar.node.internal.health.ProcessMemory;
 import io.ashlar.node.pool.DiskSettings;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The value of {@code --map-cache}. The cache takes memory only as the pool's data needs it. */
 final class MapCacheSize {
@@ -29,29 +24,7 @@ final class MapCacheSize {
       // The JVM leaves one survivor space, a tenth of the young generation, out of its maximum.
       long usable = Runtime.getRuntime().maxMemory();
       long heap = Math.round((usable + Math.min(usable / 29.0, 8.6 * MIB)) / (2 * MIB)) * 2 * MIB;
-      long machine = number(Path.of("/proc/meminfo"), "MemTotal: *([0-9]+) kB").orElse(0L) * 1024;
-      String group = match(Path.of("/proc/self/cgroup"), "0::(.*)").orElse("");
-      long limit =
-          number(Path.of("/sys/fs/cgroup" + group, "memory.max"), "([0-9]{1,18})")
-              .or(
-                  () ->
-                      number(
-                          Path.of("/sys/fs/cgroup/memory/memory.limit_in_bytes"), "([0-9]{1,18})"))
-              .orElse(Long.MAX_VALUE);
-      return new Memory(machine, limit, heap);
-    }
-
-    private static Optional<Long> number(Path file, String line) {
-      return match(file, line).map(Long::valueOf);
-    }
-
-    private static Optional<String> match(Path file, String line) {
-      try {
-        Matcher found = Pattern.compile("(?m)^" + line + "$").matcher(Files.readString(file));
-        return found.find() ? Optional.of(found.group(1)) : Optional.empty();
-      } catch (IOException absent) {
-        return Optional.empty();
-      }
+      return new Memory(ProcessMemory.machineBytes(), ProcessMemory.limitBytes(), heap);
     }
   }
 

@@ -16,6 +16,7 @@ import io.ashlar.control.v1.ReadFilesReply;
 import io.ashlar.control.v1.ReadFilesRequest;
 import io.ashlar.control.v1.TargetAccess;
 import io.ashlar.internal.progress.Dependencies;
+import io.ashlar.node.backup.internal.Confinement;
 import io.ashlar.node.mount.FileSystemKind;
 import io.ashlar.seal.DataKey;
 import java.io.IOException;
@@ -59,17 +60,18 @@ final class OpenFiles implements AutoCloseable {
       // It exits at the end of its input, so also when this process dies.
       reader =
           new ProcessBuilder(
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                  "-Xmx32m",
-                  "-XX:+UseSerialGC",
-                  "-XX:-UsePerfData",
-                  "-XX:TieredStopAtLevel=1",
-                  "-Xlog:disable",
-                  "--sun-misc-unsafe-memory-access=allow",
-                  "-cp",
-                  System.getProperty("java.class.path"),
-                  FileTree.class.getName(),
-                  device.mount(kind).toString())
+                  Confinement.FILE_READER.wrap(
+                      Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                      "-Xmx32m",
+                      "-XX:+UseSerialGC",
+                      "-XX:-UsePerfData",
+                      "-XX:TieredStopAtLevel=1",
+                      "-Xlog:disable",
+                      "--sun-misc-unsafe-memory-access=allow",
+                      "-cp",
+                      System.getProperty("java.class.path"),
+                      FileTree.class.getName(),
+                      device.mount(kind).toString()))
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
       parts.push(reader::destroyForcibly);

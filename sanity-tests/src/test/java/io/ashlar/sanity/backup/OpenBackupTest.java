@@ -179,7 +179,7 @@ final class OpenBackupTest {
     site.onNode(
         "cd %s; head -c 20M /dev/urandom >large; mkdir -p docs/empty; cd docs; head -c 2500000"
             + " /dev/urandom >'100%% a+b'; echo x >$(printf 'caf\\351'); : >nothing; ln -s ../large"
-            + " link; sync -f .",
+            + " link; chown 1000 . caf*; chmod 700 . caf*; sync -f .",
         volume.target("node1"));
     volume.takeSnapshot(type);
     site.post("/backups", Map.of("name", type, "target", "offsite", "volumes", List.of(type)));

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -15,7 +16,14 @@ import java.util.stream.Collectors;
  *
  * @param scratch an empty directory to mount on
  */
-public record Fsck(Mounter mounter, Path scratch) {
+public record Fsck(Mounter mounter, Path scratch, Confinement confinement) {
+  /** How e2fsck and xfs_repair report a failed allocation, with the exit code of a corruption. */
+  private static final Pattern OUT_OF_MEMORY =
+      Pattern.compile(
+          "(?i)memory allocation failed|cannot allocate memory|out of memory|not enough memory"
+              + "|(can't|cannot|couldn't|could not|failed to|unable to) (m|c|re)?(alloc|memalign)"
+              + "|(alloc|memalign) failed|(cannot|failed to) create .*thread");
+
   private static final Duration TIMEOUT = Duration.ofHours(4);
 
   /** e2fsck(8). Below it, only what a crash leaves behind was corrected, as at a mount. */
@@ -23,6 +31,10 @@ public record Fsck(Mounter mounter, Path scratch) {
 
   /** e2fsck(8): 8 is also the code for an unreadable superblock; above 12 it did not finish. */
   private static final int E2FSCK_VERDICT_MAX = 12;
+
+  public Fsck(Mounter mounter, Path scratch) {
+    this(mounter, scratch, Confinement.checker());
+  }
 
   /** Returns the errors that were found, or empty. */
   public String run(FileSystemKind kind, Path device) throws IOException {
@@ -32,12 +44,23 @@ public record Fsck(Mounter mounter, Path scratch) {
     };
   }
 
-  private static String checkExt4(Path device) throws IOException {
-    List<String> command = List.of("e2fsck", "-f", "-p", device.toString());
-    ChildProcess.Result result = ChildProcess.exclusive(TIMEOUT, command);
-    if (result.exitCode() > E2FSCK_VERDICT_MAX) {
-      throw ChildProcess.failure(command, result);
+  /** Throws unless the checker reached a verdict. */
+  private ChildProcess.Result check(int verdictMax, String... command) throws IOException {
+    ChildProcess.Result result = ChildProcess.exclusive(TIMEOUT, confinement.wrap(command));
+    if (!result.isOk() && OUT_OF_MEMORY.matcher(result.errors() + result.output()).find()) {
+      throw new IOException(
+          ("%s needs more than the %d MiB of memory that the node can spare: raise the node"
+                  + " daemon's memory limit, or use the drill 'verify'")
+              .formatted(command[0], confinement.memoryBytes() >> 20));
     }
+    if (result.exitCode() > verdictMax || Confinement.failedToStart(result.errors())) {
+      throw ChildProcess.failure(List.of(command), result);
+    }
+    return result;
+  }
+
+  private String checkExt4(Path device) throws IOException {
+    ChildProcess.Result result = check(E2FSCK_VERDICT_MAX, "e2fsck", "-f", "-p", device.toString());
     return result.exitCode() < E2FSCK_UNCORRECTED
         ? ""
         : errors("e2fsck", device, result.output() + result.errors());
@@ -54,12 +77,9 @@ public record Fsck(Mounter mounter, Path scratch) {
       }
       return errors("mount", device, failed.getMessage());
     }
-    // Without prefetching and with a small cache, since it shares the daemon's memory limit.
-    List<String> command = List.of("xfs_repair", "-n", "-P", "-o", "bhash=1024", device.toString());
-    ChildProcess.Result result = ChildProcess.exclusive(TIMEOUT, command);
-    if (result.exitCode() > 1) {
-      throw ChildProcess.failure(command, result);
-    }
+    // Without prefetching and with a small cache, to stay within the memory limit.
+    ChildProcess.Result result =
+        check(1, "xfs_repair", "-n", "-P", "-o", "bhash=1024", device.toString());
     return result.isOk() ? "" : errors("xfs_repair", device, result.errors() + result.output());
   }
 
