@@ -14,6 +14,7 @@ import io.ashlar.control.v1.ManifestText;
 import io.ashlar.control.v1.ReadFilesReply;
 import io.ashlar.control.v1.ReadFilesRequest;
 import io.ashlar.control.v1.ReadManifestRequest;
+import io.ashlar.control.v1.RenewCredentialsRequest;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -40,6 +41,11 @@ public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
   public volatile Function<JobSpec, State> outcome = _ -> State.DONE;
 
   public volatile long totalBytes = 1;
+  public volatile Function<JobSpec, Long> doneBytes = _ -> 0L;
+
+  /** A job with this SAS token waits for another. */
+  public volatile String expiredToken = "none";
+
   public volatile boolean unreachable;
   volatile Consumer<String> rollBack = _ -> {};
 
@@ -77,6 +83,9 @@ public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
   }
 
   private JobStatus status(JobSpec job) {
+    if (job.getTarget().getAzureSasToken().equals(expiredToken)) {
+      return JobStatus.newBuilder().setState(State.RUNNING).setWantsCredentials(true).build();
+    }
     State state = outcome.apply(job);
     String manifest = job.hasBackup() ? job.getBackup().getDraft() : job.getRestore().getManifest();
     if (state == State.DONE && job.hasBackup()) {
@@ -91,9 +100,18 @@ public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
         .setMessage("as told")
         .setManifest(manifest)
         .setTotalBytes(totalBytes)
+        .setDoneBytes(doneBytes.apply(job))
         .putAllDamaged(job.hasBackup() || job.hasVerify() ? damaged : Map.of())
         .setNextSection(3)
         .build();
+  }
+
+  @Override
+  public void renewCredentials(
+      RenewCredentialsRequest request, StreamObserver<JobStatus> observer) {
+    jobs.computeIfPresent(
+        request.getJob(), (_, job) -> job.toBuilder().setTarget(request.getTarget()).build());
+    getJob(JobRef.newBuilder().setId(request.getJob()).build(), observer);
   }
 
   @Override

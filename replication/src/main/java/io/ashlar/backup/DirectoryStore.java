@@ -129,7 +129,12 @@ public final class DirectoryStore implements ObjectStore {
 
   private BackupException failure(String verb, String key, Exception cause) {
     return cause instanceof AccessDeniedException
-        ? BackupException.permanent("cannot %s %s: permission denied", verb, root.resolve(key))
-        : BackupException.retryable("cannot %s %s: %s", verb, root.resolve(key), cause);
+        ? BackupException.permanent(
+            "cannot %s %s: permission denied; give the node daemon's user access, on NFS with"
+                + " no_root_squash",
+            verb, root.resolve(key))
+        : BackupException.retryable(
+            "cannot %s %s: %s; check that its file system is mounted, writable and not full",
+            verb, root.resolve(key), cause);
   }
 }

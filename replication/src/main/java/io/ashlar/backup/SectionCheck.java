@@ -109,7 +109,7 @@ final class SectionCheck {
   }
 
   private String archived(String name) {
-    return "object %s is archived: remove the lifecycle rule, and move it to a readable storage class"
+    return "object %s is archived: remove the lifecycle rule or archive tier, and move it to a readable storage class"
         .formatted(folder + name);
   }
 

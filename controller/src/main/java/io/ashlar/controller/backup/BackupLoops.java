@@ -35,6 +35,7 @@ public final class BackupLoops implements AutoCloseable {
   private final ReconcileLoop backupLoop;
   private final ReconcileLoop volumeLoop;
   private final ReconcileLoop targetLoop;
+  private final ReconcileLoop sasLoop;
   private final ReconcileLoop scheduleLoop;
   private final Hooks hooks;
   private final ReconcileLoop hookLoop;
@@ -60,6 +61,7 @@ public final class BackupLoops implements AutoCloseable {
     backupLoop = loop("backup", backups::step);
     volumeLoop = loop("restore", this::stepVolume);
     targetLoop = loop("backup-target", targets::step);
+    sasLoop = new ReconcileLoop("sas-expiry", this::readSas, context.cluster().platform());
     hooks = wiring.hooks();
     hookLoop = loop("hook", _ -> hooks.sweep());
     scheduleLoop = loop("schedule", wiring.scheduleRunner(snapshots, hooks)::step);
@@ -102,6 +104,13 @@ public final class BackupLoops implements AutoCloseable {
 
   /** To be called every second. Reads only caches. */
   public void scan() {
+    if (context.catalog().isLoaded()) {
+      context
+          .catalog()
+          .sasExpiries
+          .due(context.catalog().targets.cached().all(), context.cluster().platform().nanos())
+          .forEach(sasLoop::kick);
+    }
     if (!isActive()) {
       return;
     }
@@ -128,6 +137,19 @@ public final class BackupLoops implements AutoCloseable {
     if (drills.wanted()) {
       drillLoop.kick("all");
     }
+  }
+
+  private Step readSas(String target) {
+    Catalog catalog = context.catalog();
+    catalog
+        .targets
+        .cached()
+        .get(target)
+        .ifPresent(
+            it ->
+                catalog.sasExpiries.read(
+                    it, context.credentials(), context.cluster().platform().nanos()));
+    return Step.DONE;
   }
 
   private Step stepVolume(String key) {
@@ -160,6 +182,7 @@ public final class BackupLoops implements AutoCloseable {
             backupLoop,
             volumeLoop,
             targetLoop,
+            sasLoop,
             scheduleLoop,
             drillLoop,
             hookLoop,

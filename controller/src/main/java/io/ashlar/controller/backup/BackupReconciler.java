@@ -109,11 +109,15 @@ final class BackupReconciler {
           ? save(stored, backup.with(Attempt.NONE))
           : Movers.POLL;
     }
-    JobStatus status = movers.run(backup.attempt(), () -> job(backup));
+    JobStatus status =
+        movers.renewing(
+            backup.attempt(),
+            movers.run(backup.attempt(), () -> job(backup)),
+            () -> credentials.access(backup.target()));
     return switch (status.getState()) {
       case RUNNING, UNKNOWN, UNRECOGNIZED -> progress(stored, status);
       case DONE -> finish(stored, status);
-      case INTERRUPTED, FAILED, DAMAGED -> save(stored, failed(backup, status));
+      case INTERRUPTED, FAILED, DAMAGED -> save(stored, failed(advanced(backup, status), status));
     };
   }
 
@@ -256,16 +260,29 @@ final class BackupReconciler {
 
   private Step progress(Versioned<BackupRecord> stored, JobStatus status) {
     BackupRecord backup = stored.value();
-    if (status.getDoneBytes() > 0
+    BackupRecord next = advanced(backup, status);
+    if (!next.equals(backup)
         && (backup.doneBytes() == 0
             || Math.abs(status.getDoneBytes() - backup.doneBytes())
                 > status.getTotalBytes() / PROGRESS_STEPS)) {
-      catalog.backups.swap(
-          stored, backup.withProgress(status.getDoneBytes(), status.getTotalBytes()));
+      catalog.backups.swap(stored, next);
     }
     return status.getTotalBytes() > 0
         ? Movers.POLL
         : Step.DONE; // queued jobs wait for the next scan
+  }
+
+  /**
+   * Every attempt counts its bytes from 0. So after a failure the record keeps the furthest point,
+   * and only an attempt that passes it resets the count of failures.
+   */
+  private static BackupRecord advanced(BackupRecord backup, JobStatus status) {
+    long furthest = backup.attempt().failures() == 0 ? 0 : backup.doneBytes();
+    return status.getDoneBytes() > furthest
+        ? backup
+            .withProgress(status.getDoneBytes(), status.getTotalBytes())
+            .with(backup.attempt().advanced())
+        : backup;
   }
 
   private Step finish(Versioned<BackupRecord> stored, JobStatus status) {

@@ -51,6 +51,9 @@ public final class Catalog implements AutoCloseable {
   /** By target, the era of the metadata store in which this controller last listed it. */
   final Map<String, Integer> listedEras = new ConcurrentHashMap<>();
 
+  final TargetChanges targetChanges = new TargetChanges();
+  final SasExpiries sasExpiries = new SasExpiries();
+
   private volatile int loadedEra = -1;
 
   public Catalog(ClusterStore store, IntPredicate levelReached) {

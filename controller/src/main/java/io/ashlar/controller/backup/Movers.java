@@ -6,6 +6,8 @@ import io.ashlar.control.v1.JobRef;
 import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.control.v1.JobStatus.State;
+import io.ashlar.control.v1.RenewCredentialsRequest;
+import io.ashlar.control.v1.TargetAccess;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.nodes.NodeDirectory;
@@ -58,6 +60,21 @@ record Movers(NodeChannels channels, NodeDirectory nodes, Platform platform) {
     JobStatus status = poll(attempt, TIMEOUT);
     return status.getState() == State.UNKNOWN
         ? status(attempt, TIMEOUT, stub -> stub.startJob(spec.get().setId(attempt.job()).build()))
+        : status;
+  }
+
+  /** Gives a job the target's current credentials if it asks for them. Returns its status. */
+  JobStatus renewing(Attempt attempt, JobStatus status, Supplier<TargetAccess> target) {
+    return status.getWantsCredentials()
+        ? status(
+            attempt,
+            TIMEOUT,
+            stub ->
+                stub.renewCredentials(
+                    RenewCredentialsRequest.newBuilder()
+                        .setJob(attempt.job())
+                        .setTarget(target.get())
+                        .build()))
         : status;
   }
 

@@ -120,6 +120,9 @@ record RestoreReconciler(
             : movers.run(
                 restore.attempt(),
                 () -> restores.job(volume, credentials.secret(restore.source().keySecret())));
+    status =
+        movers.renewing(
+            restore.attempt(), status, () -> credentials.access(restore.source().target()));
     if (restore.checking()) {
       return checked(volume, status);
     }

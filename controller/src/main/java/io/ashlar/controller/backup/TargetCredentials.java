@@ -112,6 +112,14 @@ record TargetCredentials(Catalog catalog, BackupEnvironment environment, Wrappin
           "this target needs feature level %d: finish the upgrade",
           Feature.TARGET_OPTIONS.level());
     }
+    if (spec.onAzure()
+        && spec.workloadIdentity()
+        && !catalog.targets.allows(Feature.AZURE_WORKLOAD_IDENTITY)) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "workloadIdentity on Azure needs feature level %d: finish the upgrade",
+          Feature.AZURE_WORKLOAD_IDENTITY.level());
+    }
     Map<String, String> secret = secret(spec.secret());
     TargetAccess access =
         TargetAccess.newBuilder()
@@ -135,6 +143,7 @@ record TargetCredentials(Catalog catalog, BackupEnvironment environment, Wrappin
             .build();
     require(
         !spec.onAzure()
+            || spec.workloadIdentity()
             || !(access.getAzureKey().isEmpty()
                     ? access.getAzureSasToken()
                     : access.getAzureAccount())

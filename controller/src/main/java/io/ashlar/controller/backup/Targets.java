@@ -9,9 +9,11 @@ import io.ashlar.controller.state.backup.TargetSpec;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.keys.WrappedKey;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -36,10 +38,32 @@ public record Targets(BackupContext context) {
         .toList();
   }
 
-  /** Creates or replaces it. */
+  /** When its credentials expire, if that is known and soon. */
+  public Optional<Instant> imminentExpiry(String name) {
+    return context
+        .catalog()
+        .sasExpiries
+        .imminent(name, Instant.ofEpochMilli(context.epochMillis()));
+  }
+
+  /** Creates or replaces it. Refuses a change that would make it unavailable. */
   public Versioned<TargetRecord> put(String name, TargetSpec spec) {
     Catalog.requireName("backup target", name);
     spec.validate();
+    records()
+        .get(name)
+        .ifPresent(
+            old ->
+                context
+                    .catalog()
+                    .targetChanges
+                    .requireUsable(
+                        name,
+                        old.value(),
+                        spec,
+                        context.movers(),
+                        context.credentials(),
+                        context.deadline()));
     return records()
         .create(name, TargetRecord.of(spec))
         .or(() -> records().update(name, old -> old.toBeListed(spec)))
@@ -99,7 +123,10 @@ public record Targets(BackupContext context) {
 
   void requireWritable(String name) {
     if (get(name).value().spec().readOnly()) {
-      throw new RefusedException(Kind.WRONG_STATE, "backup target '%s' is read-only", name);
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "backup target '%s' is read-only: use another, or set it without --read-only and --as-of",
+          name);
     }
   }
 

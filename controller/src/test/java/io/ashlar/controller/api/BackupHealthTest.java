@@ -3,6 +3,7 @@ package io.ashlar.controller.api;
 import static io.ashlar.testing.Eventually.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.backup.Manifest;
@@ -12,8 +13,11 @@ import io.ashlar.controller.TestCluster;
 import io.ashlar.model.FeatureLevel;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -269,5 +273,79 @@ final class BackupHealthTest {
     ok("POST", "/restores", "{'name':'copy','backup':'one'}");
     cluster.fastForwardUntil(() -> !findings("RestoreStalled").isEmpty());
     assertThat(api.get("/restores/copy").text("state")).isEqualTo("restoring");
+  }
+
+  private void writeSas(String token) throws Exception {
+    Files.move(
+        Files.writeString(folder.resolve("next"), "AZURE_STORAGE_SAS_TOKEN='" + token + "'"),
+        folder.resolve("sas"),
+        StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  private void useAzure(String token) throws Exception {
+    writeSas(token);
+    setTarget(
+        "{'url':'azure://backups','endpoint':'https://blob.example','secret':'%s/sas'}"
+            .formatted(folder));
+  }
+
+  @Test
+  void aRunningBackupAndRestoreGetRenewedCredentials() throws Exception {
+    useAzure("sig=1");
+    mover.expiredToken = "sig=1";
+    ok("POST", "/backups", "{'name':'one','target':'nfs','volumes':['v']}");
+    await(() -> mover.started.size() == 1);
+    writeSas("sig=2");
+    awaitField("/backups/one", "state", "ready");
+
+    mover.expiredToken = "sig=2";
+    ok("POST", "/restores", "{'name':'copy','backup':'one'}");
+    await(() -> mover.started.size() == 2);
+    writeSas("sig=3");
+    awaitField("/restores/copy", "state", "done");
+    assertThat(mover.started).hasSize(2);
+  }
+
+  @Test
+  void aBackupFailsOnlyAfterFourAttemptsThatEndAtTheSamePoint() throws Exception {
+    mover.outcome = _ -> State.FAILED;
+    mover.doneBytes = _ -> Math.min(mover.started.size(), 6L);
+    ok("POST", "/backups", "{'name':'one','target':'nfs','volumes':['v']}");
+    cluster.fastForwardUntil(() -> api.get("/backups/one").text("state").equals("failed"));
+    assertThat(mover.started).hasSize(5 + 4);
+  }
+
+  @Test
+  void aSasTokenIsAFindingFromAWeekBeforeItsExpiryUntilItIsReplaced() throws Exception {
+    Instant end = Instant.now().plus(Duration.ofDays(2));
+    useAzure("https://blob.example/backups?sig=private&se=" + end);
+    await(() -> !findings("BackupCredentialsExpiring").isEmpty());
+    assertThat(findings("BackupCredentialsExpiring").getFirst())
+        .contains("nfs", end.toString())
+        .doesNotContain("private");
+    writeSas("sig=private&se=" + end.plus(Duration.ofDays(30)));
+    sync();
+    await(() -> findings("BackupCredentialsExpiring").isEmpty());
+  }
+
+  private void assertRefused(String spec, String cause) throws Exception {
+    JsonNode before = api.get("/backup-targets/nfs").body();
+    assertThatThrownBy(() -> ok("PUT", "/backup-targets/nfs", spec)).hasMessageContaining(cause);
+    assertThat(api.get("/backup-targets/nfs").body()).isEqualTo(before);
+  }
+
+  @Test
+  void aRefusedChangeLeavesTheTargetAsItWas() throws Exception {
+    assertRefused("{'url':'file:///backup','encrypted':true}", "cannot be converted");
+    assertRefused("{'url':'s3://bucket','region':'r','secret':'absent'}", "secret 'absent'");
+    assertRefused("{'url':'https://blob.example/backups?sig=1'}", "AZURE_STORAGE_SAS_TOKEN");
+    mover.unreachable = true;
+    assertRefused("{'url':'file:///mistyped'}", "connection refused");
+
+    ok("PUT", "/backup-targets/nfs", "{'url':'file:///backup','readOnly':true}");
+    await(() -> findings("BackupTargetUnavailable").toString().contains("connection refused"));
+    mover.unreachable = false;
+    setTarget(
+        "{'url':'azure://backups','endpoint':'https://blob.example','workloadIdentity':true}");
   }
 }

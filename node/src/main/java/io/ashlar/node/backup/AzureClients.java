@@ -14,6 +14,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.io.BaseEncoding;
 import io.ashlar.backup.BackupException;
+import io.ashlar.backup.internal.SasToken;
 import io.ashlar.control.v1.TargetAccess;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
@@ -68,6 +69,10 @@ final class AzureClients {
   private AzureClients() {}
 
   static BlobServiceClientBuilder builder(TargetAccess target) {
+    return builder(target, System.getenv());
+  }
+
+  static BlobServiceClientBuilder builder(TargetAccess target, Map<String, String> environment) {
     BlobServiceClientBuilder builder =
         new BlobServiceClientBuilder()
             .endpoint(target.getEndpoint())
@@ -77,12 +82,20 @@ final class AzureClients {
             // Before a retry the SDK subscribes twice to the body, which the JDK's client refuses.
             .addPolicy(
                 (_, next) -> next.process().map(it -> it.getStatusCode() >= 400 ? it.buffer() : it))
-            .httpClient(
-                HTTP.asMap()
-                    .computeIfAbsent(
-                        List.of(target.getEndpoint(), target.getCa()), _ -> http(target)));
+            .httpClient(shared(target));
+    if (target.getWorkloadIdentity()) {
+      return builder.credential(
+          new AzureWorkloadIdentity(
+              environment, url -> shared(TargetAccess.newBuilder().setEndpoint(url).build())));
+    }
     if (target.getAzureKey().isEmpty()) {
-      return builder.sasToken(target.getAzureSasToken());
+      SasToken token = new SasToken(target.getAzureSasToken());
+      if (!token.isSigned()) {
+        throw BackupException.permanent(
+            "AZURE_STORAGE_SAS_TOKEN has no signature (sig=): use the whole token or SAS URL, and"
+                + " quote it in a shell");
+      }
+      return builder.sasToken(token.query());
     }
     if (!BaseEncoding.base64().canDecode(target.getAzureKey())) {
       throw BackupException.permanent(
@@ -90,6 +103,11 @@ final class AzureClients {
     }
     return builder.credential(
         new StorageSharedKeyCredential(target.getAzureAccount(), target.getAzureKey()));
+  }
+
+  private static HttpClient shared(TargetAccess target) {
+    return HTTP.asMap()
+        .computeIfAbsent(List.of(target.getEndpoint(), target.getCa()), _ -> http(target));
   }
 
   private static HttpClient http(TargetAccess target) {

@@ -6,6 +6,8 @@ import com.azure.storage.blob.BlobContainerAsyncClient;
 import com.azure.storage.blob.BlobContainerClient;
 import com.azure.storage.blob.models.AccessTier;
 import com.azure.storage.blob.models.BlobErrorCode;
+import com.azure.storage.blob.models.BlobItem;
+import com.azure.storage.blob.models.BlobListDetails;
 import com.azure.storage.blob.models.BlobStorageException;
 import com.azure.storage.blob.models.DownloadRetryOptions;
 import com.azure.storage.blob.models.ListBlobsOptions;
@@ -22,11 +24,10 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Iterator;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 
 /**
@@ -43,18 +44,20 @@ final class AzureStore implements ObjectStore {
   private final BlobContainerClient container;
   private final BlobContainerAsyncClient streaming;
   private final String root;
+  private final AzureFailures failures;
 
-  private AzureStore(TargetAccess target) {
+  AzureStore(TargetAccess target, Map<String, String> environment) {
+    failures = new AzureFailures(target);
     URI url = URI.create(target.getUrl());
     root = (url.getPath() + "/").replaceAll("/+", "/").substring(1);
-    var builder = AzureClients.builder(target);
+    var builder = AzureClients.builder(target, environment);
     container = builder.buildClient().getBlobContainerClient(url.getAuthority());
     streaming = builder.buildAsyncClient().getBlobContainerAsyncClient(url.getAuthority());
   }
 
   /** The SDK is first loaded here. */
   static ObjectStore open(TargetAccess target) {
-    return new AzureStore(target);
+    return new AzureStore(target, System.getenv());
   }
 
   @Override
@@ -106,9 +109,16 @@ final class AzureStore implements ObjectStore {
 
   @Override
   public void list(String prefix, Consumer<Listed> visitor) {
-    var options = new ListBlobsOptions().setPrefix(root + prefix).setMaxResultsPerPage(PAGE_BLOBS);
+    var options =
+        new ListBlobsOptions()
+            .setPrefix(root + prefix)
+            .setMaxResultsPerPage(PAGE_BLOBS)
+            .setDetails(new BlobListDetails().setRetrieveMetadata(true));
     try {
       for (var blob : container.listBlobs(options, TIMEOUT)) {
+        if (isDirectory(blob)) {
+          continue;
+        }
         var properties = blob.getProperties();
         visitor.accept(
             new Listed(
@@ -121,6 +131,16 @@ final class AzureStore implements ObjectStore {
     } catch (RuntimeException failed) {
       throw failure("list", prefix, failed);
     }
+  }
+
+  /** A hierarchical namespace lists its directories. Any other empty blob is a truncated object. */
+  private static boolean isDirectory(BlobItem blob) {
+    return blob.getMetadata() != null
+        && blob.getMetadata().entrySet().stream()
+            .anyMatch(
+                it ->
+                    it.getKey().equalsIgnoreCase("hdi_isfolder")
+                        && Boolean.parseBoolean(it.getValue()));
   }
 
   @Override
@@ -146,27 +166,6 @@ final class AzureStore implements ObjectStore {
     }
     String what =
         "cannot %s azure://%s/%s%s".formatted(verb, container.getBlobContainerName(), root, key);
-    if (!(cause instanceof BlobStorageException refused)) {
-      return BackupException.retryable(
-          "%s: %s", what, S3Failures.oneLine(Exceptions.unwrap(cause).toString()));
-    }
-    // Without the server's message, which can quote the signature.
-    int status = refused.getStatusCode();
-    String code = S3Failures.oneLine(Objects.toString(refused.getErrorCode(), "refused"));
-    return status >= 500 || status == 408 || status == 429 || code.equals("Md5Mismatch")
-        ? BackupException.retryable("%s: %s (HTTP %d)", what, code, status)
-        : BackupException.permanent(
-            "%s: %s (HTTP %d); %s", what, code, status, advice(code, status));
-  }
-
-  private static String advice(String code, int status) {
-    return switch (code) {
-      case "BlobArchived" -> "rehydrate the blob, and remove the lifecycle rule";
-      case "BlobImmutableDueToPolicy" -> "wait until the container's retention has passed";
-      default ->
-          status == 401 || status == 403
-              ? "check the target's credentials and their permissions"
-              : "check the target's container and endpoint";
-    };
+    return failures.of(what, cause);
   }
 }

@@ -24,6 +24,7 @@ import io.ashlar.control.v1.ReadFilesRequest;
 import io.ashlar.control.v1.ReadImageReply;
 import io.ashlar.control.v1.ReadImageRequest;
 import io.ashlar.control.v1.ReadManifestRequest;
+import io.ashlar.control.v1.RenewCredentialsRequest;
 import io.ashlar.control.v1.SyncKeysReply;
 import io.ashlar.control.v1.SyncKeysRequest;
 import io.ashlar.control.v1.TargetAccess;
@@ -69,8 +70,14 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
         observer,
         () -> {
           Meter meter = new Meter(spec.getTarget().getBytesPerSecond());
+          JobCredentials credentials = mover.credentialsOf(spec);
           jobs.startUnlessKnown(
-              spec, new Job(spec.getId(), meter, () -> mover.run(spec, meter, dependencies)));
+              spec,
+              new Job(
+                  spec.getId(),
+                  meter,
+                  credentials,
+                  () -> mover.run(spec, meter, credentials, dependencies)));
           observer.onNext(jobs.poll(spec.getId()));
         });
   }
@@ -78,6 +85,13 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
   @Override
   public void getJob(JobRef job, StreamObserver<JobStatus> observer) {
     respond(observer, () -> observer.onNext(jobs.poll(job.getId())));
+  }
+
+  @Override
+  public void renewCredentials(
+      RenewCredentialsRequest request, StreamObserver<JobStatus> observer) {
+    jobs.renew(request.getJob(), request.getTarget());
+    respond(observer, () -> observer.onNext(jobs.poll(request.getJob())));
   }
 
   @Override
@@ -225,7 +239,8 @@ public final class BackupAgentService extends BackupAgentGrpc.BackupAgentImplBas
         () -> {
           if (isStalled(
               ObservedTarget.nameOf(target))) { // or each request would hold another thread
-            throw BackupException.retryable("the target does not respond");
+            throw BackupException.retryable(
+                "the target does not respond: check its server or mount, and the node's network");
           }
           try (ObjectStore store = new ObservedTarget(target, dependencies, () -> {})) {
             action.accept(store);

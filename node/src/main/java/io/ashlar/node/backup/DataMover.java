@@ -30,6 +30,7 @@ import io.ashlar.keys.WrappedKey;
 import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Snapshot;
 import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.Feature;
 import io.ashlar.node.agent.ControllerClient;
 import io.ashlar.node.attach.AttachmentKeys;
 import io.ashlar.node.attach.Coordinators;
@@ -128,7 +129,12 @@ public final class DataMover {
     return devices.orElseThrow(() -> BackupException.permanent("this data mover has no devices"));
   }
 
-  Outcome run(JobSpec job, Meter meter, Dependencies dependencies) {
+  JobCredentials credentialsOf(JobSpec job) {
+    return new JobCredentials(
+        job.getTarget(), Feature.CREDENTIAL_RENEWAL.enabledAt(featureLevel.getAsInt()));
+  }
+
+  Outcome run(JobSpec job, Meter meter, JobCredentials credentials, Dependencies dependencies) {
     if (job.hasImportImage()) {
       write(job.getImportImage(), (writer, _) -> serveImport(job.getId(), writer));
       return Outcome.done(Optional.empty(), Map.of());
@@ -148,7 +154,7 @@ public final class DataMover {
             + " for "
             + ObservedTarget.nameOf(job.getTarget());
     try (Dependencies.Call work = dependencies.begin(DependencyProblem.Kind.JOB, name, "run");
-        ObjectStore store = new ObservedTarget(job.getTarget(), dependencies, work::progress)) {
+        ObjectStore store = new ObservedTarget(credentials, dependencies, work::progress)) {
       Repository repository =
           TargetStores.repository(store, job.getTarget()).atLevel(featureLevel.getAsInt());
       if (job.hasBackup()) {

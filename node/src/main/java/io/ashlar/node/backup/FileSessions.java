@@ -57,8 +57,10 @@ final class FileSessions implements AutoCloseable {
     } catch (TimeoutException slow) {
       return FileTree.refusal(State.PENDING, "the files are being read");
     } catch (ExecutionException failed) {
+      // A session that has worked may have outlived its credentials. The retry opens a new one.
+      State state = hasServed(request) ? State.PENDING : State.FAILED;
       delivered(request, reply, true);
-      return FileTree.refusal(State.FAILED, String.valueOf(failed.getCause().getMessage()));
+      return FileTree.refusal(state, String.valueOf(failed.getCause().getMessage()));
     } catch (InterruptedException interrupted) {
       throw BackupException.cancelled();
     }
@@ -84,6 +86,11 @@ final class FileSessions implements AutoCloseable {
         FileTree.refusal(State.PENDING, "waiting for other readers on the node"));
   }
 
+  private synchronized boolean hasServed(ReadFilesRequest request) {
+    Session session = sessions.get(request.getSession());
+    return session != null && session.served;
+  }
+
   private synchronized void delivered(
       ReadFilesRequest request, Future<ReadFilesReply> reply, boolean failed) {
     Session session = sessions.get(request.getSession());
@@ -91,6 +98,8 @@ final class FileSessions implements AutoCloseable {
       session.usedNanos = System.nanoTime();
       if (failed) {
         session.close();
+      } else {
+        session.served = true;
       }
     }
   }
@@ -124,6 +133,7 @@ final class FileSessions implements AutoCloseable {
     private final Map<FileQuery, Future<ReadFilesReply>> replies = new HashMap<>();
     private final Future<OpenFiles> files;
     private long usedNanos;
+    private boolean served;
 
     Session(ReadFilesRequest request) {
       files = thread.submit(() -> new OpenFiles(mover, dependencies, request));

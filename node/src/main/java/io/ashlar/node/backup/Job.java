@@ -5,6 +5,7 @@ import io.ashlar.backup.Manifest;
 import io.ashlar.backup.Meter;
 import io.ashlar.control.v1.JobStatus;
 import io.ashlar.control.v1.JobStatus.State;
+import io.ashlar.control.v1.TargetAccess;
 import io.ashlar.keys.KeyException;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -20,6 +21,7 @@ final class Job implements Runnable {
 
   private final String id;
   private final Meter meter;
+  private final JobCredentials credentials;
 
   /** Null once the job has ended, because it holds the target's credentials. */
   private Supplier<Outcome> work;
@@ -39,7 +41,8 @@ final class Job implements Runnable {
     }
   }
 
-  Job(String id, Meter meter, Supplier<Outcome> work) {
+  Job(String id, Meter meter, JobCredentials credentials, Supplier<Outcome> work) {
+    this.credentials = credentials;
     this.id = id;
     this.meter = meter;
     this.work = work;
@@ -88,6 +91,7 @@ final class Job implements Runnable {
   private synchronized void finish(Outcome outcome) {
     thread = null;
     work = null;
+    credentials.forget();
     status
         .setState(outcome.state())
         .setMessage(outcome.message())
@@ -107,7 +111,12 @@ final class Job implements Runnable {
         .setDoneBytes(meter.doneBytes())
         .setTotalBytes(meter.totalBytes())
         .setNextSection(meter.nextSection())
+        .setWantsCredentials(credentials.isWanted())
         .build();
+  }
+
+  void renew(TargetAccess target) {
+    credentials.renew(target);
   }
 
   synchronized Duration unpolledFor() {

@@ -2,6 +2,7 @@ package io.ashlar.node.backup;
 
 import io.ashlar.control.v1.JobSpec;
 import io.ashlar.control.v1.JobStatus;
+import io.ashlar.control.v1.TargetAccess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,10 @@ final class Jobs implements AutoCloseable {
   JobStatus poll(String id) {
     queues().forEach(JobQueue::dispatch);
     return Optional.ofNullable(jobs.get(id)).map(Job::poll).orElse(JobStatus.getDefaultInstance());
+  }
+
+  void renew(String id, TargetAccess target) {
+    Optional.ofNullable(jobs.get(id)).ifPresent(it -> it.renew(target));
   }
 
   void cancel(String id) {

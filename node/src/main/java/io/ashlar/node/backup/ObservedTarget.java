@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Reports the requests to a backup target, without the time that their consumers take. Only changes
@@ -26,11 +27,28 @@ final class ObservedTarget implements ObjectStore {
    * @param progress runs whenever the target has delivered or taken something
    */
   ObservedTarget(TargetAccess target, Dependencies dependencies, Runnable progress) {
+    this(target, () -> TargetStores.open(target), dependencies, progress);
+  }
+
+  /** A refusal that new credentials overcome is no failure of the target. */
+  ObservedTarget(JobCredentials credentials, Dependencies dependencies, Runnable progress) {
+    this(
+        credentials.current(),
+        () -> new RenewingStore(credentials, TargetStores::open),
+        dependencies,
+        progress);
+  }
+
+  private ObservedTarget(
+      TargetAccess target,
+      Supplier<ObjectStore> opener,
+      Dependencies dependencies,
+      Runnable progress) {
     this.dependencies = dependencies;
     this.name = nameOf(target);
     this.progress = progress;
     try (Call _ = dependencies.begin(Kind.TARGET, name, "open")) {
-      this.store = TargetStores.open(target);
+      this.store = opener.get();
     }
   }
 

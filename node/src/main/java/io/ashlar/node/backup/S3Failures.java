@@ -1,6 +1,7 @@
 package io.ashlar.node.backup;
 
-import com.google.common.base.Ascii;
+import static io.ashlar.node.backup.HttpFailures.oneLine;
+
 import io.ashlar.backup.BackupException;
 import java.util.Optional;
 import java.util.Set;
@@ -9,20 +10,20 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /** Words a failed S3 request for the operator, and decides whether a retry can help. */
 final class S3Failures {
-  /** Client errors that pass by themselves, by status and by error code. */
-  private static final Set<Integer> BUSY = Set.of(408, 409, 429);
+  private static final int CONFLICT = 409;
+  private static final int INSUFFICIENT_STORAGE = 507;
+
+  /** R2 reports its bucket lock as a conflict, but it does not pass as others do. */
+  private static final String LOCKED = "ObjectLockedByBucketPolicy";
 
   private static final Set<String> BROKEN_UPLOAD =
       Set.of("BadDigest", "IncompleteBody", "RequestTimeout");
 
-  /** Leaves space for the key and the advice in a stored message. */
-  private static final int SERVER_CHARS_MAX = 250;
-
   private S3Failures() {}
 
-  static BackupException of(String what, RuntimeException cause) {
+  static BackupException of(String what, String permission, RuntimeException cause) {
     if (!(cause instanceof AwsServiceException refused)) {
-      return BackupException.retryable("%s: %s", what, cause.getMessage());
+      return HttpFailures.unanswered(what, cause);
     }
     Optional<AwsErrorDetails> details = Optional.ofNullable(refused.awsErrorDetails());
     String code = details.map(AwsErrorDetails::errorCode).orElse("");
@@ -35,26 +36,78 @@ final class S3Failures {
                 code.isEmpty() ? "refused" : oneLine(code),
                 status,
                 message.isBlank() ? "" : ": \"" + oneLine(message) + "\"");
-    return status >= 500 || BUSY.contains(status) || BROKEN_UPLOAD.contains(code)
-        ? BackupException.retryable("%s", text)
-        : BackupException.permanent("%s; %s", text, advice(code, status));
+    if (HttpFailures.isTransient(status)
+        || (status == CONFLICT && !code.equals(LOCKED))
+        || BROKEN_UPLOAD.contains(code)) {
+      return BackupException.retryable(
+          "%s; %s",
+          text,
+          status == INSUFFICIENT_STORAGE
+              ? "free space on the server"
+              : "if this lasts, check the server");
+    }
+    String region =
+        details
+            .map(AwsErrorDetails::sdkHttpResponse)
+            .flatMap(it -> it.firstMatchingHeader("x-amz-bucket-region"))
+            .map(HttpFailures::oneLine)
+            .orElse("that of the bucket");
+    return BackupException.permanent(
+        "%s; %s",
+        text,
+        adviceByCode(code, region)
+            .orElseGet(() -> advice(status, code + " " + message, permission)));
   }
 
-  private static String advice(String code, int status) {
-    return switch (code) {
-      case "InvalidObjectState" -> "restore the archived object, and remove the lifecycle rule";
-      case "XMinioAdminBucketQuotaExceeded", "QuotaExceeded" ->
-          "raise the bucket's quota, or delete backups and expire noncurrent versions";
-      case "RequestTimeTooSkewed" -> "check the node's clock";
-      default ->
-          status == 403
-              ? "check the target's credentials and their permissions"
-              : "check the target's bucket, region and endpoint";
+  private static Optional<String> adviceByCode(String code, String region) {
+    return Optional.ofNullable(
+        switch (code) {
+          case "InvalidObjectState" ->
+              "restore the archived object, and remove the lifecycle rule or the archive tier";
+          case "XMinioAdminBucketQuotaExceeded", "QuotaExceeded" ->
+              "raise the bucket's quota, or delete backups and expire noncurrent versions";
+          case "RequestTimeTooSkewed" -> "check the node's clock";
+          case "ExpiredToken", "TokenRefreshRequired" ->
+              "the credentials have expired: put new ones into the target's secret";
+          case "InvalidToken", "InvalidTokenId" ->
+              "AWS_SESSION_TOKEN does not belong to the access key: replace or remove it";
+          case "InvalidAccessKeyId" ->
+              "check the target's credentials: this endpoint does not know AWS_ACCESS_KEY_ID, or"
+                  + " the key is temporary and needs a current AWS_SESSION_TOKEN";
+          case "SignatureDoesNotMatch" ->
+              "check the target's credentials: AWS_SECRET_ACCESS_KEY is wrong, or a proxy changes"
+                  + " the request";
+          case "NoSuchBucket" -> "create the bucket, or correct its name in the target's URL";
+          case "PermanentRedirect",
+              "AuthorizationHeaderMalformed",
+              "IllegalLocationConstraintException",
+              "InvalidRegion",
+              "InvalidRegionName" ->
+              "set the target's region to " + region;
+          case LOCKED, "RetentionPolicyNotMet", "ObjectUnderActiveHold" ->
+              "the bucket locks the object: wait until its retention has passed, or release its"
+                  + " hold";
+          default -> null;
+        });
+  }
+
+  /** For codes that have several causes, such as AccessDenied. */
+  private static String advice(int status, String text, String permission) {
+    if (text.matches("(?s).*(\\bKMS\\b|kms:).*")) {
+      return "check the target's serverSideEncryption and kmsKeyId, and the permissions"
+          + " kms:GenerateDataKey and kms:Decrypt";
+    }
+    if (text.contains("WebIdentity") || text.contains("InvalidIdentityToken")) {
+      return "let the role's trust policy accept the service account ashlar-node";
+    }
+    return switch (status) {
+      case HttpFailures.NOT_IMPLEMENTED ->
+          "the server lacks this feature: remove asOf or serverSideEncryption from the target, or"
+              + " use another server";
+      case 401, 403 -> "check the target's credentials and their permission " + permission;
+      case 407 -> "the proxy wants a login: exempt the endpoint in the node's NO_PROXY";
+      case 413 -> "let the server and its proxy accept uploads of 17 MiB";
+      default -> "check the target's bucket, region and endpoint";
     };
-  }
-
-  /** The server's text ends up in logs and events. */
-  static String oneLine(String text) {
-    return Ascii.truncate(text.replaceAll("[\\s\\p{Cc}]+", " ").strip(), SERVER_CHARS_MAX, "...");
   }
 }

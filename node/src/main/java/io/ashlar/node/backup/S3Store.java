@@ -78,7 +78,7 @@ final class S3Store implements ObjectStore {
                       .ssekmsKeyId(Strings.emptyToNull(target.getKmsKeyId())),
               body);
     } catch (SdkException | UncheckedIOException failed) {
-      throw failure("write", key, failed);
+      throw failure("write", "s3:PutObject", key, failed);
     }
   }
 
@@ -110,7 +110,13 @@ final class S3Store implements ObjectStore {
     } catch (NoSuchKeyException missing) {
       return Optional.empty();
     } catch (SdkException | UncheckedIOException failed) {
-      throw failure("read", key, failed);
+      throw failure(
+          "read",
+          history.isPresent()
+              ? "s3:GetObjectVersion and s3:ListBucketVersions"
+              : "s3:GetObject and s3:ListBucket",
+          key,
+          failed);
     }
   }
 
@@ -146,21 +152,34 @@ final class S3Store implements ObjectStore {
                             it.storageClassAsString())));
         return;
       }
+      TieringProbe probe = new TieringProbe(Instant.now(), this::isInArchiveTier, visitor);
       for (S3Object object :
           clients
               .s3()
               .listObjectsV2Paginator(it -> it.bucket(bucket).prefix(root + prefix))
               .contents()) {
-        visitor.accept(
+        probe.accept(
             listed(
                 object.key(),
                 object.lastModified(),
                 object.size(),
                 object.eTag(),
-                object.storageClassAsString()));
+                object.storageClassAsString()),
+            object.storageClassAsString());
       }
+      probe.flush();
     } catch (SdkException | UncheckedIOException failed) {
-      throw failure("list", prefix, failed);
+      throw failure(
+          "list", history.isPresent() ? "s3:ListBucketVersions" : "s3:ListBucket", prefix, failed);
+    }
+  }
+
+  private boolean isInArchiveTier(String key) {
+    try {
+      return clients.s3().headObject(it -> it.bucket(bucket).key(root + key)).archiveStatus()
+          != null;
+    } catch (NoSuchKeyException deleted) {
+      return false;
     }
   }
 
@@ -171,7 +190,7 @@ final class S3Store implements ObjectStore {
       clients.s3().deleteObject(it -> it.bucket(bucket).key(root + key));
     } catch (SdkException | UncheckedIOException failed) {
       if (!(failed instanceof NoSuchKeyException)) {
-        throw failure("delete", key, failed);
+        throw failure("delete", "s3:DeleteObject", key, failed);
       }
     }
   }
@@ -187,12 +206,15 @@ final class S3Store implements ObjectStore {
 
   private void requirePresent() {
     if (history.isPresent()) {
-      throw BackupException.permanent("a target as of a time is read-only");
+      throw BackupException.permanent(
+          "a target as of a time is read-only: write to one without asOf");
     }
   }
 
-  private BackupException failure(String verb, String key, RuntimeException cause) {
-    return S3Failures.of("cannot %s s3://%s/%s%s".formatted(verb, bucket, root, key), cause);
+  private BackupException failure(
+      String verb, String permission, String key, RuntimeException cause) {
+    return S3Failures.of(
+        "cannot %s s3://%s/%s%s".formatted(verb, bucket, root, key), permission, cause);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.ashlar.node.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
@@ -12,14 +13,21 @@ import io.ashlar.backup.Meter;
 import io.ashlar.backup.ObjectStore;
 import io.ashlar.backup.Repository;
 import io.ashlar.control.v1.TargetAccess;
+import io.ashlar.internal.progress.Dependencies;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,6 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class S3StoreTest {
   private HttpServer server;
   private ObjectStore store;
+  private TargetAccess target;
   private volatile HttpHandler handler;
 
   @BeforeEach
@@ -37,15 +46,15 @@ final class S3StoreTest {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
     server.createContext("/", exchange -> handler.handle(exchange));
     server.start();
-    store =
-        S3Store.open(
-            TargetAccess.newBuilder()
-                .setUrl("s3://bucket/prefix")
-                .setEndpoint("http://127.0.0.1:" + server.getAddress().getPort())
-                .setRegion("us-east-1")
-                .setAccessKeyId("test")
-                .setSecretAccessKey("test-secret")
-                .build());
+    target =
+        TargetAccess.newBuilder()
+            .setUrl("s3://bucket/prefix")
+            .setEndpoint("http://127.0.0.1:" + server.getAddress().getPort())
+            .setRegion("us-east-1")
+            .setAccessKeyId("test")
+            .setSecretAccessKey("test-secret")
+            .build();
+    store = S3Store.open(target);
   }
 
   @AfterEach
@@ -90,7 +99,15 @@ final class S3StoreTest {
     "403, InvalidObjectState, PERMANENT, lifecycle rule",
     "400, XMinioAdminBucketQuotaExceeded, PERMANENT, delete backups",
     "400, BadDigest, TRANSIENT, HTTP 400",
-    "501, NotImplemented, TRANSIENT, HTTP 501"
+    "400, ExpiredToken, PERMANENT, have expired",
+    "403, SignatureDoesNotMatch, PERMANENT, AWS_SECRET_ACCESS_KEY",
+    "404, NoSuchBucket, PERMANENT, create the bucket",
+    "400, AuthorizationHeaderMalformed, PERMANENT, region to",
+    "400, KMS.NotFoundException, PERMANENT, kmsKeyId",
+    "403, RetentionPolicyNotMet, PERMANENT, retention has passed",
+    "409, ObjectLockedByBucketPolicy, PERMANENT, retention has passed",
+    "507, XMinioStorageFull, TRANSIENT, free space",
+    "501, NotImplemented, PERMANENT, lacks this feature"
   })
   void everyRequestReportsTheServersMessage(
       int status, String code, BackupException.Kind kind, String advice) {
@@ -128,7 +145,7 @@ final class S3StoreTest {
     Repository repository = Repository.open(store);
     refuse(403, "InvalidObjectState", "archived");
     assertThat(DataMover.findDamaged(repository, "vol-1", new Meter(0))).isEmpty();
-    refuse(501, "NotImplemented", "later");
+    refuse(409, "OperationAborted", "later");
     assertThatExceptionOfType(BackupException.class)
         .isThrownBy(() -> DataMover.findDamaged(repository, "vol-1", new Meter(0)));
   }
@@ -146,5 +163,85 @@ final class S3StoreTest {
     List<ObjectStore.Listed> listed = new ArrayList<>();
     store.list("", listed::add);
     assertThat(listed).singleElement().matches(it -> it.bytes() == 7 && it.archived());
+  }
+
+  @Test
+  void aStoppedServerIsNamedAsTheCause() {
+    server.stop(0);
+    assertThatThrownBy(() -> store.delete("key")).hasMessageContaining("the node cannot connect");
+  }
+
+  @Test
+  void intelligentTieringIsProbedOnceForEachReadableSection() {
+    String listing =
+        Stream.of("0/a.1", "0/a.2", "0/b.1", "1/a.1", "1/a.2", "1/b.1", "1/c.1")
+            .map(
+                ("<Contents><Key>prefix/%s</Key><Size>4000000</Size>"
+                        + "<StorageClass>INTELLIGENT_TIERING</StorageClass>"
+                        + "<LastModified>2020-01-01T00:00:00Z</LastModified></Contents>")
+                    ::formatted)
+            .collect(Collectors.joining("", "<ListBucketResult>", "</ListBucketResult>"));
+    List<String> probed = new CopyOnWriteArrayList<>();
+    handler =
+        exchange -> {
+          boolean head = exchange.getRequestMethod().equals("HEAD");
+          if (head) {
+            probed.add(exchange.getRequestURI().getPath().replace("/bucket/prefix/", ""));
+            if (probed.getLast().matches("1/[ab].*")) {
+              exchange.getResponseHeaders().add("x-amz-archive-status", "ARCHIVE_ACCESS");
+            }
+          }
+          respond(exchange, 200, head ? "" : listing);
+        };
+    List<ObjectStore.Listed> listed = new ArrayList<>();
+    store.list("", listed::add);
+    assertThat(listed)
+        .hasSize(7)
+        .filteredOn(ObjectStore.Listed::archived)
+        .extracting(ObjectStore.Listed::key)
+        .containsExactly("1/a.1", "1/b.1");
+    assertThat(probed).containsExactly("0/a.1", "1/a.1", "1/b.1", "1/c.1");
+  }
+
+  @Test
+  void aJobOutlastsItsCredentialsButTakesNoneOfAnotherLocation() throws Exception {
+    AtomicInteger uploads = new AtomicInteger();
+    handler =
+        exchange -> {
+          if (("token-" + uploads)
+              .equals(exchange.getRequestHeaders().getFirst("x-amz-security-token"))) {
+            uploads.incrementAndGet();
+            respond(exchange, 200, "");
+          } else {
+            respond(exchange, 400, "<Error><Code>ExpiredToken</Code></Error>");
+          }
+        };
+    JobCredentials credentials = new JobCredentials(target, true);
+    Job job =
+        new Job(
+            "job",
+            new Meter(0),
+            credentials,
+            () -> {
+              try (ObjectStore renewing =
+                  new ObservedTarget(credentials, new Dependencies(System::nanoTime), () -> {})) {
+                for (int pack = 0; pack < 7; pack++) {
+                  renewing.put("key", ByteBuffer.allocate(1));
+                }
+              }
+              return Job.Outcome.done(Optional.empty(), Map.of());
+            });
+    Thread runner = Thread.ofPlatform().start(job);
+    while (!runner.join(Duration.ofMillis(5))) {
+      if (job.poll().getWantsCredentials()) {
+        job.renew(
+            target.toBuilder()
+                .setSessionToken("token-" + uploads)
+                .setUrl(uploads.get() < 6 ? target.getUrl() : "s3://other")
+                .build());
+      }
+    }
+    assertThat(uploads).hasValue(6);
+    assertThat(job.poll().getMessage()).contains("have expired");
   }
 }

@@ -50,8 +50,8 @@ public record RepositoryKeys(ObjectStore store) {
 
   public static BackupException notEncrypted() {
     return BackupException.permanent(
-        "the repository is not encrypted, and cannot be converted: give an encrypted target a new"
-            + " prefix");
+        "the repository is not encrypted, and cannot be converted: remove encrypted and keySecret"
+            + " from the target, or give an encrypted target a new prefix");
   }
 
   /** Leaves out corrupt ones. */
@@ -117,7 +117,8 @@ public record RepositoryKeys(ObjectStore store) {
       }
     }
     throw BackupException.permanent(
-        "wrong key: the repository opens with %s (%s)",
+        "wrong key: the repository opens with %s (%s); add that key to the cluster key, or name its"
+            + " Secret with --key-secret",
         copies.stream().map(WrappedKey::wrappedBy).distinct().collect(Collectors.joining(" or ")),
         reason);
   }

@@ -95,6 +95,10 @@ public enum Feature {
   HISTORY_NOTES(5),
   /** A volume's lineage has the names of its claim's earlier volumes. */
   FORMER_NAMES(5),
+  /** A running job of the data mover can get new credentials. */
+  CREDENTIAL_RENEWAL(5),
+  /** Azure targets can use the node daemons' workload identity. */
+  AZURE_WORKLOAD_IDENTITY(5),
   /** Nodes probe the quality of their links, and the controller acts on their reports. */
   LINK_REPORTS(5);
 

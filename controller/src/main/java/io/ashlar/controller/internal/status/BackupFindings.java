@@ -34,12 +34,8 @@ final class BackupFindings {
     List<BackupRecord> backups = new Backups(context).list();
     List<DrillState> drills = new Schedules(context).drills();
     return Stream.of(
-            count(
-                new Targets(context).list(),
-                it -> !it.value().pending() && !it.value().available(),
-                FindingCode.BACKUP_TARGET_UNAVAILABLE,
-                "Unavailable backup targets",
-                "ashlar backup target list"),
+            unavailable(new Targets(context)),
+            expiring(new Targets(context)),
             count(
                 new Schedules(context).list(),
                 it -> !it.value().message().isEmpty(),
@@ -101,6 +97,50 @@ final class BackupFindings {
                     + " delete the standby."))
         .flatMap(Optional::stream)
         .toList();
+  }
+
+  private static Optional<Finding> unavailable(Targets targets) {
+    return targets(
+        targets.list().stream()
+            .filter(it -> !it.value().pending() && !it.value().available())
+            .map(it -> it.key() + ": " + it.value().message())
+            .toList(),
+        FindingCode.BACKUP_TARGET_UNAVAILABLE,
+        "Unavailable backup targets",
+        "Fix the cause. The target is checked again every ten seconds.");
+  }
+
+  private static Optional<Finding> expiring(Targets targets) {
+    return targets(
+        targets.list().stream()
+            .filter(it -> it.value().available())
+            .flatMap(
+                it ->
+                    targets
+                        .imminentExpiry(it.key())
+                        .map(
+                            end ->
+                                "%s: the token in secret '%s' expires at %s"
+                                    .formatted(it.key(), it.value().spec().secret(), end))
+                        .stream())
+            .toList(),
+        FindingCode.BACKUP_CREDENTIALS_EXPIRING,
+        "Backup targets whose SAS token expires soon",
+        "Put a new token into the entry AZURE_STORAGE_SAS_TOKEN.");
+  }
+
+  private static Optional<Finding> targets(
+      List<String> problems, FindingCode code, String what, String remedy) {
+    return problems.stream()
+        .findFirst()
+        .map(
+            first ->
+                new Finding(
+                    Finding.Severity.WARNING,
+                    code,
+                    "%s: %d. %s.".formatted(what, problems.size(), first),
+                    remedy,
+                    "ashlar backup target list"));
   }
 
   /** Has the code that 0.2.0 gave damaged backups. */

@@ -21,6 +21,10 @@ public enum FindingCode {
       "A backup failed, or the target has lost objects that it needs.",
       "Read its message in `ashlar backup list`, fix the cause, and make a new backup.",
       "troubleshooting.md#a-backup-is-damaged"),
+  BACKUP_CREDENTIALS_EXPIRING(
+      "A target's SAS token expires within a week, or is in the last quarter of a shorter life.",
+      "Put a new token into the target's Secret. Nothing needs a restart.",
+      "backup.md#renew-credentials"),
   BACKUP_TARGET_UNAVAILABLE(
       "A backup target cannot be listed.",
       "Read its message in `ashlar backup target list`, and check its address, mount and"

@@ -94,6 +94,10 @@ public record TargetSpec(
 
   /** Not in the constructor: an invalid custom resource stays readable, to show its error. */
   public void validate() {
+    require(
+        !(url + endpoint + secret).matches("(?s).*[?&]sig=.*"),
+        "a SAS is a credential, and a target's fields are not secret: put it into the secret's"
+            + " entry AZURE_STORAGE_SAS_TOKEN, and use the url azure://CONTAINER/PREFIX");
     boolean s3 = url.matches("s3://[-\\w.]{3,63}" + PATH.formatted(0));
     boolean azure = url.matches("azure://[-a-z0-9]{3,63}" + PATH.formatted(0));
     require(
@@ -110,9 +114,12 @@ public record TargetSpec(
         !s3 || secret.isEmpty() == workloadIdentity,
         "an S3 target needs exactly one of secret and workloadIdentity");
     require(
-        !azure || !(endpoint.isEmpty() || secret.isEmpty() || workloadIdentity),
-        "an Azure target needs the endpoint https://ACCOUNT.blob.core.windows.net and a secret;"
-            + " workloadIdentity is only for S3");
+        !azure || !(endpoint.isEmpty() || secret.isEmpty() != workloadIdentity),
+        "an Azure target needs the endpoint https://ACCOUNT.blob.core.windows.net, and exactly one"
+            + " of secret and workloadIdentity");
+    require(
+        !azure || !workloadIdentity || endpoint.startsWith("https:"),
+        "workloadIdentity on Azure needs an https endpoint");
     validateS3Options(s3);
     require(
         s3 || azure || ((endpoint + secret).isEmpty() && !workloadIdentity),
