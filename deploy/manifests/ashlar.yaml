@@ -520,6 +520,21 @@ spec:
       - {key: ashlar.io/drain-budget, operator: DoesNotExist}
 
 ---
+# Source: ashlar/templates/bench.yaml
+# For the Job of "kubectl ashlar bench", which runs as user 0. It has no rights in the API.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: ashlar-bench
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+automountServiceAccountToken: false
+
+---
 # Source: ashlar/templates/controller.yaml
 apiVersion: v1
 kind: ServiceAccount
@@ -1019,6 +1034,25 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
+  name: ashlar-scc-anyuid
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+rules:
+  - apiGroups: [security.openshift.io]
+    resources: [securitycontextconstraints]
+    resourceNames: [anyuid]
+    verbs: [use]
+
+---
+# Source: ashlar/templates/openshift.yaml
+# OpenShift's default security context constraint allows neither host access nor a fixed user ID.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
   name: ashlar-scc-nonroot-v2
   namespace: ashlar
   labels:
@@ -1146,6 +1180,22 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-drain-guard}
 subjects:
   - {kind: ServiceAccount, name: ashlar-controller, namespace: ashlar}
+
+---
+# Source: ashlar/templates/openshift.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: ashlar-scc-anyuid
+  namespace: ashlar
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: ashlar-scc-anyuid}
+subjects:
+  - {kind: ServiceAccount, name: ashlar-bench, namespace: ashlar}
 
 ---
 # Source: ashlar/templates/openshift.yaml

@@ -1,5 +1,6 @@
 {{- /* Always rendered: other clusters ignore these rights, and helm template cannot detect OpenShift. */}}
 {{- $accounts := dict
+  "anyuid" (list "ashlar-bench")
   "privileged" (list "ashlar-node" "ashlar-device-holder" "ashlar-nfs-gateway")
   "nonroot-v2" (list "ashlar-controller") }}
 {{- if include "ashlar.enabled" .Values.drainProtection }}

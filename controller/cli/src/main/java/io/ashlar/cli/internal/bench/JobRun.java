@@ -15,6 +15,8 @@ import java.util.Optional;
 /** Runs the load as a Kubernetes Job on an ephemeral claim, in Ashlar's namespace. */
 public final class JobRun implements BenchRun {
 
+  private static final String ACCOUNT = "ashlar-bench";
+
   private final ObjectApi api;
   private final String namespace;
   private final BenchSpec spec;
@@ -42,10 +44,31 @@ public final class JobRun implements BenchRun {
             "See 'kubectl get nodes'.");
       }
       ObjectNode job = manifest(storageClass, daemonPod());
+      fitToNamespace(job.withObject("/spec/template/spec"));
       created = true;
       api.create(jobs(), job);
     } catch (Pending unavailable) {
       throw BenchRun.failure(unavailable.getMessage());
+    }
+  }
+
+  private void fitToNamespace(ObjectNode pod) throws Pending, InterruptedException {
+    // Charts up to 0.4.0 have no such account.
+    if (findIfAllowed("/serviceaccounts/" + ACCOUNT).isPresent()) {
+      pod.put("serviceAccountName", ACCOUNT);
+    }
+    // Only where a quota demands it, because throttling would show in the latencies.
+    if (findIfAllowed("/resourcequotas").map(it -> it.findValue("limits.cpu")).isPresent()) {
+      pod.withObject("/containers/0/resources/limits").put("cpu", "2");
+    }
+  }
+
+  /** Most clusters admit the Job as it is, so a user does not need these rights. */
+  private Optional<JsonNode> findIfAllowed(String path) throws Pending, InterruptedException {
+    try {
+      return api.find(core(path));
+    } catch (Failure forbidden) {
+      return Optional.empty();
     }
   }
 
