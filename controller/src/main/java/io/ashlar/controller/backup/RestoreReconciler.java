@@ -22,6 +22,7 @@ import io.ashlar.controller.state.backup.Restore.Phase;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Attachment;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -120,9 +121,10 @@ record RestoreReconciler(
             : movers.run(
                 restore.attempt(),
                 () -> restores.job(volume, credentials.secret(restore.source().keySecret())));
+    String location = status.getLocation();
     status =
         movers.renewing(
-            restore.attempt(), status, () -> credentials.access(restore.source().target()));
+            restore.attempt(), status, () -> credentials.access(targetAt(location, restore)));
     if (restore.checking()) {
       return checked(volume, status);
     }
@@ -147,6 +149,16 @@ record RestoreReconciler(
               RestoreChanges.released(volume),
               further.with(movers.failed(further.attempt(), status)));
     };
+  }
+
+  /** The target that a job reads, which may be one with a copy of the backup. */
+  private String targetAt(String location, Restore restore) {
+    BackupRecord backup = backups.get(restore.applying().orElseThrow().backup());
+    return catalog.targets.cached().all().stream()
+        .filter(it -> backup.isIn(it.key()) && it.value().spec().location().equals(location))
+        .map(Versioned::key)
+        .min(Comparator.comparing(it -> !it.equals(backup.target())))
+        .orElse(backup.target());
   }
 
   /** A check that has ended reports what it found as its message. */

@@ -107,11 +107,13 @@ final class Job implements Runnable {
 
   synchronized JobStatus poll() {
     polledNanos = System.nanoTime();
+    String location = credentials.wantedFor();
     return status
         .setDoneBytes(meter.doneBytes())
         .setTotalBytes(meter.totalBytes())
         .setNextSection(meter.nextSection())
-        .setWantsCredentials(credentials.isWanted())
+        .setWantsCredentials(!location.isEmpty())
+        .setLocation(location)
         .build();
   }
 

@@ -31,8 +31,9 @@ final class JobCredentials {
     return current;
   }
 
-  synchronized boolean isWanted() {
-    return wanted;
+  /** The location whose credentials the job is waiting for; empty if it is not. */
+  synchronized String wantedFor() {
+    return wanted ? (current.getEndpoint() + " " + current.getUrl()).strip() : "";
   }
 
   /** Returns whether there are other credentials than the refused ones. Blocks. */
