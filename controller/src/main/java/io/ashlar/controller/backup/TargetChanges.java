@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -28,8 +27,12 @@ final class TargetChanges {
   /** An older result is from a request that was abandoned. */
   private static final Duration RESULT_LIFE = Duration.ofSeconds(10);
 
-  private final Map<TargetSpec, CompletableFuture<Optional<String>>> probes =
-      new ConcurrentHashMap<>();
+  private final Map<TargetSpec, Probe> probes = new ConcurrentHashMap<>();
+
+  private static final class Probe {
+    volatile Optional<String> failure = Optional.empty();
+    volatile boolean done;
+  }
 
   void requireUsable(
       String name,
@@ -49,16 +52,16 @@ final class TargetChanges {
     if (!old.available() || accessOf(old.spec()).equals(accessOf(next))) {
       return;
     }
-    CompletableFuture<Optional<String>> probe =
+    Probe probe =
         probes.computeIfAbsent(next, _ -> start(old.toBeListed(next), movers, credentials));
-    while (!probe.isDone()) {
+    while (!probe.done) {
       if (!deadline.pause(Movers.POLL_INTERVAL)) {
         throw new RefusedException(
             Kind.IN_PROGRESS, "the new settings of backup target '%s' are being checked", name);
       }
     }
     probes.remove(next, probe);
-    Optional<String> failure = probe.join();
+    Optional<String> failure = probe.failure;
     if (failure.isPresent()) {
       throw refusal(name, failure.get());
     }
@@ -77,9 +80,8 @@ final class TargetChanges {
         spec.asOf());
   }
 
-  private CompletableFuture<Optional<String>> start(
-      TargetRecord target, Movers movers, TargetCredentials credentials) {
-    CompletableFuture<Optional<String>> probe = new CompletableFuture<>();
+  private Probe start(TargetRecord target, Movers movers, TargetCredentials credentials) {
+    Probe probe = new Probe();
     Platform platform = movers.platform();
     var _ =
         platform.after(
@@ -88,11 +90,12 @@ final class TargetChanges {
             () -> {
               try {
                 list(target, movers, credentials);
-                probe.complete(Optional.empty());
+
               } catch (RuntimeException failed) {
-                probe.complete(
-                    Optional.of(requireNonNullElse(failed.getMessage(), failed.toString())));
+                probe.failure =
+                    Optional.of(requireNonNullElse(failed.getMessage(), failed.toString()));
               }
+              probe.done = true;
               var _ =
                   platform.after(
                       RESULT_LIFE, "target-probe", () -> probes.remove(target.spec(), probe));
