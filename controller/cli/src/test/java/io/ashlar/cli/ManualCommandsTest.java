@@ -1,0 +1,96 @@
+package io.ashlar.cli;
+
+import picocli.CommandLine.ParseResult;
+import java.util.Objects;
+
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.UnmatchedArgumentException;
+import picocli.CommandLine;
+import java.util.stream.Stream;
+import java.util.ArrayList;
+import java.util.regex.Pattern;
+import io.ashlar.cli.internal.command.syntax.Invocation;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import java.nio.file.Files;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The command reference is what the parser says, and the manual's commands parse. */
+final class ManualCommandsTest {
+  private static final Path DOCS = Path.of("../../docs");
+  private static final Pattern BLOCK = Pattern.compile("(?s)```(\\w*)\n(.*?)```");
+  private static final Pattern EXAMPLE = Pattern.compile("(?m)(?:^ *|\\$ |[$<]\\(|[|&;] |-- |sudo )(?:kubectl )?ashlar ((?:'[^'\n]*'|\"[^\"\n]*\"|[^#|&;<>)\n])+)");
+  private static final Pattern MENTION = Pattern.compile("`(?:kubectl )?ashlar ([^`]+)`");
+  private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\"[^\"]*\"|\\S)+");
+
+  /** What the launcher gives to other programs, and format headers such as "ashlar links 1". */
+  private static final Pattern NOT_CLI = Pattern.compile("(controller|device-holder|nfs-gateway|node daemon|node --|local-volume|backup-export|disk inspect).*|[a-z ]+ 1");
+
+  private final CommandLine root = Main.commandLine();
+
+  @Test
+  void everyCommandInTheManualParses() throws IOException {
+    List<String> problems = new ArrayList<>();
+    int examples = 0;
+    try (Stream<Path> files = Stream.concat(Files.walk(DOCS), Stream.of(DOCS.resolveSibling("README.md")))) {
+      for (Path page : files.filter(it -> it.toString().endsWith(".md")).toList()) {
+        String text = Files.readString(page);
+        examples += examples(text).size();
+        problems(text).forEach(it -> problems.add(DOCS.relativize(page) + ": " + it));
+      }
+    }
+    assertThat(problems).isEmpty();
+    assertThat(examples).isGreaterThan(150);
+  }
+
+  @Test
+  void wrongCommandsAreFound() {
+    assertThat(problems("""
+        Use `ashlar volume rewind`, not `ashlar volume undo` or `ashlar backup create --nothing`.
+        ```console
+        $ kubectl ashlar volume rewind data    # lacks --to
+        $ ashlar volume rewind data \\
+          --to '1h ago' | cat
+        ```
+        """)).hasSize(3);
+  }
+
+  private static List<String> examples(String page) {
+    return BLOCK.matcher(page.replace("\\\n", " ")).results()
+        .flatMap(block -> block.group(2).lines().filter(it -> block.group(1).equals("sh") || it.strip().startsWith("$ ")))
+        .flatMap(it -> EXAMPLE.matcher(it).results())
+        .map(it -> it.group(1))
+        .toList();
+  }
+
+  /** An example must be complete. A mention in a sentence may leave arguments out. */
+  private List<String> problems(String page) {
+    return Stream.concat(
+            examples(page).stream().flatMap(it -> problems(it, true)),
+            MENTION.matcher(BLOCK.matcher(page).replaceAll("")).results().flatMap(it -> problems(it.group(1).replace(" ...", ""), false)))
+        .toList();
+  }
+
+  private Stream<String> problems(String line, boolean complete) {
+    if (NOT_CLI.matcher(line).matches()) {
+      return Stream.empty();
+    }
+    Invocation invocation = Invocation.of(root, WORD.matcher(line).results().map(it -> it.group().replaceAll("['\"]", "")).toList());
+    invocation.command().getCommandSpec().parser().collectErrors(true);
+    return Stream.iterate(root.parseArgs(invocation.words()), Objects::nonNull, ParseResult::subcommand).flatMap(it -> it.errors().stream())
+        .filter(it -> complete || it instanceof UnmatchedArgumentException)
+        .limit(1)
+        .map(it -> line + ": " + it.getMessage());
+  }
+
+  @Test
+  void theReferenceHasEveryCommandAndOption() throws IOException {
+    Path page = DOCS.resolve("reference/commands.md");
+    String expected = new CommandReference(root).page();
+    if (Boolean.getBoolean("ashlar.updateDocs")) {
+      Files.writeString(page, expected);
+    }
+    assertThat(page).as("regenerate with -Dashlar.updateDocs=true").hasContent(expected);
+  }
+}
