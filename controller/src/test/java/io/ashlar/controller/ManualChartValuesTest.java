@@ -1,16 +1,17 @@
 package io.ashlar.controller;
 
-import java.util.Map;
-import org.junit.jupiter.api.Test;
-import java.util.HashMap;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.regex.Matcher;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 
 /** The chart's reference has the descriptions of its schema and the defaults of values.yaml. */
 final class ManualChartValuesTest {
@@ -18,7 +19,8 @@ final class ManualChartValuesTest {
   private static final Path PAGE = Path.of("../docs/reference/chart-values.md");
 
   /** A heading, the text below it, and its table. */
-  private static final Pattern SECTION = Pattern.compile("(?m)^(## (.*)\n(?:[^|#\n].*\n|\n)*)(?:\\|.*\n)+");
+  private static final Pattern SECTION =
+      Pattern.compile("(?m)^(## (.*)\n(?:[^|#\n].*\n|\n)*)(?:\\|.*\n)+");
 
   private final Map<String, String> tables = new HashMap<>();
 
@@ -26,8 +28,18 @@ final class ManualChartValuesTest {
   void theReferenceHasEveryValue() throws IOException {
     YAMLMapper yaml = new YAMLMapper();
     JsonNode defaults = yaml.readTree(CHART.resolve("values.yaml").toFile());
-    yaml.readTree(CHART.resolve("values.schema.json").toFile()).path("properties").forEachEntry((key, schema) -> addRows(key, schema, defaults.path(key)));
-    String expected = SECTION.matcher(Files.readString(PAGE)).replaceAll(it -> Matcher.quoteReplacement(it.group(1) + "| Value | Default | Meaning |\n|---|---|---|\n" + tables.remove(it.group(2))));
+    yaml.readTree(CHART.resolve("values.schema.json").toFile())
+        .path("properties")
+        .forEachEntry((key, schema) -> addRows(key, schema, defaults.path(key)));
+    String expected =
+        SECTION
+            .matcher(Files.readString(PAGE))
+            .replaceAll(
+                it ->
+                    Matcher.quoteReplacement(
+                        it.group(1)
+                            + "| Value | Default | Meaning |\n|---|---|---|\n"
+                            + tables.remove(it.group(2))));
     assertThat(tables).as("sections that the page lacks").isEmpty();
     if (Boolean.getBoolean("ashlar.updateDocs")) {
       Files.writeString(PAGE, expected);
@@ -37,12 +49,17 @@ final class ManualChartValuesTest {
 
   private void addRows(String name, JsonNode schema, JsonNode value) {
     if (schema.has("properties") && !name.matches(".*\\.(resources|affinity)")) {
-      schema.path("properties").forEachEntry((key, child) -> addRows(name + "." + key, child, value.path(key)));
+      schema
+          .path("properties")
+          .forEachEntry((key, child) -> addRows(name + "." + key, child, value.path(key)));
       return;
     }
     String meaning = schema.path("description").asText();
     assertThat(meaning).as("the description of %s in values.schema.json", name).isNotEmpty();
-    tables.merge(section(name), "| `%s` | %s | %s |\n".formatted(name, text(value), meaning.replace("](docs/", "](../")), String::concat);
+    tables.merge(
+        section(name),
+        "| `%s` | %s | %s |\n".formatted(name, text(value), meaning.replace("](docs/", "](../")),
+        String::concat);
   }
 
   private static String text(JsonNode value) {

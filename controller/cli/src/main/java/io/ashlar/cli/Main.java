@@ -18,6 +18,7 @@ import io.ashlar.cli.internal.command.migrate.MigrateCommand;
 import io.ashlar.cli.internal.command.node.NodeCommands;
 import io.ashlar.cli.internal.command.schedule.ScheduleCommands;
 import io.ashlar.cli.internal.command.snapshot.SnapshotCommands;
+import io.ashlar.cli.internal.command.syntax.CommandTree;
 import io.ashlar.cli.internal.command.syntax.Completion;
 import io.ashlar.cli.internal.command.syntax.CompletionCommand;
 import io.ashlar.cli.internal.command.syntax.HelpCommand;
@@ -34,6 +35,7 @@ import io.ashlar.cli.internal.command.volume.VolumeCommands;
 import io.ashlar.cli.internal.command.volume.VolumeRewind;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.function.Predicate;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
@@ -89,10 +91,10 @@ public final class Main {
   public static void main(String[] arguments) {
     // Silences the warning that there is no logging provider.
     System.setProperty("slf4j.internal.verbosity", "ERROR");
-    CommandLine root = commandLine();
+    List<String> words = List.of(arguments);
+    CommandLine root = commandLine(Invocation.mayName(words));
     // Unlike picocli's writer, this one reports a closed pipe, which ends 'top'.
     root.setOut(new PrintWriter(System.out, true, System.out.charset()));
-    List<String> words = List.of(arguments);
     if (words.indexOf("__complete") == 0) {
       Completion.candidates(root, words.subList(1, words.size())).forEach(root.getOut()::println);
       return;
@@ -101,10 +103,11 @@ public final class Main {
   }
 
   static CommandLine commandLine() {
-    CommandLine root = ParameterHelp.addTo(new CommandLine(new Main()));
-    VolumeRewind.takeOverAs(
-        root.getSubcommands().get("volume").getSubcommands().get("rewind").getCommandSpec());
-    configure(root);
+    return commandLine(_ -> true);
+  }
+
+  static CommandLine commandLine(Predicate<String> needed) {
+    CommandLine root = CommandTree.of(Main.class, needed, Main::configure);
     return root.setCommandName(Program.name())
         .setExecutionExceptionHandler(new FailureHandler())
         .setParameterExceptionHandler(new UsageErrors());
@@ -126,6 +129,9 @@ public final class Main {
           .getCommandSpec()
           .addOption(OptionSpec.builder("-A", "--all-namespaces").hidden(true).build());
     }
-    command.getSubcommands().values().forEach(Main::configure);
+    ParameterHelp.addTo(command);
+    if (command.getCommand() instanceof VolumeRewind) {
+      VolumeRewind.takeOverAs(command.getCommandSpec());
+    }
   }
 }

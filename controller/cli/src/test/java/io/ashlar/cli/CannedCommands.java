@@ -1,6 +1,7 @@
 package io.ashlar.cli;
 
 import io.ashlar.cli.internal.CannedServer;
+import io.ashlar.cli.internal.command.syntax.Invocation;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -29,7 +30,7 @@ final class CannedCommands {
         new CannedServer(
             socket, Stream.of(responses).map(it -> it.replace('\'', '"')).toArray(String[]::new))) {
       int exitCode =
-          Main.commandLine()
+          Main.commandLine(Invocation.mayName(List.of(command.split(" "))))
               .setOut(new PrintWriter(output))
               .setErr(new PrintWriter(error))
               .execute(

@@ -127,6 +127,17 @@ final class MainTest {
   }
 
   @Test
+  void aFailedChecklistIsAnErrorOnlyOnRequest() throws Exception {
+    String failed =
+        "200 {'items':[{'name':'trash','result':'failed','volumes':[{'name':'shop/db'}]}]}";
+    var result = CannedCommands.run(folder, "status --checklist -o table", failed);
+    assertThat(result.exitCode()).isZero();
+    assertThat(result.output()).contains("trash  failed", "shop/db");
+    assertThat(CannedCommands.run(folder, "status --checklist --check", failed).exitCode())
+        .isEqualTo(1);
+  }
+
+  @Test
   void topLevelHelpListsTheCommands() {
     assertThat(run("--help")).isZero();
     assertThat(out.toString()).contains("status", "volume", "backup", "preflight", "--version");

@@ -1,31 +1,39 @@
 package io.ashlar.cli;
 
-import picocli.CommandLine.ParseResult;
-import java.util.Objects;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
-import java.util.List;
-import picocli.CommandLine.UnmatchedArgumentException;
-import picocli.CommandLine;
-import java.util.stream.Stream;
-import java.util.ArrayList;
-import java.util.regex.Pattern;
 import io.ashlar.cli.internal.command.syntax.Invocation;
 import java.io.IOException;
-import org.junit.jupiter.api.Test;
 import java.nio.file.Files;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The command reference is what the parser says, and the manual's commands parse. */
 final class ManualCommandsTest {
   private static final Path DOCS = Path.of("../../docs");
   private static final Pattern BLOCK = Pattern.compile("(?s)```(\\w*)\n(.*?)```");
-  private static final Pattern EXAMPLE = Pattern.compile("(?m)(?:^ *|\\$ |[$<]\\(|[|&;] |-- |sudo )(?:kubectl )?ashlar ((?:'[^'\n]*'|\"[^\"\n]*\"|[^#|&;<>)\n])+)");
+  private static final Pattern EXAMPLE =
+      Pattern.compile(
+          "(?m)(?:^ *|\\$ |[$<]\\(|[|&;] |-- |sudo )(?:kubectl )?ashlar ((?:'[^'\n"
+              + "]*'|\"[^\"\n"
+              + "]*\"|[^#|&;<>)\n"
+              + "])+)");
   private static final Pattern MENTION = Pattern.compile("`(?:kubectl )?ashlar ([^`]+)`");
   private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\"[^\"]*\"|\\S)+");
 
   /** What the launcher gives to other programs, and format headers such as "ashlar links 1". */
-  private static final Pattern NOT_CLI = Pattern.compile("(controller|device-holder|nfs-gateway|node daemon|node --|local-volume|backup-export|disk inspect).*|[a-z ]+ 1");
+  private static final Pattern NOT_CLI =
+      Pattern.compile(
+          "(controller|device-holder|nfs-gateway|node daemon|node"
+              + " --|local-volume|backup-export|disk inspect).*|[a-z ]+ 1");
 
   private final CommandLine root = Main.commandLine();
 
@@ -33,8 +41,11 @@ final class ManualCommandsTest {
   void everyCommandInTheManualParses() throws IOException {
     List<String> problems = new ArrayList<>();
     int examples = 0;
-    try (Stream<Path> files = Stream.concat(Files.walk(DOCS), Stream.of(DOCS.resolveSibling("README.md")))) {
-      for (Path page : files.filter(it -> it.toString().endsWith(".md")).toList()) {
+    try (Stream<Path> files = Files.walk(DOCS)) {
+      for (Path page :
+          Stream.concat(files, Stream.of(DOCS.resolveSibling("README.md")))
+              .filter(it -> it.toString().endsWith(".md"))
+              .toList()) {
         String text = Files.readString(page);
         examples += examples(text).size();
         problems(text).forEach(it -> problems.add(DOCS.relativize(page) + ": " + it));
@@ -46,19 +57,29 @@ final class ManualCommandsTest {
 
   @Test
   void wrongCommandsAreFound() {
-    assertThat(problems("""
-        Use `ashlar volume rewind`, not `ashlar volume undo` or `ashlar backup create --nothing`.
-        ```console
-        $ kubectl ashlar volume rewind data    # lacks --to
-        $ ashlar volume rewind data \\
-          --to '1h ago' | cat
-        ```
-        """)).hasSize(3);
+    assertThat(
+            problems(
+                """
+                Use `ashlar volume rewind`, not `ashlar volume undo` or `ashlar backup create --nothing`.
+                ```console
+                $ kubectl ashlar volume rewind data    # lacks --to
+                $ ashlar volume rewind data \\
+                  --to '1h ago' | cat
+                ```
+                """))
+        .hasSize(3);
   }
 
   private static List<String> examples(String page) {
-    return BLOCK.matcher(page.replace("\\\n", " ")).results()
-        .flatMap(block -> block.group(2).lines().filter(it -> block.group(1).equals("sh") || it.strip().startsWith("$ ")))
+    return BLOCK
+        .matcher(page.replace("\\\n", " "))
+        .results()
+        .flatMap(
+            block ->
+                block
+                    .group(2)
+                    .lines()
+                    .filter(it -> block.group(1).equals("sh") || it.strip().startsWith("$ ")))
         .flatMap(it -> EXAMPLE.matcher(it).results())
         .map(it -> it.group(1))
         .toList();
@@ -68,7 +89,10 @@ final class ManualCommandsTest {
   private List<String> problems(String page) {
     return Stream.concat(
             examples(page).stream().flatMap(it -> problems(it, true)),
-            MENTION.matcher(BLOCK.matcher(page).replaceAll("")).results().flatMap(it -> problems(it.group(1).replace(" ...", ""), false)))
+            MENTION
+                .matcher(BLOCK.matcher(page).replaceAll(""))
+                .results()
+                .flatMap(it -> problems(it.group(1).replace(" ...", ""), false)))
         .toList();
   }
 
@@ -76,9 +100,14 @@ final class ManualCommandsTest {
     if (NOT_CLI.matcher(line).matches()) {
       return Stream.empty();
     }
-    Invocation invocation = Invocation.of(root, WORD.matcher(line).results().map(it -> it.group().replaceAll("['\"]", "")).toList());
+    Invocation invocation =
+        Invocation.of(
+            root,
+            WORD.matcher(line).results().map(it -> it.group().replaceAll("['\"]", "")).toList());
     invocation.command().getCommandSpec().parser().collectErrors(true);
-    return Stream.iterate(root.parseArgs(invocation.words()), Objects::nonNull, ParseResult::subcommand).flatMap(it -> it.errors().stream())
+    return Stream.iterate(
+            root.parseArgs(invocation.words()), Objects::nonNull, ParseResult::subcommand)
+        .flatMap(it -> it.errors().stream())
         .filter(it -> complete || it instanceof UnmatchedArgumentException)
         .limit(1)
         .map(it -> line + ": " + it.getMessage());

@@ -34,11 +34,27 @@ final class SyntaxTest {
         Stream.of(command), command.getSubcommands().values().stream().flatMap(SyntaxTest::all));
   }
 
+  private static CommandLine parserFor(String line) {
+    return Main.commandLine(Invocation.mayName(words(line)));
+  }
+
+  @Test
+  void aPartialParserHasTheSameHelpAndLosesNoOption() {
+    for (String line : List.of("--help", "volume", "backup target", "volume set")) {
+      assertThat(Invocation.of(parserFor(line), words(line)).command().getUsageMessage())
+          .isEqualTo(Invocation.of(ROOT, words(line)).command().getUsageMessage());
+    }
+    assertThat(all(new CommandLine(Main.class)).filter(it -> !it.getSubcommands().isEmpty()))
+        .allSatisfy(
+            it ->
+                assertThat(it.getCommandSpec().optionsMap())
+                    .containsOnlyKeys("-h", "--help", "-V", "--version"));
+  }
+
   /** Only parses, so that a line that is valid after all reaches no controller. */
   private static String refusal(String line) {
     StringWriter error = new StringWriter();
-    CommandLine root =
-        Main.commandLine().setErr(new PrintWriter(error)).setExecutionStrategy(_ -> 0);
+    CommandLine root = parserFor(line).setErr(new PrintWriter(error)).setExecutionStrategy(_ -> 0);
     assertThat(root.execute(Invocation.of(root, words(line)).words())).isEqualTo(2);
     return error.toString();
   }
@@ -67,9 +83,10 @@ final class SyntaxTest {
           --as dana volume rewind a --to b --as c, volume rewind --as-user dana a --to b --as c
           """)
   void otherSpellingsNameTheSameCommand(String typed, String canonical) {
-    String[] words = Invocation.of(ROOT, words(typed)).words();
+    CommandLine root = parserFor(typed);
+    String[] words = Invocation.of(root, words(typed)).words();
     assertThat(String.join(" ", words)).isEqualTo(canonical);
-    assertThat(ROOT.parseArgs(words).errors()).isEmpty();
+    assertThat(root.parseArgs(words).errors()).isEmpty();
   }
 
   @Test
@@ -103,6 +120,7 @@ final class SyntaxTest {
           volume clone a b, --from-volume
           restore, volume history
           volume lsit, Did you mean 'list'?
+          volme list, Did you mean 'volume'?
           get pods, kind of object
           volume list --stat x, Did you mean '--state'?
           volume create x --size 1G --compression lz4, compression=VALUE
@@ -157,7 +175,8 @@ final class SyntaxTest {
           help volume cr, create
           """)
   void parametersAndValuesAreCompleted(String line, String candidate) {
-    assertThat(Completion.candidates(ROOT, words(server() + line))).containsExactly(candidate);
+    assertThat(Completion.candidates(parserFor(line), words(server() + line)))
+        .containsExactly(candidate);
   }
 
   private String server() {
@@ -182,7 +201,8 @@ final class SyntaxTest {
         new CannedServer(
             folder.resolve("s"),
             "200 {\"items\":[{\"name\":\"db\"},{\"name\":\"d b\"},{\"name\":\"web\"}]}")) {
-      assertThat(Completion.candidates(ROOT, words(server() + line))).containsExactly("db");
+      assertThat(Completion.candidates(parserFor(line), words(server() + line)))
+          .containsExactly("db");
       assertThat(server.requests()).singleElement().asString().startsWith("GET").contains(path);
     }
   }

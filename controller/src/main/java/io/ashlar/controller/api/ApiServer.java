@@ -157,7 +157,7 @@ public final class ApiServer implements AutoCloseable {
     all.add(new ClusterResource(context.clusterStatus()));
     all.add(new AuthorityResource(context));
     all.add(new RecoveryResource(context));
-    all.add(new StatusResource(context.status()));
+    all.add(new StatusResource(context));
     all.add(new WhatIfResource(context));
     all.add(new AttachmentsResource(context));
     all.add(new PowerLossResource(context));

@@ -8,8 +8,33 @@ paths:
           description: Success.
           content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /checklist:
+    get:
+      operationId: getChecklist
+      summary: Whether the cluster is prepared for accidents.
+      responses:
+        "200":
+          description: Success.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Checklist"}}}
+        default: {$ref: "#/components/responses/Problem"}
 components:
   schemas:
+    Checklist:
+      type: object
+      additionalProperties: false
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/ChecklistItem"}}
+    ChecklistItem:
+      type: object
+      additionalProperties: false
+      required: [name, result, message, remedy, volumes]
+      properties:
+        name: {type: string, description: "Such as backups or trash."}
+        result: {enum: [passed, failed, skipped]}
+        message: {type: string}
+        remedy: {type: string, description: "Empty unless the check has failed."}
+        volumes: {type: array, items: {$ref: "#/components/schemas/FindingVolume"}, description: "All that fail the check."}
     Status:
       type: object
       additionalProperties: false

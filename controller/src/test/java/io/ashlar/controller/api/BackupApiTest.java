@@ -177,6 +177,21 @@ final class BackupApiTest {
   }
 
   @Test
+  void theChecklistCountsOnlyUndamagedBackups() throws Exception {
+    volume("listed");
+    assertThat(withoutBackup()).contains("listed");
+    backUp("listed1", "listed");
+    await(() -> !withoutBackup().contains("listed"));
+    mover.outcome = job -> job.hasVerify() ? State.DAMAGED : State.DONE;
+    ok("POST", "/backups/listed1/verify", "");
+    await(() -> withoutBackup().contains("listed"));
+  }
+
+  private List<String> withoutBackup() throws Exception {
+    return api.get("/checklist").body().at("/items/0/volumes").findValuesAsText("name");
+  }
+
+  @Test
   void afterDamageTheNextBackupIsFull() throws Exception {
     volume("c");
     String first = backUp("c1", "c");

@@ -29,8 +29,7 @@ public record TrashPolicy(Duration keepDeleted, Optional<ClaimObjects> claims) {
 
   /** Empty if the volume is deleted at once. An unfinished restore holds nothing but a backup. */
   Optional<TrashEntry> entryFor(Cluster cluster, VolumeRecord volume) {
-    String own = VolumeParameter.KEEP_DELETED.in(volume.spec().settings());
-    Duration keep = own.isEmpty() ? defaultFor(volume) : Durations.parse(own);
+    Duration keep = keepFor(volume);
     if (keep.isZero()
         || !volume.visible()
         || RestoreChanges.isScratch(volume)
@@ -51,6 +50,12 @@ public record TrashPolicy(Duration keepDeleted, Optional<ClaimObjects> claims) {
     }
     long now = cluster.nodes().time().latestMillis();
     return Optional.of(new TrashEntry(now, now + keep.toMillis(), false, claim));
+  }
+
+  /** How long the volume is set to stay in the trash; zero for not at all. */
+  public Duration keepFor(VolumeRecord volume) {
+    String own = VolumeParameter.KEEP_DELETED.in(volume.spec().settings());
+    return own.isEmpty() ? defaultFor(volume) : Durations.parse(own);
   }
 
   /** A tool that cannot apply its manifest may delete the claim and create it again. */

@@ -40,7 +40,15 @@ final class Http implements AutoCloseable {
   }
 
   static Http unix(Path socket) {
-    return new Http(new HttpClient(), "http://localhost", new Transport.TCPUnix(socket));
+    HttpClient client = new HttpClient();
+    client.setSslContextFactory(
+        new SslContextFactory.Client() {
+          @Override
+          protected void doStart() {
+            // No request uses TLS, and loading the trust store would slow every command's start.
+          }
+        });
+    return new Http(client, "http://localhost", new Transport.TCPUnix(socket));
   }
 
   static Http https(String base, SslContextFactory.Client tls) {

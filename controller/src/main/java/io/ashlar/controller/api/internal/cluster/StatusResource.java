@@ -1,9 +1,12 @@
 package io.ashlar.controller.api.internal.cluster;
 
+import io.ashlar.controller.api.internal.ApiServices;
 import io.ashlar.controller.api.internal.Scope;
 import io.ashlar.controller.api.internal.http.Json;
 import io.ashlar.controller.api.internal.http.Requests;
 import io.ashlar.controller.api.internal.http.Resource;
+import io.ashlar.controller.backup.Backups;
+import io.ashlar.controller.internal.status.ChecklistService;
 import io.ashlar.controller.internal.status.Status;
 import io.ashlar.controller.internal.status.StatusService;
 import io.javalin.http.Context;
@@ -12,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Whether the data is safe, what is wrong, and what to do about it. */
-public record StatusResource(StatusService status) implements Resource {
+public record StatusResource(ApiServices context) implements Resource {
   @Override
   public String name() {
     return "status";
@@ -21,12 +24,27 @@ public record StatusResource(StatusService status) implements Resource {
   @Override
   public List<Resource.Route> routes() {
     return List.of(
+        new Resource.Route(
+            HandlerType.GET, "/checklist", "the checklist was not read", this::checklist),
         new Resource.Route(HandlerType.GET, "/status", "the status was not read", this::get)
             .alsoForTenants());
   }
 
+  private void checklist(Context exchange) {
+    Requests.requireOnly(exchange, Set.of());
+    ChecklistService service =
+        new ChecklistService(
+            context.cluster(),
+            context.status(),
+            context.lookup(),
+            context.services().ports().trash(),
+            context.backups().map(Backups::new));
+    Json.respond(exchange, 200, Json.TYPE, service.check());
+  }
+
   private void get(Context exchange) {
     Requests.requireOnly(exchange, Set.of());
+    StatusService status = context.status();
     Scope scope = Scope.of(exchange);
     Status report =
         scope.isTenant() ? status.reportOn(scope::sees, scope.namespaces()) : status.report();

@@ -3,10 +3,13 @@ package io.ashlar.cli.internal.command.diagnostics;
 import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.generated.Checklist;
+import io.ashlar.cli.internal.client.generated.ChecklistItemResult;
 import io.ashlar.cli.internal.client.generated.Operations;
 import io.ashlar.cli.internal.client.generated.Status;
 import io.ashlar.cli.internal.client.generated.StatusHealth;
 import io.ashlar.cli.internal.command.Verb;
+import io.ashlar.cli.internal.view.ChecklistView;
 import io.ashlar.cli.internal.view.Format;
 import io.ashlar.cli.internal.view.StatusView;
 import picocli.CommandLine.Command;
@@ -21,16 +24,37 @@ public final class StatusCommand extends Verb {
 
   @Option(
       names = "--check",
-      description = "Exit with 1 if there is a warning or a critical finding.")
+      description =
+          "Exit with 1 if there is a warning or a critical finding, or if the checklist fails.")
   private boolean check;
+
+  @Option(
+      names = "--checklist",
+      description =
+          "Check instead whether the cluster is prepared for accidents: backups, the trash,"
+              + " space and zones.")
+  private boolean checklist;
 
   @Override
   protected void run(Api api) throws Failure, InterruptedException {
+    if (checklist) {
+      runChecklist(api);
+      return;
+    }
     Status status = api.call(Operations.getStatus());
     print(status, StatusView.text(status, format() == Format.wide));
     if (check && !status.health().is(StatusHealth.OK)) {
       throw new Failure(
           ExitCodes.FAILED, "the cluster's health is " + status.health(), "See the findings.");
+    }
+  }
+
+  private void runChecklist(Api api) throws Failure, InterruptedException {
+    Checklist list = api.call(Operations.getChecklist());
+    print(list, ChecklistView.text(list, format() == Format.wide));
+    if (check && list.items().stream().anyMatch(it -> it.result().is(ChecklistItemResult.FAILED))) {
+      throw new Failure(
+          ExitCodes.FAILED, "the cluster fails the checklist", "See docs/production.md.");
     }
   }
 }

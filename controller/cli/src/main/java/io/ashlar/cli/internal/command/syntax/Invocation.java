@@ -3,10 +3,12 @@ package io.ashlar.cli.internal.command.syntax;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -56,6 +58,21 @@ public record Invocation(CommandLine command, List<String> arguments) {
     options.addAll(rest);
     Invocation found = new Invocation(command, options);
     return verb.equals("get") ? found.orListIfUnnamed() : found;
+  }
+
+  /** Accepts the names of all commands that the words could select. */
+  public static Predicate<String> mayName(List<String> words) {
+    if (words.stream().anyMatch(it -> it.startsWith("@"))) {
+      return _ -> true; // the parser reads more words from such a file
+    }
+    Set<String> names = new HashSet<>(words);
+    for (String word : words) {
+      names.add(SYNONYMS.getOrDefault(word, word.replaceFirst("s$", "")));
+    }
+    return name ->
+        names.contains(name)
+            || (name.equals("list") && names.contains("get"))
+            || (name.equals("backup") && names.contains("target"));
   }
 
   /** Consumes the noun that follows a verb, and puts the verb next in line. */

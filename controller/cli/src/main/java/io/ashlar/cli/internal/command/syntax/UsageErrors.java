@@ -139,9 +139,7 @@ public final class UsageErrors implements IParameterExceptionHandler {
               word,
               command.getSubcommands().values().stream()
                   .filter(
-                      it ->
-                          !it.getSubcommands().isEmpty()
-                              || HARMLESS_VERBS.contains(it.getCommandName()))
+                      it -> CommandTree.isGroup(it) || HARMLESS_VERBS.contains(it.getCommandName()))
                   .map(CommandLine::getCommandName));
     };
   }

@@ -11,11 +11,12 @@ import picocli.CommandLine;
 public final class ParameterHelp {
   private ParameterHelp() {}
 
-  public static CommandLine addTo(CommandLine root) {
-    Map<String, CommandLine> verbs = root.getSubcommands().get("volume").getSubcommands();
-    list(verbs.get("create"), VolumeParameter.with(Support.MUTABLE, Support.IMMUTABLE));
-    list(verbs.get("set"), VolumeParameter.with(Support.MUTABLE));
-    return root;
+  public static void addTo(CommandLine command) {
+    if (command.getCommand() instanceof VolumeCreate) {
+      list(command, VolumeParameter.with(Support.MUTABLE, Support.IMMUTABLE));
+    } else if (command.getCommand() instanceof VolumeSet) {
+      list(command, VolumeParameter.with(Support.MUTABLE));
+    }
   }
 
   private static void list(CommandLine command, List<VolumeParameter> parameters) {

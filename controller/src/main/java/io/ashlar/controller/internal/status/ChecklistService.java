@@ -1,0 +1,75 @@
+package io.ashlar.controller.internal.status;
+
+import io.ashlar.controller.backup.Backups;
+import io.ashlar.controller.backup.internal.DrillState;
+import io.ashlar.controller.internal.volume.TrashPolicy;
+import io.ashlar.controller.internal.volume.VolumeLookup;
+import io.ashlar.controller.nodes.NodeStatus;
+import io.ashlar.controller.placement.PlacementRules;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.internal.labels.ClaimMetadata;
+import io.ashlar.model.NodeId;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Gathers the facts for a {@link Checklist} from the caches, for one request. */
+public record ChecklistService(
+    Cluster cluster,
+    StatusService status,
+    VolumeLookup lookup,
+    TrashPolicy trash,
+    Optional<Backups> backups) {
+  public Checklist check() {
+    Map<String, List<BackupRecord>> good =
+        backups.stream()
+            .flatMap(it -> it.list().stream())
+            .filter(BackupRecord::good)
+            .collect(Collectors.groupingBy(BackupRecord::volumeId));
+    Map<NodeId, String> zones =
+        cluster.nodes().all().stream()
+            .filter(it -> !it.computeOnly())
+            .collect(Collectors.toMap(NodeStatus::id, PlacementRules.DEFAULT::domain));
+    return Checklist.of(
+        cluster.volumes().cached().values().stream()
+            .filter(ChecklistService::needsProtection)
+            .map(it -> facts(it, good.getOrDefault(it.id().value(), List.of()), zones))
+            .toList(),
+        countZones(zones.values().stream()),
+        status.report().findings());
+  }
+
+  /** Standbys, unfinished restores and temporary claims hold only copies of other data. */
+  private static boolean needsProtection(VolumeRecord volume) {
+    return volume.exists()
+        && !volume.trashed()
+        && !RestoreChanges.isScratch(volume)
+        && RestoreChanges.active(volume).isEmpty()
+        && volume.spec().claimMetadata().filter(ClaimMetadata::temporary).isEmpty();
+  }
+
+  private Checklist.Volume facts(
+      VolumeRecord volume, List<BackupRecord> good, Map<NodeId, String> zones) {
+    long now = cluster.platform().epochMillis();
+    return new Checklist.Volume(
+        new Finding.Subject(volume.id().value(), lookup.displayName(volume)),
+        good.stream()
+            .map(it -> Duration.ofMillis(now - it.createdMillis()))
+            .min(Comparator.naturalOrder()),
+        DrillState.provenAmong(good).isPresent(),
+        !trash.keepFor(volume).isZero(),
+        volume.spec().copies(),
+        countZones(volume.replicas().stream().map(it -> zones.getOrDefault(it.node(), ""))));
+  }
+
+  private static long countZones(Stream<String> zones) {
+    return zones.filter(it -> !it.isEmpty()).distinct().count();
+  }
+}
