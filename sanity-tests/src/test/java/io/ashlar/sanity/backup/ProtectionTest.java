@@ -37,7 +37,7 @@ final class ProtectionTest {
     east = new Site(work, "protection-east", 1, "--disk-size", "1G");
     west = new Site(work, "protection-west", 1, "--disk-size", "1G");
     for (Site site : List.of(east, west)) {
-      Site.await("feature level 4", () -> site.get("/cluster").path("featureLevel").asInt() >= 4);
+      Site.await("feature level 5", () -> site.get("/cluster").path("featureLevel").asInt() >= 5);
       site.ashlar("backup target set offsite file://%s --poll-seconds 2", target);
     }
   }
@@ -161,7 +161,11 @@ final class ProtectionTest {
     write(west, trial, 1);
     backUp(west, trial, "trial");
     Site.await("the fork is reported", () -> findings(east).contains("ClaimForked"));
+    assertThat(east.get("/backups?newestOf=shop/orders").findValuesAsText("id"))
+        .containsExactly(backup);
+    assertThatThrownBy(() -> export("target", "orders")).hasMessageContainingAll("forked", backup);
     real.delete();
+    east.assertFails("forked", "backup ls shop/orders");
 
     assertThatThrownBy(() -> CsiVolume.create(east.cluster, claim("orders", "orders-2")))
         .hasMessageContainingAll("forked", "restore-point=" + backup);
@@ -174,6 +178,46 @@ final class ProtectionTest {
                     claim("orders", "orders-2").putParameters("ashlar.io/restore-point", backup))))
         .isEqualTo(content);
     assertThat(findings(east)).doesNotContain("ClaimForked");
+  }
+
+  /** Returns the checksum of the claim's newest backup, without asking a cluster. */
+  private static String export(String repository, String claim) throws Exception {
+    return Site.shell(
+        "cd %s; %s/deploy/launch backup export file://$PWD/%s shop/%s %4$s.raw >/dev/null; cksum"
+            + " <%4$s.raw",
+        work, Site.TOP, repository, claim);
+  }
+
+  @Test
+  void aRewoundClaimReturnsFromTheCopyOfALostRepository() throws Exception {
+    Path original = Files.createDirectory(work.resolve("original"));
+    east.ashlar("backup target set original file://%s", original);
+    CsiVolume first = CsiVolume.create(east.cluster, claim("stock", "stock-1"));
+    String good = write(east, first, 1);
+    east.ashlar("backup create stock-good --volume stock-1 --target original");
+    String snapshot = first.takeSnapshot("stock-before");
+    write(east, first, 1);
+    east.ashlar("backup create stock-bad --volume stock-1 --target original");
+    east.ashlar("volume rewind stock-1 --to stock-before --yes --no-safety-snapshot");
+    Site.await(
+        "the rewind is in the target",
+        () -> Site.shell("find %s -name 'rewound.*[0-9]'", original).contains(first.id()));
+    first.deleteSnapshot(snapshot);
+    first.delete();
+
+    Files.move(original, work.resolve("copy"));
+    east.ashlar("backup target set copy file://%s/copy --read-only", work);
+    assertThat(
+            read(
+                east,
+                CsiVolume.create(
+                    east.cluster,
+                    claim("stock", "stock-2").putParameters("ashlar.io/restore-from", "copy"))))
+        .isEqualTo(good);
+    assertThat(export("copy", "stock")).isEqualToIgnoringWhitespace(good);
+
+    east.ashlar("backup target delete original");
+    east.awaitField("/backups/stock-good", "target", "copy");
   }
 
   @Test
