@@ -25,6 +25,13 @@ export function Health({ status }: { status: Status }) {
                 <p class="muted">
                   {sentence(finding.remedy)} {finding.command && <Command text={finding.command} />}
                 </p>
+                {finding.actions
+                  ?.filter((action) => !finding.command.startsWith(`ashlar ${action.verb}`))
+                  .map((action) => (
+                    <p class="muted" key={action.command}>
+                      {action.warning} <Command text={action.command} />
+                    </p>
+                  ))}
                 <div class="links">
                   {finding.volumes.slice(0, VOLUMES_SHOWN).map((volume) => (
                     <VolumeLink key={volume.id} {...volume} />

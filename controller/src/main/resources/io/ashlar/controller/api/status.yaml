@@ -93,6 +93,19 @@ components:
         command: {type: string, description: "Fixes or inspects the problem, for the first volume."}
         volumes: {type: array, items: {$ref: "#/components/schemas/FindingVolume"}}
         volumeCount: {type: integer, description: "Only the first 20 are listed."}
+        actions:
+          type: array
+          description: Commands that change something to remedy it, for one of its volumes. Repairs outside Ashlar have none.
+          items: {$ref: "#/components/schemas/FindingAction"}
+    FindingAction:
+      type: object
+      additionalProperties: false
+      required: [verb, arguments, command, warning]
+      properties:
+        verb: {type: string, description: "A subcommand of ashlar, such as 'operation cancel'."}
+        arguments: {type: array, items: {type: string}, description: The user replaces DEVICE.}
+        command: {type: string, description: The verb and its arguments as a command line.}
+        warning: {type: string, description: "What it gives up, or empty."}
     FindingVolume:
       type: object
       additionalProperties: false

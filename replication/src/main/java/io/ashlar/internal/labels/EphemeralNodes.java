@@ -41,10 +41,18 @@ public final class EphemeralNodes {
             .noneMatch(key -> label.apply(key).flatMap(ParameterType::flag).isPresent());
   }
 
+  /** Without streams, because every look at a node's status comes here. */
   private static boolean isEphemeral(Function<String, Optional<String>> label) {
-    return MARKS.stream().anyMatch(key -> label.apply(key).isPresent())
-        || SPOT.entrySet().stream()
-            .anyMatch(
-                it -> label.apply(it.getKey()).filter(it.getValue()::equalsIgnoreCase).isPresent());
+    for (String key : MARKS) {
+      if (label.apply(key).isPresent()) {
+        return true;
+      }
+    }
+    for (Map.Entry<String, String> spot : SPOT.entrySet()) {
+      if (spot.getValue().equalsIgnoreCase(label.apply(spot.getKey()).orElse(""))) {
+        return true;
+      }
+    }
+    return false;
   }
 }

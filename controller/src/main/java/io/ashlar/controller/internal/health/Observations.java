@@ -306,4 +306,24 @@ public final class Observations {
         && (announced == null || announced.instance == report.instance)
         && clock.nanos() - report.atNanos < age.toNanos();
   }
+
+  /** As last reported, whether or not a record names them. */
+  public List<ObservedReplica> replicasOn(NodeId node, VolumeId volume) {
+    return report(node).replicas.getOrDefault(volume, List.of());
+  }
+
+  /**
+   * A complete replica with data that the record no longer names. It is kept while no replica that
+   * replaced it is confirmed.
+   */
+  public Optional<ObservedReplica> formerReplica(NodeId node, VolumeRecord volume) {
+    return replicasOn(node, volume.id()).stream()
+        .filter(_ -> volume.replicas().stream().noneMatch(it -> it.node().equals(node)))
+        .filter(
+            it ->
+                !it.incomplete()
+                    && it.mappedBytes() > 0
+                    && (!it.needsSource() || volume.needsSource()))
+        .max(Comparator.comparingInt(ObservedReplica::promisedEpoch));
+  }
 }

@@ -3,9 +3,11 @@ package io.ashlar.controller.internal.space;
 import io.ashlar.controller.placement.SpacePolicy;
 import io.ashlar.controller.state.PoolState;
 import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.Restore;
 import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.store.CachedRecords;
 import io.ashlar.env.Clock;
 import io.ashlar.model.Compression;
 import io.ashlar.model.VolumeId;
@@ -49,7 +51,8 @@ public final class FillAdmission {
     this.clock = clock;
   }
 
-  Map<VolumeId, Long> restoring() {
+  Map<VolumeId, Long> restoring(CachedRecords<VolumeRecord> volumes) {
+    restores.keySet().removeIf(id -> VolumeKeys.ofId(id.value()).flatMap(volumes::get).isEmpty());
     return restores.entrySet().stream()
         .filter(it -> it.getValue().running())
         .collect(Collectors.toMap(Map.Entry::getKey, it -> it.getValue().remainingBytes()));

@@ -73,7 +73,14 @@ public final class SpaceAdmission {
     this.placement = placement;
     this.clock = clock;
     fills = new FillAdmission(this, clock);
-    view = new SpaceView(volumes, nodes, placement.space(), sizes, fills::restoring, clock);
+    view =
+        new SpaceView(
+            volumes,
+            nodes,
+            placement.space(),
+            sizes,
+            () -> fills.restoring(volumes.cached()),
+            clock);
     running = new RunningLedger(volumes.cached(), nodes, placement.space(), sizes, clock);
   }
 

@@ -69,6 +69,7 @@ final class DiskClassFindings {
             .findFirst()
             .orElseThrow()
             .node();
+    Action add = Action.Verb.DISK_ADD.with("--node", node, "--class", diskClass, "DEVICE");
     return new Finding(
         Finding.Severity.WARNING,
         FindingCode.DISK_CLASS_BLOCKED,
@@ -76,9 +77,10 @@ final class DiskClassFindings {
             .formatted(count(volumes), diskClass),
         "The replicas stay in sync where they are. Uncordon a node, set disk-class back, or add a"
             + " disk:",
-        "ashlar disk add --node %s --class %s DEVICE".formatted(node, diskClass),
+        add.command(),
         subjects(volumes),
-        volumes.size());
+        volumes.size(),
+        List.of(add));
   }
 
   private Finding changing(List<VolumeRecord> volumes) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** A problem and its remedy; status.yaml describes the fields. */
 @JsonPropertyOrder({"severity", "code"})
@@ -16,7 +17,8 @@ public record Finding(
     String remedy,
     String command,
     List<Subject> volumes,
-    int volumeCount) {
+    int volumeCount,
+    List<Action> actions) {
   private static final int LISTED_MAX = 20;
 
   /** Most severe first. */
@@ -40,6 +42,33 @@ public record Finding(
     this(severity, kind, message, remedy, command, List.of(), 0);
   }
 
+  public Finding(
+      Severity severity,
+      FindingCode kind,
+      String message,
+      String remedy,
+      String command,
+      List<Subject> volumes,
+      int volumeCount) {
+    this(severity, kind, message, remedy, command, volumes, volumeCount, List.of());
+  }
+
+  Finding(Severity severity, FindingCode kind, String message, String remedy, Action action) {
+    this(severity, kind, message, remedy, action.command(), List.of(), 0, List.of(action));
+  }
+
+  Finding offering(Action action) {
+    return new Finding(
+        severity,
+        kind,
+        message,
+        remedy,
+        command,
+        volumes,
+        volumeCount,
+        Stream.concat(actions.stream(), Stream.of(action)).toList());
+  }
+
   @JsonProperty
   public String code() {
     return kind.text();
@@ -54,6 +83,7 @@ public record Finding(
         remedy,
         command,
         volumes.stream().limit(LISTED_MAX).toList(),
-        volumeCount);
+        volumeCount,
+        actions);
   }
 }

@@ -78,7 +78,7 @@ final class Findings {
                         found.volumes() == 1 ? "1 volume" : found.volumes() + " volumes"),
                 "They are from an earlier installation, or metadata was lost. If the data is not"
                     + " wanted, 'ashlar cluster discard' frees the space. To get the volumes back:",
-                "ashlar cluster recover"));
+                Action.Verb.CLUSTER_RECOVER.with()));
   }
 
   static List<Finding> ofNode(NodeStatus node, boolean hasVolumes) {
@@ -90,7 +90,7 @@ final class Findings {
               FindingCode.NODE_UNREACHABLE,
               "Node %s is unreachable.".formatted(id),
               "Check the machine, its network and its node daemon. If it is gone for good:",
-              (hasVolumes ? "ashlar node drain " : "ashlar node delete ") + id));
+              (hasVolumes ? Action.Verb.NODE_DRAIN : Action.Verb.NODE_DELETE).with(id)));
     }
     List<Finding> findings = new ArrayList<>();
     node.record().pools().forEach(pool -> ofPool(id, pool).ifPresent(findings::add));
@@ -102,7 +102,7 @@ final class Findings {
               "Node %s is %s and takes no new replicas."
                   .formatted(id, node.record().scheduling().text()),
               "After the maintenance, undo any 'kubectl cordon', and:",
-              "ashlar node uncordon " + id));
+              Action.Verb.NODE_UNCORDON.with(id)));
     }
     return findings;
   }
@@ -130,11 +130,10 @@ final class Findings {
                 addDisk(new PoolId(node, pool.name()))));
   }
 
-  static String addDisk(PoolId pool) {
-    return "ashlar disk add --node %s%s DEVICE"
-        .formatted(
-            pool.node(),
-            pool.diskClass().equals(DiskClass.DEFAULT) ? "" : " --class " + pool.diskClass());
+  static Action addDisk(PoolId pool) {
+    return pool.diskClass().equals(DiskClass.DEFAULT)
+        ? Action.Verb.DISK_ADD.with("--node", pool.node(), "DEVICE")
+        : Action.Verb.DISK_ADD.with("--node", pool.node(), "--class", pool.diskClass(), "DEVICE");
   }
 
   static Optional<Finding> ofFrontEnd(NodeId node, String warning) {

@@ -3,6 +3,7 @@ package io.ashlar.controller.internal.status;
 import io.ashlar.controller.internal.operation.Operation;
 import io.ashlar.controller.internal.operation.StallDetector;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -46,22 +47,29 @@ final class OperationFindings {
                 alike.size() == 1
                     ? ""
                     : " Others of its kind that are stalled: " + (alike.size() - 1) + ".");
-    String remedy = "It continues once the cause is removed.";
-    String command = "ashlar operation get " + first.id();
-    if (status.cancellable()) {
-      remedy += " To give it up:";
-      command = "ashlar operation cancel " + first.id();
-    } else if (first.rollsBack() && first.holdsPods()) {
-      remedy += " To stop it where it is, which can leave a mix of old and new blocks:";
-      command = "ashlar operation cancel " + first.id() + " --force";
-    }
+    Optional<Action> cancel = cancellation(first);
     return new Finding(
         first.holdsPods() ? Finding.Severity.CRITICAL : Finding.Severity.WARNING,
         FindingCode.OPERATION_STALLED,
         message,
-        remedy,
-        command,
+        "It continues once the cause is removed." + (status.cancellable() ? " To give it up:" : ""),
+        cancel
+            .filter(_ -> status.cancellable())
+            .map(Action::command)
+            .orElse("ashlar operation get " + first.id()),
         volumes,
-        volumes.size());
+        volumes.size(),
+        cancel.stream().toList());
+  }
+
+  private static Optional<Action> cancellation(Operation operation) {
+    if (operation.status().cancellable()) {
+      return Optional.of(Action.Verb.OPERATION_CANCEL.with(operation.id()));
+    }
+    return Optional.of(
+            Action.Verb.OPERATION_CANCEL
+                .with(operation.id(), "--force")
+                .warning("Stopping it where it is can leave a mix of old and new blocks."))
+        .filter(_ -> operation.rollsBack() && operation.holdsPods());
   }
 }

@@ -173,7 +173,7 @@ final class SpaceFindings {
                     ? "Add or uncordon a node" + withClass(volumes) + ", or lower 'replicas'"
                     : ADD_SPACE)
                 + ". To cancel the drain, undo any 'kubectl cordon', and:",
-            "ashlar node uncordon " + node.id()));
+            Action.Verb.NODE_UNCORDON.with(node.id())));
   }
 
   private static Optional<Finding> lossWithoutSpace(String kind, List<Loss> losses) {
@@ -226,6 +226,11 @@ final class SpaceFindings {
   private boolean hasUnreachableReplica(VolumeRecord volume) {
     return volume.replicas().stream()
         .anyMatch(it -> ledger.node(it.node()).filter(NodeStatus::reachable).isEmpty());
+  }
+
+  private Finding about(
+      List<VolumeRecord> volumes, FindingCode code, String message, String remedy, Action action) {
+    return about(volumes, code, message, remedy, action.command()).offering(action);
   }
 
   private Finding about(

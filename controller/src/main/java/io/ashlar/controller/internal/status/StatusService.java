@@ -257,6 +257,7 @@ public final class StatusService {
       all.addAll(new DiskClassFindings(cluster, name).of(records));
     }
     Findings.ofUnrecorded(UnrecordedReplicas.of(cluster)).ifPresent(all::add);
+    all.replaceAll(new LastResorts(cluster, lockedOut)::addedTo);
     all.sort(Comparator.comparing(Finding::severity));
     return all;
   }

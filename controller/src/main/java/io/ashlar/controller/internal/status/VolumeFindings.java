@@ -82,8 +82,7 @@ final class VolumeFindings {
               FindingCode.DATA_LOST,
               Volume::lostAllReplicas,
               "lost every in-sync replica",
-              "Bring back the missing disks or nodes. Otherwise restore from a backup and delete"
-                  + " the volume.",
+              "Bring back the missing disks or nodes. Otherwise restore from a backup.",
               INSPECT),
           new Rule(
               Severity.CRITICAL,
@@ -105,8 +104,7 @@ final class VolumeFindings {
               FindingCode.VOLUME_UNAVAILABLE,
               it -> it.health().available() == 0,
               "no reachable in-sync replica",
-              "Bring back a node with an in-sync replica. If none can return, 'ashlar volume"
-                  + " promote' uses a stale one and loses newer writes.",
+              "Bring back a node with an in-sync replica.",
               INSPECT),
           new Rule(
               Severity.CRITICAL,

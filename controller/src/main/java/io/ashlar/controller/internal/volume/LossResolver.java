@@ -1,8 +1,10 @@
 package io.ashlar.controller.internal.volume;
 
+import io.ashlar.controller.internal.health.ObservedReplica;
 import io.ashlar.controller.internal.health.Presence;
 import io.ashlar.controller.internal.observe.ReplicaSurvey;
 import io.ashlar.controller.internal.request.VolumeRecords;
+import io.ashlar.controller.nodes.AgentException;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.controller.reconcile.RecordRecovery;
 import io.ashlar.controller.state.HealthReport;
@@ -12,10 +14,13 @@ import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.internal.DataLoss;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.model.Member;
+import io.ashlar.model.Membership;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.ReplicaState;
+import io.ashlar.model.Version;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** The operator's decisions about a volume that has lost data. */
 final class LossResolver {
@@ -37,7 +42,52 @@ final class LossResolver {
     ReplicaSurvey survey = new ReplicaSurvey(cluster);
     // A disk may have returned since the last report, and with it the newer data.
     records.require(volumeId).value().replicas().forEach(member -> survey.survey(member.node()));
-    var _ = records.update(volumeId, atRevision, record -> promoted(record, node, writerIsGone));
+    var _ =
+        records.update(
+            volumeId,
+            atRevision,
+            record -> promoted(withFormerReplica(record, node), node, writerIsGone));
+  }
+
+  /**
+   * Takes back a replica that was replaced while its node was away. It may have missed a resize.
+   */
+  private VolumeRecord withFormerReplica(VolumeRecord record, NodeId node) {
+    Optional<ObservedReplica> former = cluster.nodes().observations().formerReplica(node, record);
+    if (former.isEmpty()) {
+      return record;
+    }
+    Membership membership = record.membership();
+    try {
+      return cluster.agents().listReplicas(node).stream()
+          .filter(
+              it ->
+                  it.incarnation() == former.get().incarnation()
+                      && it.lineage() == membership.lineage()
+                      && it.promisedEpoch() <= membership.epoch()
+                      && membership.member(it.replica()).isEmpty())
+          .findFirst()
+          .map(
+              it ->
+                  new Member(
+                      it.replica(),
+                      node,
+                      former.get().diskClass(),
+                      it.incarnation(),
+                      ReplicaState.OUTDATED,
+                      Version.NONE,
+                      0))
+          .map(
+              it ->
+                  record
+                      .withMembership(
+                          membership.withMembers(
+                              Stream.concat(membership.members().stream(), Stream.of(it)).toList()))
+                      .respecified(record.spec()))
+          .orElse(record);
+    } catch (AgentException failed) {
+      throw new RefusedException(Kind.UNREACHABLE, "%s", failed.getMessage());
+    }
   }
 
   void acknowledgeLoss(String volumeId, OptionalLong atRevision) {

@@ -82,13 +82,21 @@ public final class StatusView {
             .map(FindingVolume::name)
             .collect(Collectors.joining(", "));
     long more = finding.volumeCount() - VOLUMES_SHOWN;
-    return Stream.of(
-            finding.message() + " [" + finding.code() + "]",
-            more > 0 ? volumes + " and " + more + " more" : volumes,
-            finding.remedy(),
-            "$ " + finding.command().replaceFirst("^ashlar", Program.name()))
+    return Stream.concat(
+            Stream.of(
+                finding.message() + " [" + finding.code() + "]",
+                more > 0 ? volumes + " and " + more + " more" : volumes,
+                finding.remedy(),
+                commandLine(finding.command())),
+            finding.actions().orElse(List.of()).stream()
+                .filter(it -> !finding.command().startsWith("ashlar " + it.verb()))
+                .flatMap(it -> Stream.of(it.warning(), commandLine(it.command()))))
         .filter(line -> !line.isEmpty())
         .map(line -> "  " + Terminal.printable(line) + "\n")
         .collect(Collectors.joining("", "\n" + Terminal.severity(finding.severity().text()), ""));
+  }
+
+  private static String commandLine(String command) {
+    return command.isEmpty() ? "" : "$ " + command.replaceFirst("^ashlar", Program.name());
   }
 }

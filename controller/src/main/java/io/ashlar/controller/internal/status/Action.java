@@ -1,0 +1,47 @@
+package io.ashlar.controller.internal.status;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** A command that remedies a finding; status.yaml describes the fields. */
+public record Action(Verb verb, List<String> arguments, String warning) {
+  /** The cluster simulator's administrator carries out each of these. */
+  public enum Verb {
+    CLUSTER_RECOVER,
+    DISK_ADD,
+    NODE_DELETE,
+    NODE_DRAIN,
+    NODE_UNCORDON,
+    OPERATION_CANCEL,
+    TRASH_PURGE,
+    VOLUME_ACKNOWLEDGE_LOSS,
+    VOLUME_DELETE,
+    VOLUME_PROMOTE,
+    VOLUME_ROLLBACK;
+
+    /** The CLI's subcommand. */
+    @JsonValue
+    public String text() {
+      return name().toLowerCase(Locale.ROOT).replaceFirst("_", " ").replace('_', '-');
+    }
+
+    /**
+     * @param arguments none may need quoting in a shell
+     */
+    Action with(Object... arguments) {
+      return new Action(this, Stream.of(arguments).map(Object::toString).toList(), "");
+    }
+  }
+
+  Action warning(String text) {
+    return new Action(verb, arguments, text);
+  }
+
+  @JsonProperty
+  public String command() {
+    return ("ashlar " + verb.text() + " " + String.join(" ", arguments)).strip();
+  }
+}
