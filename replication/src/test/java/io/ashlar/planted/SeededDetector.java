@@ -18,7 +18,8 @@ record SeededDetector(Workload workload, long seed) implements Detector {
     POOLS("StoreMain", "onePool", 4),
     SNAPSHOTS("StoreMain", "oneWithSnapshots", 10),
     CIPHER("CipherRun", "run", 10),
-    EXPAND("AutoExpandRun", "runSeed", 50),
+    EXPAND("ClusterSimMain", "runExpandSeed", 50),
+    OPERATIONS("ClusterSimMain", "runOperationsSeed", 10),
     MIXED("ClusterSimMain", "runMixedSeed", 10),
     CLONES("ClusterSimMain", "runClonesSeed", 20),
     CLUSTER("ClusterSimMain", "runSeed", 5);

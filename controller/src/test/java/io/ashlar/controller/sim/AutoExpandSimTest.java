@@ -13,9 +13,9 @@ final class AutoExpandSimTest {
   void claimsGrowOnceForEachShortageAndWithinTheirLimits() {
     Map<String, Long> totals = new TreeMap<>();
     for (long seed = 1; seed <= Long.getLong("sim.seeds", 8); seed++) {
-      AutoExpandRun run = new AutoExpandRun(seed);
-      run.run();
-      run.world.counters.forEach((name, count) -> totals.merge(name, count, Long::sum));
+      ClusterSimMain.run(seed, Preset.EXPAND)
+          .counters
+          .forEach((name, count) -> totals.merge(name, count, Long::sum));
     }
     assertThat(totals)
         .containsKeys("AutoExpanded", "blocked_maximum", "blocked_quota", "blocked_pool");

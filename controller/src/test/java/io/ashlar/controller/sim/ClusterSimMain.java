@@ -10,6 +10,7 @@ import io.ashlar.controller.reconcile.ReconcileLoop;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.store.ClusterStore;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code FIRST_SEED COUNT [mixed|drills|clones|classes|network] [trace] [threads=N]}; run by {@code
+ * {@code FIRST_SEED COUNT [PRESET[=COUNT]]... [trace] [threads=N]}; run by {@code
  * deploy/dev/cluster-sim}.
  */
 public final class ClusterSimMain {
@@ -30,7 +31,7 @@ public final class ClusterSimMain {
   public static void main(String[] args) throws InterruptedException {
     List<String> words = List.of(args);
     long first = Long.parseLong(args[0]);
-    long end = first + Long.parseLong(args[1]);
+
     int threads =
         words.stream()
             .filter(it -> it.startsWith("threads="))
@@ -38,6 +39,28 @@ public final class ClusterSimMain {
             .findFirst()
             .orElse(1);
     captureLog(words.contains("trace"));
+    List<String> presets =
+        words.stream()
+            .skip(2)
+            .filter(it -> !it.equals("trace") && !it.startsWith("threads="))
+            .toList();
+    long failures = 0;
+    for (String word : presets.isEmpty() ? List.of("all") : presets) {
+      String[] parts = word.split("=", 2);
+      failures +=
+          runSeeds(
+              parts[0],
+              first,
+              first + Long.parseLong(parts.length == 2 ? parts[1] : args[1]),
+              threads);
+    }
+    System.exit(failures == 0 ? 0 : 1);
+  }
+
+  /** Returns how many have failed. */
+  private static long runSeeds(String name, long first, long end, int threads)
+      throws InterruptedException {
+    Preset preset = Preset.valueOf(name.toUpperCase(Locale.ROOT));
     Map<String, Long> totals = new ConcurrentSkipListMap<>();
     AtomicLong next = new AtomicLong(first);
     AtomicLong passed = new AtomicLong();
@@ -45,15 +68,15 @@ public final class ClusterSimMain {
         () -> {
           for (long seed = next.getAndIncrement(); seed < end; seed = next.getAndIncrement()) {
             try {
-              run(seed, words)
+              run(seed, preset)
                   .counters
-                  .forEach((name, count) -> totals.merge(name, count, Long::sum));
+                  .forEach((event, count) -> totals.merge(event, count, Long::sum));
               if (passed.incrementAndGet() % 100 == 0) {
                 System.out.println("... " + passed.get() + " seeds have passed");
               }
             } catch (AssertionError | RuntimeException failed) {
 
-              System.out.println("FAILED seed " + seed + ": " + failed);
+              System.out.println("FAILED seed " + seed + ": " + name + ": " + failed);
               if (!(failed instanceof Violation)) {
                 failed.printStackTrace(System.out);
               }
@@ -65,90 +88,53 @@ public final class ClusterSimMain {
       thread.join();
     }
     System.out.println(
-        totals.entrySet().stream().map(Object::toString).collect(Collectors.joining(" ")));
+        totals.entrySet().stream()
+            .filter(it -> !Coverage.isPair(it.getKey()))
+            .map(Object::toString)
+            .collect(Collectors.joining(" ", name + ": ", "")));
+    if (totals.containsKey("applications")) {
+      System.out.print(Coverage.report(totals.keySet()));
+    }
     long failures = end - first - passed.get();
     System.out.printf("passed %d seeds, failed %d%n", passed.get(), failures);
-    System.exit(failures == 0 ? 0 : 1);
+    return failures;
   }
 
   /** The entry point for planted bugs. */
   static void runSeed(long seed) {
     captureLog(false);
-    run(seed);
+    run(seed, Preset.PLACEMENT);
   }
 
   static void runClonesSeed(long seed) {
     captureLog(false);
-    runClones(seed);
+    run(seed, Preset.CLONES);
   }
 
   static void runMixedSeed(long seed) {
     captureLog(false);
-    runMixed(seed);
+    run(seed, Preset.MIXED);
   }
 
-  static World run(long seed) {
-    ClusterRun run = new ClusterRun(seed);
-    return run(run.world, run::run);
+  static void runExpandSeed(long seed) {
+    captureLog(false);
+    run(seed, Preset.EXPAND);
   }
 
-  static World runClasses(long seed) {
-    ClusterRun run = new ClusterRun(seed, /* withClasses= */ true);
-    return run(run.world, run::run);
+  static void runOperationsSeed(long seed) {
+    captureLog(false);
+    run(seed, Preset.ALL);
   }
 
-  private static World run(long seed, List<String> words) {
-    if (words.contains("mixed")) {
-      return runMixed(seed);
-    }
-    if (words.contains("network")) {
-      return runNetwork(seed);
-    }
-    if (words.contains("migrations")) {
-      return runMigrations(seed);
-    }
-    if (words.contains("classes")) {
-      return runClasses(seed);
-    }
-    if (words.contains("clones")) {
-      return runClones(seed);
-    }
-    return words.contains("drills") ? runDrills(seed) : run(seed);
-  }
-
-  static World runMixed(long seed) {
-    MixedRun run = new MixedRun(seed);
-    return run(run.east.world, run::run);
-  }
-
-  static World runNetwork(long seed) {
-    NetworkRun run = new NetworkRun(seed);
-    return run(run.world, run::run);
-  }
-
-  static World runMigrations(long seed) {
-    MigrationRun run = new MigrationRun(seed);
-    return run(run.world, run::run);
-  }
-
-  static World runDrills(long seed) {
-    DrillRun run = new DrillRun(seed);
-    return run(run.world, run::run);
-  }
-
-  static World runClones(long seed) {
-    CloneRun run = new CloneRun(seed);
-    return run(run.world, run::run);
-  }
-
-  private static World run(World world, Runnable scenario) {
-    RUNNING.set(world);
+  static World run(long seed, Preset preset) {
+    ClusterRun run = new ClusterRun(seed, preset);
+    RUNNING.set(run.world);
     try {
-      scenario.run();
+      run.run();
     } finally {
       RUNNING.remove();
     }
-    return world;
+    return run.world;
   }
 
   /** Reconcilers log and retry their exceptions, so the log is where a defect shows. */

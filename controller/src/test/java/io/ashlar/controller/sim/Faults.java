@@ -1,47 +1,147 @@
 package io.ashlar.controller.sim;
 
+import io.ashlar.model.FeatureLevel;
+import io.ashlar.model.internal.DiskClass;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Starts faults and maintenance. Each returns what ends it. */
 final class Faults {
   private static final Runnable NOTHING = () -> {};
 
+  private final ModelSite site;
   private final World world;
   private final Timeline timeline;
   private long corruptBlocks;
+  private final List<Fault> active = new ArrayList<>();
 
-  Faults(World world, Timeline timeline) {
-    this.world = world;
+  /** What a store restore brings back. */
+  SimStore.Backup backup;
+
+  Faults(ModelSite site, Timeline timeline) {
+    this.site = site;
+    this.world = site.world;
     this.timeline = timeline;
   }
 
   /**
-   * @param focus half of the faults hit a node of this claim's volume, so that they add up
+   * @param focus half of the faults hit a node of this volume, so that they add up
    */
-  Runnable start(ModelClaim focus) {
+  Runnable start(Fault fault, Truth focus) {
+    active.add(fault);
+    notePairs();
+    Runnable ending = begin(fault, focus);
+    if (ending == NOTHING && fault != Fault.NODE_DEATH) {
+      active.remove(fault);
+      return NOTHING;
+    }
+    return () -> {
+      active.remove(fault);
+      ending.run();
+    };
+  }
+
+  /** Notes the stages that operations are in while faults last. */
+  void notePairs() {
+    if (!active.isEmpty()) {
+      site.stages().forEach(stage -> active.forEach(it -> world.count(Coverage.pair(stage, it))));
+    }
+  }
+
+  private Runnable begin(Fault fault, Truth focus) {
     List<ModelNode> up =
         world.nodes.values().stream().filter(world.kubernetes::isSchedulable).toList();
     if (up.isEmpty()) {
       return NOTHING;
     }
-    List<ModelNode> holders = up.stream().filter(it -> !it.of(focus.volume.id).isEmpty()).toList();
+    List<ModelNode> holders = up.stream().filter(it -> !it.of(focus.id).isEmpty()).toList();
     ModelNode node = world.pick(holders.isEmpty() || world.random.nextBoolean() ? up : holders);
-    return switch (world.random.nextInt(14)) {
-      case 0, 1 -> stop("node_outages", List.of(node));
-      case 2 -> stop("zone_outages", up.stream().filter(it -> it.zone.equals(node.zone)).toList());
-      case 3 -> wipe(node, false);
-      case 4 -> wipe(node, true);
-      case 5 -> lose(node);
-      case 6, 7 -> drain(node);
-      case 8 -> apiOutage();
-      case 9 -> flakyApi();
-      case 10 -> killControllers();
-      case 11 -> expireLease();
-      case 12 -> corrupt(node);
-      default -> loseShards(node);
+    return switch (fault) {
+      case NODE_OUTAGE -> stop("node_outages", List.of(node));
+      case ZONE_OUTAGE ->
+          stop("zone_outages", up.stream().filter(it -> it.zone.equals(node.zone)).toList());
+      case BLANK_NODE -> wipe(node, false);
+      case BLANK_REBOOT -> wipe(node, true);
+      case NODE_DELETED -> lose(node);
+      case DRAIN -> drain(node);
+      case API_OUTAGE -> apiOutage();
+      case FLAKY_API -> flakyApi();
+      case CONTROLLER_CRASH -> killControllers();
+      case LEADER_CHANGE -> expireLease();
+      case CORRUPTION -> corrupt(node);
+      case FAILED_DISK -> loseShards(node);
+      case NODE_DEATH -> up.size() > 2 ? kill(node) : NOTHING;
+      case HUNG_DISK -> hangDisk(node);
+      case LINK_DOWN -> cutLink(node);
+      case TARGET_OUTAGE -> targetOutage();
+      case CLOCK_JUMP -> jumpClock();
+      case UPGRADE -> upgrade();
+      case STORE_RESTORE -> restoreStore();
     };
+  }
+
+  /** One of the volume's nodes dies, if two others are left. */
+  void killNodeOf(Truth volume) {
+    if (world.nodes.size() > 2) {
+      site.stages().forEach(it -> world.count(Coverage.pair(it, Fault.NODE_DEATH)));
+      var _ = kill(world.pick(volume.replicas).node);
+    }
+  }
+
+  private Runnable kill(ModelNode node) {
+    timeline.note("dead_nodes", node);
+    node.stop();
+    node.wipe();
+    return NOTHING;
+  }
+
+  private Runnable hangDisk(ModelNode node) {
+    timeline.note("hung_disks", node);
+    ModelPool pool = node.pools.get(DiskClass.DEFAULT);
+    pool.hungSinceNanos = Optional.of(world.loop.now());
+    return () -> pool.hungSinceNanos = Optional.empty();
+  }
+
+  private Runnable cutLink(ModelNode node) {
+    timeline.note("nodes_cut_off", node);
+    node.linkUp = false;
+    return () -> node.linkUp = true;
+  }
+
+  private Runnable targetOutage() {
+    timeline.note("target_outages", "");
+    site.movers.targetDown = true;
+    return () -> site.movers.targetDown = false;
+  }
+
+  private Runnable jumpClock() {
+    timeline.note("clock_jumps", "");
+    world.loop.clockError = Duration.ofDays(world.random.nextBoolean() ? -30 : 30);
+    return () -> world.loop.clockError = Duration.ZERO;
+  }
+
+  /** A rolling restart, after which the nodes support the newest feature level. */
+  private Runnable upgrade() {
+    timeline.note("upgrades", "");
+    world.featureLevel = FeatureLevel.SUPPORTED;
+    for (ModelNode node : world.nodes.values().stream().filter(it -> it.up).toList()) {
+      node.stop();
+      node.start();
+      timeline.run(Duration.ofSeconds(5));
+    }
+    return NOTHING;
+  }
+
+  Runnable restoreStore() {
+    timeline.note("restored_stores", "");
+    world.controllers.killAll();
+    world.trash.forgetAll();
+    world.store.restore(backup);
+    world.controllers.startAll();
+    return NOTHING;
   }
 
   /** A fault that leaves the nodes alone. */

@@ -41,30 +41,23 @@ final class HealthChecks {
 
   void check() {
     Map<Subject, Since> next = new HashMap<>();
-    for (ModelClaim claim : world.claims) {
-      Optional<VolumeRecord> record =
-          world
-              .record(claim.name)
-              .filter(it -> claim.volume != null && claim.volume.wanted && it.visible());
-      if (record.isPresent()) {
+    for (VolumeRecord record : world.records()) {
+      Truth truth = world.truth(record.id());
+      if (truth.wanted && record.visible()) {
         for (SimController controller : world.controllers.running()) {
-          lie(controller, record.get(), claim.volume)
-              .ifPresent(lie -> count(new Subject(controller, claim.volume.id, lie), claim, next));
+          lie(controller, record, truth)
+              .ifPresent(lie -> count(new Subject(controller, truth.id, lie), record, next));
         }
-        noteReportedLoss(record.get(), claim.volume);
+        noteReportedLoss(record, truth);
       }
     }
     wrong = next;
   }
 
-  private void count(Subject subject, ModelClaim claim, Map<Subject, Since> next) {
+  private void count(Subject subject, VolumeRecord record, Map<Subject, Since> next) {
     Since since = wrong.getOrDefault(subject, new Since(world.loop.now(), 0));
     Violation.require(
-        !isLong(since),
-        "%s: %s; %s",
-        subject.lie,
-        claim.volume,
-        world.record(claim.name).orElseThrow().membership());
+        !isLong(since), "%s: %s; %s", subject.lie, world.truth(record.id()), record.membership());
     // Without the store a node cannot register, and a controller's records do not change.
     boolean blind = world.store.down || world.store.failureRate > 0;
     next.put(

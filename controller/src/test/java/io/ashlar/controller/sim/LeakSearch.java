@@ -18,10 +18,14 @@ import java.util.stream.Stream;
  * Walks a controller's objects for anything that it still holds about deleted volumes and nodes.
  */
 final class LeakSearch {
-  /** A ring buffer, and maps whose expired entries go when they are next used. */
+  /**
+   * A ring buffer, a cache of fixed size, and maps whose expired entries go when they are next
+   * used.
+   */
   private static final Set<String> BOUNDED =
       Set.of(
           "EventLog.events",
+          "Catalog.listingRequestedFor",
           "SpaceAdmission.abandoned",
           "SpaceAdmission.yielding",
           "ReplicaAddition.failedAtNanos");

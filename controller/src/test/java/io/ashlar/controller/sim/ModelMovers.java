@@ -184,6 +184,10 @@ final class ModelMovers implements NodeChannels {
         }
         checkFileSystem(job, backup);
       }
+      case IMPORT_IMAGE -> {
+        world.activity--; // it waits for its client
+        return State.RUNNING;
+      }
       case ROLL_BACK -> {
         return rollBack(job);
       }

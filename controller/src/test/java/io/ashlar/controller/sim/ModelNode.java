@@ -15,7 +15,6 @@ import io.ashlar.controller.placement.PlacementRequest;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.internal.network.LinkQuality;
-import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.Member;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.View;
@@ -39,7 +38,7 @@ final class ModelNode {
   final SortedMap<String, ModelPool> pools = new TreeMap<>();
 
   // Of the default class, which is the only one in most scenarios.
-  final long capacityBytes;
+  long capacityBytes;
   final SortedMap<VolumeId, ModelReplica> replicas;
   final SortedMap<VolumeId, ModelCoordinator> coordinators = new TreeMap<>();
   final Map<String, CatalogEntry> catalog = new TreeMap<>();
@@ -83,6 +82,11 @@ final class ModelNode {
 
   ModelPool addPool(String diskClass, long bytes) {
     return pools.computeIfAbsent(diskClass, _ -> new ModelPool(diskClass, bytes));
+  }
+
+  void addDisk(String diskClass, long bytes) {
+    addPool(diskClass, 0).capacityBytes += bytes;
+    capacityBytes = pools.get(DiskClass.DEFAULT).capacityBytes;
   }
 
   /** In all pools whose disks are there. */
@@ -287,7 +291,7 @@ final class ModelNode {
         .addAllPools(reports)
         .setAgentAddress(id + ":1")
         .setReplicationAddress(id + ":2")
-        .setFeatureLevel(FeatureLevel.SUPPORTED)
+        .setFeatureLevel(world.featureLevel)
         .build();
   }
 

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 /** The disks of one class on a model node. */
 final class ModelPool {
   final String diskClass;
-  final long capacityBytes;
+  long capacityBytes;
   final SortedMap<VolumeId, ModelReplica> replicas = new TreeMap<>();
 
   /** Its disks are unplugged: the node reports it as failed, and none of its replicas. */

@@ -17,13 +17,16 @@ import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.backup.BackupRecord;
 import io.ashlar.controller.state.backup.RestoreChanges;
 import io.ashlar.controller.state.backup.TargetSpec;
+import io.ashlar.controller.state.internal.Exclusion;
 import io.ashlar.controller.state.internal.Rewind;
+import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.csi.v1.VolumeCapability;
 import io.ashlar.model.LabelSelector;
 import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +37,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** One cluster of the mixed run, and its users' requests, each of which runs until it has ended. */
+/** One cluster, and its users' requests, each of which runs until it has ended. */
 final class ModelSite {
   static final long GIB = 1L << 30;
   static final long POOL_BYTES = 100 * GIB;
@@ -55,16 +58,25 @@ final class ModelSite {
 
   ModelSite(
       long seed, ModelTarget target, Map<Long, Long> writtenMillis, Supplier<Timeline> timeline) {
+    this(new World(seed, 1), target, writtenMillis, timeline);
+    world.interleaving = world.pick(List.of(0, 5));
+    addTwoNodes();
+  }
+
+  ModelSite(
+      World world, ModelTarget target, Map<Long, Long> writtenMillis, Supplier<Timeline> timeline) {
     this.timeline = timeline;
     this.writtenMillis = writtenMillis;
-    world = new World(seed, 1);
-    world.interleaving = world.pick(List.of(0, 5));
+    this.world = world;
     movers = new ModelMovers(world, target);
     clones = new ModelClones(world);
     workloads = new ModelWorkloads(world);
     world.controllers.claimObjects = Optional.of(workloads);
     world.controllers.channels = movers;
     world.controllers.agents = () -> clones;
+  }
+
+  void addTwoNodes() {
     world.addNode("zone0", POOL_BYTES);
     world.addNode("zone1", POOL_BYTES);
   }
@@ -124,10 +136,19 @@ final class ModelSite {
     return world.truth(volume).content;
   }
 
-  void checkRound() {
+  void step() {
     movers.step();
     clones.step();
     workloads.step();
+  }
+
+  void checkRound() {
+    step();
+    checkContent();
+  }
+
+  /** Holds while no node fails. */
+  void checkContent() {
     Violation.require(
         !world.counters.containsKey("in_sync_clones_lost_source"), "a clone has lost its source");
     for (VolumeRecord volume : world.records()) {
@@ -398,5 +419,28 @@ final class ModelSite {
     return get(() -> client().findingsByVolume())
         .getOrDefault(volume.value(), Set.of())
         .contains(code);
+  }
+
+  void deleteBackups() {
+    await(
+        "the deletion of the backups",
+        () -> {
+          call(
+              () ->
+                  new Backups(backups())
+                      .list().stream()
+                          .filter(it -> it.phase() != BackupRecord.Phase.DELETING)
+                          .forEach(new Backups(backups())::delete));
+          return world.store.entries(ClusterStore.Collection.BACKUPS).isEmpty();
+        });
+  }
+
+  Set<Exclusion.Stage> stages() {
+    Set<Exclusion.Stage> stages = EnumSet.noneOf(Exclusion.Stage.class);
+    world.records().forEach(it -> stages.addAll(Exclusion.stagesOf(it)));
+    if (!workloads.migrations.isEmpty()) {
+      stages.add(Exclusion.Stage.MIGRATING);
+    }
+    return stages;
   }
 }

@@ -12,6 +12,7 @@ import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.Rewind;
 import io.ashlar.controller.state.internal.RollbackJob;
 import io.ashlar.controller.state.internal.ScaledWorkload;
+import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.internal.labels.ClaimMetadata;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
@@ -42,6 +43,9 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
   /** The claims of other namespaces, by NAMESPACE/NAME. */
   final Map<String, VolumeId> elsewhere = new TreeMap<>();
 
+  /** Records may be from a backup of the store. */
+  boolean recovering;
+
   private final World world;
   private int uids;
   private final Map<VolumeId, ModelNode> attachments = new TreeMap<>();
@@ -61,6 +65,10 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
 
     private int uid = ++uids;
     private ModelNode node;
+    private String bootId;
+
+    /** How often an operation has deleted it. */
+    int deletions;
 
     /** Resolved when it is scheduled. */
     private List<VolumeId> volumes = List.of();
@@ -73,18 +81,21 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
     }
 
     private void delete() {
+      deletions += grace == 0 ? 1 : 0;
       grace = grace > 0 ? grace : world.random.nextInt(1, 5);
     }
 
     private void step() {
-      if (node != null && !node.up && !volumes.isEmpty()) {
+      pinned = pinned.filter(it -> world.nodes.containsKey(it.id));
+      if (!volumes.isEmpty() && (!node.up || !node.bootId.equals(bootId) || hasDeadMount())) {
         replace();
       }
       if (running) {
         volumes.forEach(
             it ->
                 Violation.require(
-                    record(it).usedBy(node.id) && record(it).membership().rollback() == 0,
+                    recovering
+                        || (record(it).usedBy(node.id) && record(it).membership().rollback() == 0),
                     "volume %s is taken from a pod that runs",
                     it));
       }
@@ -96,11 +107,31 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
       if (volumes.isEmpty() && bound.keySet().containsAll(claims) && !nodes.isEmpty()) {
         volumes = claims.stream().map(bound::get).toList();
         node = world.pick(nodes);
+        bootId = node.bootId;
       }
       if (!running && grace == 0 && !volumes.isEmpty()) {
         running = volumes.stream().filter(this::mount).count() == volumes.size();
       }
       world.activity += grace > 0 && !hangs ? 1 : 0;
+    }
+
+    /** Its coordinator has ended, though no operation has taken the volume. */
+    private boolean hasDeadMount() {
+      return running
+          && volumes.stream()
+              .anyMatch(
+                  it ->
+                      !node.coordinators.containsKey(it)
+                          && (recovering || record(it).usedBy(node.id)));
+    }
+
+    /** Whether it can read and write this volume now. */
+    boolean uses(VolumeId volume) {
+      return running
+          && volumes.contains(volume)
+          && Optional.ofNullable(node.coordinators.get(volume))
+              .filter(ModelCoordinator::isServing)
+              .isPresent();
     }
 
     private void replace() {
@@ -112,8 +143,8 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
     }
 
     private boolean mount(VolumeId volume) {
-      SimClient client = world.controllers.any().client();
       try {
+        SimClient client = world.controllers.any().client();
         ModelNode former = attachments.get(volume);
         if (former != null && former != node) {
           detach(volume);
@@ -134,7 +165,7 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
           return false;
         }
         return staged.isServing();
-      } catch (RefusedException later) {
+      } catch (RefusedException | ClusterStore.StoreException later) {
         return false;
       }
     }
@@ -146,6 +177,23 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
 
   void step() {
     pods.forEach(Pod::step);
+  }
+
+  /** Its user deletes the claim and the workload. */
+  void forget(VolumeId volume) {
+    pods.removeIf(
+        pod ->
+            pod.volumes.contains(volume)
+                || pod.claims.stream().map(bound::get).anyMatch(volume::equals));
+    bound.values().remove(volume);
+    attachments.remove(volume);
+    world.kubernetes.bindings.remove(volume);
+  }
+
+  /** Has the volume's pods start again, with a new attachment. */
+  void restart(VolumeId volume) {
+    podsOf(volume).forEach(Pod::replace);
+    held.add(volume);
   }
 
   void detach(VolumeId volume) {
@@ -160,7 +208,9 @@ class ModelWorkloads implements ClaimObjects, BackupEnvironment {
   }
 
   private void requireWholeGroup(VolumeRecord volume) {
-    for (VolumeRecord member : Rewind.members(volume, id -> Optional.of(record(id)))) {
+    for (VolumeRecord member :
+        Rewind.members(
+            volume, id -> world.records().stream().filter(it -> it.id().equals(id)).findFirst())) {
       Violation.require(
           member.rewind().filter(Rewind::precedesRollback).isEmpty()
               && !(RollbackJob.isRunning(member) && Rewind.isRollingBack(member)),

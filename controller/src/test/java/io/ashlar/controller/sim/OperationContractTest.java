@@ -287,4 +287,55 @@ final class OperationContractTest {
     assertThat(rebuild.detail()).isEqualTo("on node2");
     assertThat(rebuild.status().doneBytes()).isPositive();
   }
+
+  @Test
+  void onlyAReplicaThatExistsIsOfferedForPromotion() {
+    VolumeId single = claim("single", 2);
+    VolumeId mirrored =
+        site.get(() -> site.client().create("mirrored", ModelSite.GIB, 1, "alwayson"));
+    site.workloads.bind("mirrored", mirrored);
+    var _ = pod("mirrored", 2);
+    lose(1);
+    lose(2);
+    node(1).start();
+    timeline.run(Duration.ofMinutes(1));
+    assertThat(lastResort()).isEqualTo("ashlar volume promote " + mirrored + " node1");
+    Administrator administrator = new Administrator(site, timeline);
+    administrator.giveUp(mirrored);
+    assertThat(lastResort()).isEqualTo("ashlar volume delete " + single);
+    administrator.repair();
+    assertThat(site.world.nodes).hasSize(1);
+  }
+
+  private String lastResort() {
+    return site.get(() -> site.client().findings()).stream()
+        .filter(it -> it.code().equals("VolumeUnavailable"))
+        .findFirst()
+        .orElseThrow()
+        .actions()
+        .getFirst()
+        .command();
+  }
+
+  @Test
+  void aReplacedReplicaCanBePromotedWhenItsSuccessorsAreLost() {
+    VolumeId volume = site.create("data", ModelSite.GIB, Duration.ZERO);
+    var _ = site.write(volume);
+    timeline.runUntilCalm();
+    site.stopPod(volume);
+    site.world.addNode("zone0", ModelSite.POOL_BYTES);
+    lose(1);
+    await(() -> site.record(volume).membership().memberOn(node(1).id).isEmpty());
+    site.call(() -> site.client().change(volume, 2 * ModelSite.GIB, 1));
+    lose(2);
+    lose(3);
+    node(1).start();
+    timeline.run(Duration.ofMinutes(1));
+    assertThat(lastResort()).isEqualTo("ashlar volume promote " + volume + " node1");
+    new Administrator(site, timeline).repair();
+    assertThat(site.world.truth(volume).good())
+        .hasSize(2)
+        .allMatch(it -> it.sizeBytes == 2 * ModelSite.GIB)
+        .anyMatch(it -> it.node == node(1));
+  }
 }

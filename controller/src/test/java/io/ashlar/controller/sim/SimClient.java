@@ -168,10 +168,6 @@ public final class SimClient {
                 Optional.empty()));
   }
 
-  void unschedule(String name) {
-    new Schedules(backups).delete(name);
-  }
-
   /** As {@code cluster recover --yes}, giving up these nodes. */
   void recover(Set<NodeId> lostNodes) {
     recovery().apply(new ClusterRecovery.Scope(lostNodes, Set.of()));
@@ -203,5 +199,9 @@ public final class SimClient {
                   codes.computeIfAbsent(volume.id(), _ -> new TreeSet<>()).add(finding.code()));
     }
     return codes;
+  }
+
+  List<Finding> findings() {
+    return status.report().findings();
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.controller.sim;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -34,9 +35,17 @@ final class Timeline {
 
   /** The clusters advance together, and the first has the counters. */
   Timeline(List<World> worlds, Runnable checks) {
-    this.worlds = worlds;
+    this.worlds = new ArrayList<>(worlds);
     this.world = worlds.getFirst();
     this.checks = checks;
+  }
+
+  void add(World other) {
+    worlds.add(other);
+  }
+
+  void remove(World other) {
+    worlds.remove(other);
   }
 
   /** Something is about to change from outside. */

@@ -9,6 +9,7 @@ import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.store.ClusterStore;
 import io.ashlar.controller.store.ClusterStore.Collection;
+import io.ashlar.model.FeatureLevel;
 import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.grpc.stub.StreamObserver;
@@ -54,6 +55,9 @@ final class World {
   /** How often, in percent, coordinators run in the middle of a controller's step. */
   int interleaving;
 
+  /** What the nodes support. */
+  int featureLevel = FeatureLevel.SUPPORTED;
+
   /** Gives each new node its other disk classes. */
   Consumer<ModelNode> equip = _ -> {};
 
@@ -87,6 +91,12 @@ final class World {
     kubernetes.evicting.remove(node.id);
     kubernetes.quarantined.remove(node.id);
     claims.stream().filter(claim -> claim.podNode == node).forEach(claim -> claim.podNode = null);
+  }
+
+  Optional<ModelClaim> claimOf(VolumeId volume) {
+    return claims.stream()
+        .filter(it -> it.volume != null && it.volume.id.equals(volume))
+        .findFirst();
   }
 
   Truth truth(VolumeId volume) {

@@ -3,7 +3,6 @@ package io.ashlar.controller.sim;
 import io.ashlar.control.v1.internal.FileSystemFigures;
 import io.ashlar.control.v1.internal.MeasureReply;
 import io.ashlar.control.v1.internal.MeasureRequest;
-import io.ashlar.controller.SimController;
 import io.ashlar.controller.internal.ports.ClaimSize;
 import io.ashlar.controller.orchestrator.Claims;
 import io.ashlar.controller.orchestrator.Events;
@@ -25,19 +24,19 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** One seed of claims that grow by rule, amid faults, within a quota and small pools. */
-final class AutoExpandRun implements Claims, Events.Sink {
+final class AutoExpandScenario implements Claims, Events.Sink {
   private static final long GIB = 1L << 30;
   private static final long POOL_BYTES = 100 * GIB;
   private static final int EPISODES = 3;
 
-  final World world;
+  private final World world;
   private final Timeline timeline;
   private final Faults faults;
   private final List<ModelFileSystem> fileSystems = new ArrayList<>();
   private long quotaBytes = Long.MAX_VALUE;
 
-  AutoExpandRun(long seed) {
-    world = new World(seed, 2);
+  AutoExpandScenario(ClusterRun run) {
+    world = run.world;
     ModelKubernetes kubernetes = world.kubernetes;
     world.controllers.orchestrator =
         () -> new Orchestrator(kubernetes, kubernetes, Optional.of(kubernetes), this, this);
@@ -46,14 +45,9 @@ final class AutoExpandRun implements Claims, Events.Sink {
             Optional.ofNullable(world.nodes.get(id))
                 .filter(it -> it.up)
                 .map(node -> new DirectChannel(request -> measure(node, request)));
-    timeline = new Timeline(world, () -> fileSystems.forEach(ModelFileSystem::step));
-    faults = new Faults(world, timeline);
-  }
-
-  /** The entry point for planted bugs. */
-  static void runSeed(long seed) {
-    ClusterSimMain.captureLog(false);
-    new AutoExpandRun(seed).run();
+    timeline = run.timeline;
+    faults = run.faults;
+    run.everyRound(() -> fileSystems.forEach(ModelFileSystem::step));
   }
 
   void run() {
@@ -72,15 +66,10 @@ final class AutoExpandRun implements Claims, Events.Sink {
       timeline.runUntilCalm();
       check();
     }
-    timeline.note("uninstalls", "");
+    timeline.note("user_deletes", "");
     world.claims.forEach(claim -> claim.deleted = true);
     fileSystems.clear();
     timeline.runUntilCalm();
-    for (SimController controller : world.controllers.running()) {
-      controller.client().findingsByVolume();
-      Set<String> leaks = LeakSearch.in(world, controller);
-      Violation.require(leaks.isEmpty(), "a controller remembers deleted volumes in %s", leaks);
-    }
   }
 
   private void install() {

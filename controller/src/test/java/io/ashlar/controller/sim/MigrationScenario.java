@@ -11,24 +11,22 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /** A virtual machine migrates between nodes, while one of the two or the API fails. */
-final class MigrationRun {
+final class MigrationScenario {
   private static final long POOL_BYTES = 100L << 30;
   private static final int EPISODES = 6;
 
   /** Shorter than it takes to give a node up, which would end any stall. */
   private static final int STALL_SECONDS_MAX = 45;
 
-  final World world;
+  private final World world;
   private final Timeline timeline;
   private final ModelClaim claim;
   private ModelLauncher running;
 
-  MigrationRun(long seed) {
-    world = new World(seed, 2);
-    world.interleaving = world.pick(List.of(0, 5, 20));
-    timeline =
-        new Timeline(
-            world, () -> List.copyOf(world.kubernetes.launchers).forEach(ModelLauncher::step));
+  MigrationScenario(ClusterRun run) {
+    world = run.world;
+    timeline = run.timeline;
+    run.everyRound(() -> List.copyOf(world.kubernetes.launchers).forEach(ModelLauncher::step));
     claim = new ModelClaim(world, "disk", POOL_BYTES / 20, world.random.nextInt(1, 3), "soft");
   }
 
@@ -64,6 +62,8 @@ final class MigrationRun {
         record().membership().memberOn(running.node.id).isPresent(),
         "no replica has followed the machine to %s",
         running.node);
+    running.wanted = false;
+    await("the machine has stopped", 60, running::isGone);
   }
 
   private VolumeRecord record() {

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** One seed of a backup schedule with drills, whose scratch volumes are hit by faults. */
-final class DrillRun {
+final class DrillScenario {
   private static final long POOL_BYTES = 100L << 30;
   private static final Duration INTERVAL = Duration.ofDays(1);
   private static final int EPISODES = 3;
@@ -35,7 +35,7 @@ final class DrillRun {
 
   private static final RecordCodec<BackupRecord> CODEC = new RecordCodec<>(BackupRecord.class);
 
-  final World world;
+  private final World world;
   private final ModelMovers movers;
   private final Timeline timeline;
   private final Faults faults;
@@ -51,12 +51,12 @@ final class DrillRun {
   private final Map<String, BackupRecord> seen = new TreeMap<>();
   private final Map<String, BackupRecord> decoded = new HashMap<>();
 
-  DrillRun(long seed) {
-    world = new World(seed, 2);
-    movers = new ModelMovers(world);
-    world.controllers.channels = movers;
-    timeline = new Timeline(world, this::round);
-    faults = new Faults(world, timeline);
+  DrillScenario(ClusterRun run) {
+    world = run.world;
+    movers = run.site.movers;
+    timeline = run.timeline;
+    faults = run.faults;
+    run.everyRound(this::round);
     mode =
         switch (world.random.nextInt(5)) {
           case 0 -> Drill.VERIFY;
@@ -64,7 +64,7 @@ final class DrillRun {
           default -> Drill.RESTORE;
         };
     every = world.random.nextInt(1, 4);
-    firstFault = Math.floorMod(seed, FAULTS);
+    firstFault = Math.floorMod(run.seed, FAULTS);
   }
 
   void run() {
@@ -76,7 +76,7 @@ final class DrillRun {
       requireNoScratch();
     }
     requireCadence();
-    timeline.note("uninstalls", "");
+
     var _ = awaitDrill();
     timeline.note("schedules_deleted", "");
     new Schedules(backups()).delete(NAME);
@@ -194,7 +194,7 @@ final class DrillRun {
   }
 
   private void round() {
-    movers.step();
+
     List<BackupRecord> records = records();
     for (BackupRecord backup : records) {
       if (backup.phase() != BackupRecord.Phase.READY) {

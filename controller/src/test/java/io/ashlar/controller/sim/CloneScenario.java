@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** One seed of clones whose deferred hydration or link meets a fault or a request. */
-final class CloneRun {
+final class CloneScenario {
   private static final long POOL_BYTES = 100L << 30;
   private static final long VOLUME_BYTES = POOL_BYTES / 10;
   private static final int EPISODES = 4;
@@ -18,7 +18,7 @@ final class CloneRun {
   /** Longer than it takes to notice a lost node. */
   private static final Duration REACTION = Duration.ofMinutes(2);
 
-  final World world;
+  private final World world;
 
   private final ModelClones clones;
   private final Timeline timeline;
@@ -28,12 +28,12 @@ final class CloneRun {
   private ModelClaim clone;
   private boolean linked;
 
-  CloneRun(long seed) {
-    world = new World(seed, 2);
-    clones = new ModelClones(world);
-    world.controllers.agents = () -> clones;
-    timeline = new Timeline(world, this::round);
-    faults = new Faults(world, timeline);
+  CloneScenario(ClusterRun run) {
+    world = run.world;
+    clones = run.site.clones;
+    timeline = run.timeline;
+    faults = run.faults;
+    run.everyRound(this::round);
   }
 
   void run() {
@@ -144,7 +144,7 @@ final class CloneRun {
       }
       default -> {
         // A zone has one node, so no single fault takes all replicas.
-        Runnable ending = faults.start(clone);
+        Runnable ending = faults.start(world.pick(Fault.PLACEMENT), clone.volume);
         clones.step();
         timeline.run(Duration.ofMinutes(world.pick(List.of(1, 15, 90))));
         timeline.note("faults_ended", "");
@@ -158,7 +158,7 @@ final class CloneRun {
     timeline.note("clone_snapshots", clone.name);
     repeat(() -> world.controllers.any().client().snapshot(clone.volume.id, "of-" + clone.name));
     for (int fault = 0; fault < 2; fault++) {
-      Runnable ending = faults.start(clone);
+      Runnable ending = faults.start(world.pick(Fault.PLACEMENT), clone.volume);
       clones.step();
       timeline.run(Duration.ofMinutes(world.pick(List.of(1, 15, 90))));
       timeline.note("faults_ended", "");
@@ -199,7 +199,6 @@ final class CloneRun {
   }
 
   private void round() {
-    clones.step();
     Violation.require(
         clone == null || !clone.volume.wanted || clone.volume.good().findAny().isPresent(),
         "a clone has lost its data: %s",

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /** One seed in which the storage network fails, for one node or for all, while heartbeats go on. */
-final class NetworkRun {
+final class NetworkScenario {
   private static final long POOL_BYTES = 100L << 30;
   private static final int EPISODES = 4;
   private static final Duration DETECTION_TIME = Duration.ofSeconds(30);
@@ -30,16 +30,14 @@ final class NetworkRun {
    */
   private static final Duration ROUND_MAX = Duration.ofSeconds(4);
 
-  final World world;
+  private final World world;
   private final Timeline timeline;
-  private final HealthChecks health;
+
   private final Users users;
 
-  NetworkRun(long seed) {
-    world = new World(seed, 2);
-    world.interleaving = world.pick(List.of(0, 5, 20));
-    health = new HealthChecks(world);
-    timeline = new Timeline(world, health::check);
+  NetworkScenario(ClusterRun run) {
+    world = run.world;
+    timeline = run.timeline;
     users = new Users(world, timeline, POOL_BYTES / 20);
   }
 

@@ -24,12 +24,12 @@ import java.util.stream.Collectors;
  * returns the promised token, a promised restore point lasts until its policy ends it, and a
  * lineage has one writer or a critical finding.
  */
-final class MixedRun {
+final class MixedScenario {
   private static final int STEPS = 16;
 
   final ModelSite east;
   private final ModelSite west;
-  private final ModelTarget target = new ModelTarget();
+  private final ModelTarget target;
   private final Timeline timeline;
   private final Random random;
   private final BackupEpisodes backups;
@@ -40,23 +40,22 @@ final class MixedRun {
   private final Map<ModelSite, SimStore.Backup> storeBackups = new HashMap<>();
   private Optional<StandbyPair> pair = Optional.empty();
 
-  MixedRun(long seed) {
-    Map<Long, Long> writtenMillis = new HashMap<>();
-    east = new ModelSite(seed, target, writtenMillis, this::timeline);
-    west = new ModelSite(-seed - 1, target, writtenMillis, this::timeline);
-    timeline = new Timeline(List.of(east.world, west.world), this::checkRound);
+  MixedScenario(ClusterRun run) {
+    target = run.target;
+    timeline = run.timeline;
+    east = run.site;
+    east.addTwoNodes();
+    west = new ModelSite(-run.seed - 1, target, run.writtenMillis, () -> run.timeline);
+    timeline.add(west.world);
+    run.everyRound(this::checkRound);
     random = east.world.random;
     backups = new BackupEpisodes(List.of(east, west), target, timeline);
     linked = new LinkedClones(east);
     policies = List.of(new PolicyChecks(east, target, true), new PolicyChecks(east, target, false));
   }
 
-  private Timeline timeline() {
-    return timeline;
-  }
-
   private void checkRound() {
-    east.checkRound();
+    east.checkContent();
     west.checkRound();
     backups.checkRound();
     policies.forEach(PolicyChecks::check);
@@ -83,6 +82,7 @@ final class MixedRun {
     linked.check();
     claims.forEach(claim -> policies.forEach(it -> it.checkBounded(claim.volume)));
     pair.ifPresent(StandbyPair::check);
+    timeline.remove(west.world);
   }
 
   private List<Map.Entry<String, Runnable>> verbs() {

@@ -1,0 +1,304 @@
+package io.ashlar.controller.sim;
+
+import io.ashlar.controller.internal.operation.OperationService;
+import io.ashlar.controller.internal.status.Action;
+import io.ashlar.controller.internal.status.Finding;
+import io.ashlar.controller.internal.status.FindingCode;
+import io.ashlar.controller.reconcile.Cluster;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.Scheduling;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.internal.RollbackJob;
+import io.ashlar.model.Member;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
+import io.ashlar.model.internal.DiskClass;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Carries out the actions that findings offer, in random order, and supplies the hardware that they
+ * ask for.
+ */
+final class Administrator {
+  private static final int TURNS_MAX = 40;
+  private static final Set<FindingCode> LOSSES =
+      EnumSet.of(
+          FindingCode.DATA_LOST,
+          FindingCode.RECORD_UNVERIFIED,
+          FindingCode.VOLUME_UNAVAILABLE,
+          FindingCode.TRASH_DAMAGED);
+
+  /** Their remedy is to add a node, which no command does. */
+  private static final Set<FindingCode> NEED_A_NODE =
+      EnumSet.of(
+          FindingCode.REBUILD_NEEDS_NODE,
+          FindingCode.REPLICAS_MISSING,
+          FindingCode.VOLUME_BLOCKED,
+          FindingCode.NO_SPACE_TO_REBUILD,
+          FindingCode.DRAIN_BLOCKED);
+
+  /** They last until the next run, or until the backups are deleted. */
+  private static final Set<FindingCode> PAST_FAILURES =
+      EnumSet.of(FindingCode.SCHEDULE_FAILED, FindingCode.BACKUP_FAILED);
+
+  /** Told of a claim whose newer snapshots a promotion may drop. */
+  Consumer<ModelClaim> onPromotion = _ -> {};
+
+  private final ModelSite site;
+  private final World world;
+  private final Timeline timeline;
+
+  Administrator(ModelSite site, Timeline timeline) {
+    this.site = site;
+    this.world = site.world;
+    this.timeline = timeline;
+  }
+
+  private SimClient client() {
+    return site.client();
+  }
+
+  /** Until the status is OK, except for reports of past failures. */
+  void repair() {
+    timeline.run(Duration.ofMinutes(1));
+    follow(
+        it ->
+            (it.severity() != Finding.Severity.INFO && !PAST_FAILURES.contains(it.kind()))
+                || it.kind() == FindingCode.NODE_CORDONED);
+  }
+
+  /** Leaves a shortage of space or nodes for the next faults to meet. */
+  void handleLosses() {
+    follow(it -> LOSSES.contains(it.kind()));
+  }
+
+  private void follow(Predicate<Finding> matters) {
+    for (int turn = 0; ; turn++) {
+      List<Finding> findings =
+          site.get(() -> client().findings()).stream().filter(matters).toList();
+      if (findings.isEmpty()) {
+        return;
+      }
+      Violation.require(
+          turn < TURNS_MAX,
+          "the advice does not lead to OK: %s",
+          findings.stream()
+              .map(it -> it.code() + ": " + it.message() + " " + it.command())
+              .toList());
+      List<Runnable> choices = new ArrayList<>();
+      for (Finding finding : findings) {
+        finding.actions().forEach(it -> choices.add(() -> carryOut(it)));
+        if (NEED_A_NODE.contains(finding.kind()) && world.nodes.size() < 12) {
+          choices.add(this::addNode);
+        }
+      }
+      if (!choices.isEmpty()) {
+        world.pick(choices).run();
+      }
+      timeline.run(Duration.ofMinutes(choices.isEmpty() ? 6 : 2));
+    }
+  }
+
+  private void addNode() {
+    ModelNode node = world.addNode("zone" + world.random.nextInt(3), ModelSite.POOL_BYTES);
+    timeline.note("nodes_supplied", node);
+    world.records().forEach(it -> node.addPool(it.spec().diskClass(), ModelSite.POOL_BYTES));
+  }
+
+  private void carryOut(Action action) {
+    timeline.note("advice_" + action.verb(), action.command());
+    List<String> words = action.arguments();
+    Runnable command =
+        switch (action.verb()) {
+          case CLUSTER_RECOVER ->
+              () -> {
+                site.call(() -> client().recover(world.deletedNodes));
+                site.call(() -> client().discardUnrecorded());
+              };
+          case DISK_ADD ->
+              () ->
+                  world
+                      .nodes
+                      .get(new NodeId(words.get(1)))
+                      .addDisk(
+                          words.contains("--class") ? words.get(3) : DiskClass.DEFAULT,
+                          ModelSite.POOL_BYTES);
+          case NODE_DELETE ->
+              () -> {
+                site.services().nodes().delete(words.getFirst());
+                Optional.ofNullable(world.nodes.get(new NodeId(words.getFirst())))
+                    .ifPresent(world::deleteNode);
+              };
+          case NODE_DRAIN ->
+              () ->
+                  site.services()
+                      .nodes()
+                      .schedule(new NodeId(words.getFirst()), Scheduling.DRAINING);
+          case NODE_UNCORDON ->
+              () ->
+                  site.services().nodes().schedule(new NodeId(words.getFirst()), Scheduling.ACTIVE);
+          case OPERATION_CANCEL ->
+              () ->
+                  site.operations()
+                      .find(words.getFirst(), OperationService.Visibility.ALL)
+                      .ifPresent(
+                          it ->
+                              site.operations()
+                                  .cancel(
+                                      it, words.contains("--force"), site.services().deadline()));
+          case TRASH_PURGE -> () -> giveUp(warnedAbout(action));
+          case VOLUME_ACKNOWLEDGE_LOSS -> () -> client().acknowledgeLoss(warnedAbout(action));
+          case VOLUME_DELETE -> () -> deleteLost(warnedAbout(action));
+          case VOLUME_PROMOTE -> () -> promote(warnedAbout(action), new NodeId(words.get(1)));
+          case VOLUME_ROLLBACK ->
+              () ->
+                  site.services()
+                      .volumes()
+                      .rollBack(
+                          warnedAbout(action).value(),
+                          site.services().snapshots().require(words.get(1)),
+                          OptionalLong.empty());
+        };
+    try {
+      command.run();
+    } catch (RefusedException refused) {
+      Violation.require(
+          refused.kind() == RefusedException.Kind.IN_PROGRESS
+              || refused.kind() == RefusedException.Kind.UNREACHABLE,
+          "'%s' is advised, and refused: %s",
+          action.command(),
+          refused.getMessage());
+    }
+  }
+
+  private static VolumeId warnedAbout(Action action) {
+    Violation.require(
+        !action.warning().isEmpty(), "'%s' gives up data without a warning", action.command());
+    return new VolumeId(action.arguments().getFirst());
+  }
+
+  private void deleteLost(VolumeId volume) {
+    Truth truth = world.truth(volume);
+    Violation.require(
+        !truth.wanted
+            || truth.writes == 0
+            || truth
+                .good()
+                .noneMatch(
+                    it ->
+                        it.node.up
+                            && it.isWhole()
+                            && (it.storedBytes > 0
+                                || site.record(volume).holds(it.replica, it.incarnation))),
+        "the advice is to delete a volume that has its data: %s",
+        truth);
+    giveUp(volume);
+  }
+
+  /** Deletes the pod, by force if no replica confirms the fence. */
+  private void detach(VolumeId volume) {
+    world.nodes.values().forEach(node -> node.coordinators.remove(volume));
+    site.workloads.restart(volume);
+    try {
+      site.find(volume)
+          .filter(it -> !RollbackJob.holds(it) && RestoreChanges.active(it).isEmpty())
+          .flatMap(it -> it.membership().attachment())
+          .ifPresent(at -> client().unpublish(volume, at.node()));
+    } catch (RefusedException unconfirmed) {
+      world.count("detachments_unconfirmed");
+    }
+  }
+
+  private void promote(VolumeId volume, NodeId node) {
+    detach(volume);
+    client().promote(volume, node);
+    Truth truth = world.truth(volume);
+    Member chosen =
+        site.record(volume).replicas().stream().filter(Member::inSync).findFirst().orElseThrow();
+    ModelReplica promoted = world.nodes.get(chosen.node()).find(volume, chosen).orElseThrow();
+    truth.writes = promoted.writes;
+    truth.replicas.stream()
+        .filter(it -> it != promoted && it.writes >= truth.writes)
+        .forEach(it -> it.writes = -1);
+    world.claimOf(volume).ifPresent(onPromotion);
+  }
+
+  /**
+   * After a store restore, as the guide says: recovers the volumes that the store forgot, and
+   * deletes those that are not wanted.
+   */
+  void reconcileClaims(Predicate<VolumeRecord> alsoWanted) {
+    client().recover(world.deletedNodes);
+    for (ModelClaim claim : List.copyOf(world.claims)) {
+      if (world.record(claim.name).isEmpty()) {
+        Violation.require(
+            claim.volume.good().findAny().isEmpty(), "a volume is not recovered: %s", claim.volume);
+        claim.volume.wanted = false;
+        world.claims.remove(claim);
+      }
+      claim.restored();
+    }
+    for (VolumeRecord record : world.records()) {
+      if (alsoWanted.test(record)) {
+        if (record.membership().coordinator().isEmpty()) {
+          detach(record.id());
+        }
+      } else if (world.claimOf(record.id()).isEmpty()) {
+        giveUp(record.id());
+      }
+    }
+    site.call(() -> client().discardUnrecorded());
+  }
+
+  /** Deletes the volume with its claim, its pod and its snapshots. */
+  void giveUp(VolumeId volume) {
+    timeline.note("volumes_given_up", volume);
+    world.truth(volume).wanted = false;
+    Stream.concat(world.trash.claims().stream(), world.claimOf(volume).stream())
+        .filter(it -> it.volume.id.equals(volume))
+        .forEach(world.trash::forget);
+    world.claimOf(volume).ifPresent(world.claims::remove);
+    site.workloads.forget(volume);
+    List<String> refusals = new ArrayList<>(List.of(""));
+    boolean deleted =
+        timeline.runUntil(
+            Duration.ofHours(1),
+            () -> {
+              try {
+                Cluster cluster = world.controllers.any().cluster();
+                if (site.find(volume).filter(it -> !cluster.isSure(it)).isPresent()) {
+                  promoteAnyReplica(volume);
+                  detach(volume);
+                  client().deleteUnverified(volume);
+                }
+                if (site.find(volume).filter(it -> it.membership().inUse()).isPresent()) {
+                  detach(volume);
+                }
+                client().deleteWithSnapshots(volume);
+                return true;
+              } catch (RefusedException refused) {
+                refusals.add(refused.getMessage());
+                return false;
+              }
+            });
+    Violation.require(deleted, "volume %s cannot be deleted: %s", volume, refusals.getLast());
+  }
+
+  /** An unverified volume with snapshots is deleted only after one of its replicas was chosen. */
+  private void promoteAnyReplica(VolumeId volume) {
+    world.truth(volume).replicas.stream()
+        .filter(ModelReplica::isWhole)
+        .findFirst()
+        .ifPresent(it -> client().promote(volume, it.node.id));
+  }
+}

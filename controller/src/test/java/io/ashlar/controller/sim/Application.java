@@ -1,0 +1,274 @@
+package io.ashlar.controller.sim;
+
+import io.ashlar.controller.backup.Backups;
+import io.ashlar.controller.backup.Images;
+import io.ashlar.controller.backup.Schedules;
+import io.ashlar.controller.backup.internal.RestoreOverClaim;
+import io.ashlar.controller.internal.operation.Operation;
+import io.ashlar.controller.internal.operation.OperationService;
+import io.ashlar.controller.internal.ports.ClaimObjects;
+import io.ashlar.controller.internal.service.Services;
+import io.ashlar.controller.internal.snapshot.TakenSnapshot;
+import io.ashlar.controller.internal.volume.ClaimName;
+import io.ashlar.controller.internal.volume.SizeRange;
+import io.ashlar.controller.internal.volume.VolumeRequest;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.state.Scheduling;
+import io.ashlar.controller.state.VolumeRecord;
+import io.ashlar.controller.state.backup.BackupRecord;
+import io.ashlar.controller.state.backup.Restore;
+import io.ashlar.controller.state.backup.RestoreChanges;
+import io.ashlar.controller.state.backup.ScheduleSpec;
+import io.ashlar.controller.state.internal.Exclusion;
+import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.model.VolumeId;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+
+/**
+ * Two claims with pods, a group snapshot, a backup and a volume in the trash, for verbs to act on.
+ */
+final class Application {
+  private static final String PREFIX = "app";
+
+  final OperationChecks checks;
+  private final ModelSite site;
+  private final World world;
+  private final Timeline timeline;
+  private final List<String> claims;
+  private final String group;
+  private final VolumeId deleted;
+  private final BackupRecord backup;
+
+  /** In a healthy cluster. */
+  Application(ModelSite site, Timeline timeline) {
+    this.site = site;
+    this.timeline = timeline;
+    world = site.world;
+    timeline.note("applications", "");
+    claims = List.of(site.newName(PREFIX), site.newName(PREFIX));
+    group = site.newName("good");
+    deleted = create(claims.getFirst());
+    backup = site.backUp(deleted);
+    site.delete(deleted);
+    List<VolumeId> volumes = claims.stream().map(this::create).toList();
+    site.call(
+        () -> site.services().groupSnapshots().create(group, ids(), site.services().deadline()));
+    for (String claim : claims) {
+      ModelWorkloads.Pod pod = site.workloads.new Pod(claim);
+      pod.pinned =
+          Optional.of(world.pick(world.nodes.values())).filter(_ -> world.random.nextBoolean());
+      site.workloads.pods.add(pod);
+    }
+    site.await("the pods", () -> site.workloads.pods.stream().allMatch(it -> it.running));
+    volumes.forEach(site::writeMounted);
+    checks = new OperationChecks(site, site.content(deleted).token());
+  }
+
+  static boolean owns(VolumeRecord volume) {
+    return volume.spec().name().startsWith(PREFIX) || volume.spec().restore().isPresent();
+  }
+
+  private VolumeId create(String claim) {
+    String name = site.newName(PREFIX);
+    int replicas = world.pick(List.of(0, 0, 1));
+    VolumeId volume =
+        site.get(
+            () -> site.client().create(name, ModelSite.GIB, replicas, "soft", Duration.ofDays(9)));
+    site.workloads.bind(claim, volume);
+    var _ = site.write(volume);
+    site.stopPod(volume);
+    return volume;
+  }
+
+  private List<String> ids() {
+    return site.workloads.bound.values().stream().map(VolumeId::value).toList();
+  }
+
+  /** A volume for a fault to hit, preferably one with an operation. */
+  Truth focus() {
+    List<VolumeRecord> own = world.records().stream().filter(Application::owns).toList();
+    List<VolumeRecord> busy = own.stream().filter(it -> !Exclusion.stagesOf(it).isEmpty()).toList();
+    return world.truth(world.pick(busy.isEmpty() ? own : busy).id());
+  }
+
+  /** Aims a node's death at the data that an operation needs, which chance does too rarely. */
+  void loseNodeOfOperation(Faults faults) {
+    if (world.random.nextBoolean()) {
+      start(Verb.GROUP_REWIND);
+      timeline.runUntil(
+          Duration.ofMinutes(1), () -> site.stages().contains(Exclusion.Stage.ROLLING_BACK));
+      faults.killNodeOf(focus());
+    } else {
+      faults.killNodeOf(world.truth(deleted));
+      timeline.run(Duration.ofSeconds(world.pick(List.of(0, 90, 90))));
+      start(Verb.REPLACE_FROM_TRASH);
+    }
+  }
+
+  /** A refusal is a permitted outcome, and so is a lost response. */
+  void start(Verb verb) {
+    String claim = world.pick(claims);
+    String name = site.newName(PREFIX);
+    timeline.note("verbs", verb + " " + claim);
+    timeline.runUntil(
+        Duration.ofSeconds(5),
+        () -> {
+          try {
+            Optional.ofNullable(site.workloads.bound.get(claim))
+                .flatMap(site::find)
+                .ifPresent(
+                    it -> {
+                      request(verb, claim, it, name);
+                      world.count("verb_" + verb);
+                    });
+            return true;
+          } catch (RefusedException refused) {
+            timeline.note("verbs_refused", refused.getMessage());
+            return refused.kind() != RefusedException.Kind.IN_PROGRESS;
+          } catch (ClusterStore.StoreException unknown) {
+            return true;
+          }
+        });
+    checks.check();
+  }
+
+  private void request(Verb verb, String claim, VolumeRecord volume, String name) {
+    Services services = site.services();
+    String id = volume.id().value();
+    VolumeRequest fresh =
+        VolumeRequest.of(
+            name, SizeRange.atLeast(volume.spec().sizeBytes()), SimClient.USE, Map.of());
+    Runnable call =
+        switch (verb) {
+          case REWIND -> () -> services.rewinds().begin(id, group, true);
+          case GROUP_REWIND, UNSAVED_REWIND ->
+              () -> services.rewinds().begin(ids(), group, verb == Verb.GROUP_REWIND);
+          case ROLLBACK -> () -> rollBack(volume.id());
+          case REPLACE_FROM_TRASH ->
+              () -> services.trash().replace(deleted.value(), Optional.of(claim));
+          case REPLACE_FROM_BACKUP ->
+              () ->
+                  new RestoreOverClaim(
+                          site.restores(),
+                          services.replacements(),
+                          services.records(),
+                          site.workloads)
+                      .begin(backup, new ClaimName(ModelSite.NAMESPACE, claim), "");
+          case CANCEL -> () -> cancel(_ -> world.random.nextBoolean());
+          case MIGRATE ->
+              () ->
+                  site.workloads.migrations.add(
+                      new ClaimObjects.Migration(
+                          ModelSite.NAMESPACE + "/" + claim, "copying", site.now()));
+          case BACKUP ->
+              () ->
+                  new Backups(site.backups())
+                      .create(
+                          new Backups.Request(
+                              name,
+                              ModelSite.TARGET,
+                              List.of(volume),
+                              "",
+                              BackupRecord.Options.DEFAULT));
+          case VERIFY -> () -> new Backups(site.backups()).verify(backup);
+          case RESTORE, STANDBY ->
+              () -> site.restores().create(fresh, backup, verb == Verb.STANDBY, "");
+          case IMPORT -> () -> new Images(site.backups()).begin(fresh, name, "");
+          case DRILL -> () -> new Schedules(site.backups()).put(PREFIX, drills(id));
+          case DEMOTE ->
+              () -> {
+                stopPod(volume.id());
+                var _ =
+                    site.restores().demote(List.of(site.record(volume.id())), ModelSite.TARGET, "");
+              };
+          case SNAPSHOT -> () -> site.client().snapshot(volume.id(), name);
+          case CLONE ->
+              () ->
+                  services
+                      .volumes()
+                      .create(
+                          fresh.withSource(new VolumeRequest.FromVolume(id)), services.deadline());
+          case RESIZE ->
+              () -> site.client().change(volume.id(), 2 * ModelSite.GIB, volume.spec().replicas());
+          case MOVE ->
+              () ->
+                  services
+                      .nodes()
+                      .schedule(volume.replicas().getFirst().node(), Scheduling.DRAINING);
+          case REBUILD -> () -> site.client().set(volume.id(), Map.of("ashlar.io/replicas", "1"));
+        };
+    call.run();
+  }
+
+  private void stopPod(VolumeId volume) {
+    site.workloads.restart(volume);
+    site.workloads.detach(volume);
+  }
+
+  /** In half of the cases only a pod has the key, so that the rollback is deferred. */
+  private void rollBack(VolumeId volume) {
+    TakenSnapshot to = site.services().rewinds().plan(volume.value(), group).target();
+    stopPod(volume);
+    site.movers.lacksKeys = world.random.nextBoolean();
+    site.services().volumes().rollBack(volume.value(), to, OptionalLong.empty());
+  }
+
+  private static ScheduleSpec drills(String volume) {
+    return new ScheduleSpec(
+        "@every 5m",
+        "",
+        ModelSite.TARGET,
+        "",
+        "",
+        List.of(volume),
+        false,
+        1,
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of("restore"),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  private void cancel(Predicate<Operation> which) {
+    OperationService operations = site.operations();
+    operations
+        .all(OperationService.Visibility.ALL)
+        .filter(it -> it.status().cancellable())
+        .filter(which)
+        .toList()
+        .forEach(it -> operations.cancel(it, false, site.services().deadline()));
+  }
+
+  /** Ends what lasts until its user ends it. */
+  void withdraw(Administrator administrator) {
+    site.workloads.migrations.clear();
+    site.movers.lacksKeys = false;
+    var _ = site.refusal(() -> new Schedules(site.backups()).delete(PREFIX));
+    for (VolumeRecord volume : world.records()) {
+      if (volume.visible()
+          && RestoreChanges.unfinished(volume)
+              .filter(
+                  it -> it.phase() != Restore.Phase.RESTORING && it.phase() != Restore.Phase.DRILL)
+              .isPresent()) {
+        administrator.giveUp(volume.id());
+      }
+    }
+  }
+
+  void remove(Administrator administrator) {
+    world.records().stream().filter(Application::owns).forEach(it -> administrator.giveUp(it.id()));
+    site.deleteBackups();
+  }
+}

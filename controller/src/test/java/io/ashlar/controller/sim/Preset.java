@@ -1,0 +1,26 @@
+package io.ashlar.controller.sim;
+
+/** What a seed draws from. All but the first narrow it, and add checks that hold only then. */
+enum Preset {
+  ALL,
+  PLACEMENT,
+  CLASSES,
+  MIXED,
+  DRILLS,
+  CLONES,
+  MIGRATIONS,
+  NETWORK,
+  EXPAND;
+
+  Runnable scenario(ClusterRun run) {
+    return switch (this) {
+      case ALL, PLACEMENT, CLASSES -> new RandomScenario(run)::run;
+      case MIXED -> new MixedScenario(run)::run;
+      case DRILLS -> new DrillScenario(run)::run;
+      case CLONES -> new CloneScenario(run)::run;
+      case MIGRATIONS -> new MigrationScenario(run)::run;
+      case NETWORK -> new NetworkScenario(run)::run;
+      case EXPAND -> new AutoExpandScenario(run)::run;
+    };
+  }
+}
