@@ -19,12 +19,12 @@ import java.util.stream.Stream;
  */
 final class LeakSearch {
   /**
-   * A ring buffer, a cache of fixed size, and maps whose expired entries go when they are next
+   * A ring buffer, caches of fixed size, and maps whose expired entries go when they are next
    * used.
    */
   private static final Set<String> BOUNDED =
       Set.of(
-          "EventLog.events",
+          "EventLog.events", "NodeDirectory.orchestratedNode",
           "Catalog.listingRequestedFor",
           "SpaceAdmission.abandoned",
           "SpaceAdmission.yielding",
