@@ -2017,6 +2017,319 @@ template:
           capabilities: {drop: [ALL]}
 
 ---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-controller-attachments
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {"apiGroups":["storage.k8s.io"],"apiVersions":["*"],"operations":["UPDATE","DELETE"],"resources":["volumeattachments","volumeattachments/status"]}
+  matchConditions:
+    - name: by-the-controller
+      expression: request.userInfo.username == "system:serviceaccount:ashlar:ashlar-controller"
+  variables:
+    - {name: subject, expression: "oldObject == null ? object : oldObject"}
+  validations:
+    - expression: 'oldObject.spec.attacher == "csi.ashlar.io"'
+      message: the Ashlar controller may manage only VolumeAttachments of csi.ashlar.io
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-controller-claims
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {"apiGroups":[""],"apiVersions":["*"],"operations":["CREATE","UPDATE","DELETE"],"resources":["persistentvolumeclaims","persistentvolumeclaims/status"]}
+  matchConditions:
+    - name: by-the-controller
+      expression: request.userInfo.username == "system:serviceaccount:ashlar:ashlar-controller"
+  variables:
+    - {name: subject, expression: "oldObject == null ? object : oldObject"}
+  validations:
+    - expression: 'variables.subject.metadata.?annotations[?"volume.kubernetes.io/storage-provisioner"].orValue("csi.ashlar.io") == "csi.ashlar.io"'
+      message: the Ashlar controller may not manage the claims of another provisioner
+    - expression: 'request.operation != "CREATE" || has(object.spec.volumeName)'
+      message: the Ashlar controller may create only pre-bound claims
+    - expression: 'request.operation != "DELETE" || oldObject.metadata.?annotations[?"ashlar.io/expires"].hasValue()'
+      message: the Ashlar controller may delete only claims with the annotation ashlar.io/expires
+    - expression: 'request.operation != "UPDATE" || object.metadata.?annotations[?"ashlar.io/expires"] == oldObject.metadata.?annotations[?"ashlar.io/expires"]'
+      message: the Ashlar controller may not change when a claim expires
+    - expression: request.operation != "UPDATE" || object.?spec.?volumeName == oldObject.?spec.?volumeName
+      message: the Ashlar controller may not change spec.volumeName
+    - expression: request.operation != "UPDATE" || object.?metadata.?ownerReferences == oldObject.?metadata.?ownerReferences
+      message: the Ashlar controller may not change metadata.ownerReferences
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-controller-nodes
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {"apiGroups":[""],"apiVersions":["*"],"operations":["UPDATE"],"resources":["nodes","nodes/status"]}
+  matchConditions:
+    - name: by-the-controller
+      expression: request.userInfo.username == "system:serviceaccount:ashlar:ashlar-controller"
+  variables:
+    - {name: subject, expression: "oldObject == null ? object : oldObject"}
+  validations:
+    - expression: 'object.?spec.?taints.orValue([]).filter(t, t.key != "ashlar.io/unreachable" || t.effect != "NoSchedule") == oldObject.?spec.?taints.orValue([]).filter(t, t.key != "ashlar.io/unreachable" || t.effect != "NoSchedule")'
+      message: the Ashlar controller may change only the taint ashlar.io/unreachable:NoSchedule
+    - expression: 'object.?status.?volumesInUse.orValue([]).filter(v, !v.startsWith("kubernetes.io/csi/csi.ashlar.io^")) == oldObject.?status.?volumesInUse.orValue([]).filter(v, !v.startsWith("kubernetes.io/csi/csi.ashlar.io^"))'
+      message: the Ashlar controller may release only its own volumes from a node
+    - expression: request.operation != "UPDATE" || object.?metadata.?labels == oldObject.?metadata.?labels
+      message: the Ashlar controller may not change metadata.labels
+    - expression: request.operation != "UPDATE" || object.?metadata.?annotations == oldObject.?metadata.?annotations
+      message: the Ashlar controller may not change metadata.annotations
+    - expression: request.operation != "UPDATE" || object.?metadata.?ownerReferences == oldObject.?metadata.?ownerReferences
+      message: the Ashlar controller may not change metadata.ownerReferences
+    - expression: request.operation != "UPDATE" || object.?metadata.?finalizers == oldObject.?metadata.?finalizers
+      message: the Ashlar controller may not change metadata.finalizers
+    - expression: request.operation != "UPDATE" || object.?spec.?unschedulable == oldObject.?spec.?unschedulable
+      message: the Ashlar controller may not change spec.unschedulable
+    - expression: request.operation != "UPDATE" || object.?spec.?podCIDRs == oldObject.?spec.?podCIDRs
+      message: the Ashlar controller may not change spec.podCIDRs
+    - expression: request.operation != "UPDATE" || object.?spec.?providerID == oldObject.?spec.?providerID
+      message: the Ashlar controller may not change spec.providerID
+    - expression: request.operation != "UPDATE" || object.?status.?addresses == oldObject.?status.?addresses
+      message: the Ashlar controller may not change status.addresses
+    - expression: request.operation != "UPDATE" || object.?status.?allocatable == oldObject.?status.?allocatable
+      message: the Ashlar controller may not change status.allocatable
+    - expression: request.operation != "UPDATE" || object.?status.?capacity == oldObject.?status.?capacity
+      message: the Ashlar controller may not change status.capacity
+    - expression: request.operation != "UPDATE" || object.?status.?conditions == oldObject.?status.?conditions
+      message: the Ashlar controller may not change status.conditions
+    - expression: request.operation != "UPDATE" || object.?status.?daemonEndpoints == oldObject.?status.?daemonEndpoints
+      message: the Ashlar controller may not change status.daemonEndpoints
+    - expression: request.operation != "UPDATE" || object.?status.?volumesAttached == oldObject.?status.?volumesAttached
+      message: the Ashlar controller may not change status.volumesAttached
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-controller-pods
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {"apiGroups":[""],"apiVersions":["*"],"operations":["UPDATE","DELETE"],"resources":["pods"]}
+  matchConditions:
+    - name: by-the-controller
+      expression: request.userInfo.username == "system:serviceaccount:ashlar:ashlar-controller"
+  variables:
+    - {name: subject, expression: "oldObject == null ? object : oldObject"}
+  validations:
+    - expression: 'request.operation != "DELETE" || oldObject.spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral))'
+      message: the Ashlar controller may delete only pods that use a claim
+    - expression: 'request.operation != "UPDATE" || [object, oldObject].all(pod, pod.metadata.?labels.orValue({}).all(key, key in ["ashlar.io/post-snapshot-due", "pod-template-generation"] || object.metadata.?labels[?key] == oldObject.metadata.?labels[?key]))'
+      message: the Ashlar controller may change only its own labels of a pod
+    - expression: request.operation != "UPDATE" || object.?spec == oldObject.?spec
+      message: the Ashlar controller may not change spec
+    - expression: request.operation != "UPDATE" || object.?metadata.?annotations == oldObject.?metadata.?annotations
+      message: the Ashlar controller may not change metadata.annotations
+    - expression: request.operation != "UPDATE" || object.?metadata.?ownerReferences == oldObject.?metadata.?ownerReferences
+      message: the Ashlar controller may not change metadata.ownerReferences
+    - expression: request.operation != "UPDATE" || object.?metadata.?finalizers == oldObject.?metadata.?finalizers
+      message: the Ashlar controller may not change metadata.finalizers
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-controller-secrets
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {"apiGroups":[""],"apiVersions":["*"],"operations":["CREATE"],"resources":["secrets"]}
+  matchConditions:
+    - name: by-the-controller
+      expression: request.userInfo.username == "system:serviceaccount:ashlar:ashlar-controller"
+  variables:
+    - {name: subject, expression: "oldObject == null ? object : oldObject"}
+  validations:
+    - expression: 'object.?type.orValue("") != "kubernetes.io/service-account-token"'
+      message: the Ashlar controller may not request the token of a service account
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-controller-sessions
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {"apiGroups":["certificates.k8s.io"],"apiVersions":["*"],"operations":["DELETE"],"resources":["certificatesigningrequests"]}
+  matchConditions:
+    - name: by-the-controller
+      expression: request.userInfo.username == "system:serviceaccount:ashlar:ashlar-controller"
+  variables:
+    - {name: subject, expression: "oldObject == null ? object : oldObject"}
+  validations:
+    - expression: 'oldObject.spec.signerName == "ashlar.io/session"'
+      message: the Ashlar controller may delete only the requests that are its sessions
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-controller-snapshot-contents
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {"apiGroups":["snapshot.storage.k8s.io"],"apiVersions":["*"],"operations":["UPDATE"],"resources":["volumesnapshotcontents","volumesnapshotcontents/status"]}
+      - {"apiGroups":["groupsnapshot.storage.k8s.io"],"apiVersions":["*"],"operations":["UPDATE"],"resources":["volumegroupsnapshotcontents","volumegroupsnapshotcontents/status"]}
+  matchConditions:
+    - name: by-the-controller
+      expression: request.userInfo.username == "system:serviceaccount:ashlar:ashlar-controller"
+  variables:
+    - {name: subject, expression: "oldObject == null ? object : oldObject"}
+  validations:
+    - expression: 'oldObject.spec.driver == "csi.ashlar.io"'
+      message: the Ashlar controller may manage only snapshots of csi.ashlar.io
+    - expression: request.operation != "UPDATE" || object.?spec.?driver == oldObject.?spec.?driver
+      message: the Ashlar controller may not change spec.driver
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-controller-snapshots
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {"apiGroups":["snapshot.storage.k8s.io"],"apiVersions":["*"],"operations":["UPDATE"],"resources":["volumesnapshots"]}
+  matchConditions:
+    - name: by-the-controller
+      expression: request.userInfo.username == "system:serviceaccount:ashlar:ashlar-controller"
+  variables:
+    - {name: subject, expression: "oldObject == null ? object : oldObject"}
+  validations:
+    - expression: request.operation != "UPDATE" || object.?spec == oldObject.?spec
+      message: the Ashlar controller may not change spec
+    - expression: request.operation != "UPDATE" || object.?metadata.?ownerReferences == oldObject.?metadata.?ownerReferences
+      message: the Ashlar controller may not change metadata.ownerReferences
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-controller-volumes
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {"apiGroups":[""],"apiVersions":["*"],"operations":["CREATE","UPDATE","DELETE"],"resources":["persistentvolumes"]}
+  matchConditions:
+    - name: by-the-controller
+      expression: request.userInfo.username == "system:serviceaccount:ashlar:ashlar-controller"
+  variables:
+    - {name: subject, expression: "oldObject == null ? object : oldObject"}
+  validations:
+    - expression: 'variables.subject.spec.?csi.?driver.orValue("") == "csi.ashlar.io"'
+      message: the Ashlar controller may manage only PersistentVolumes of csi.ashlar.io
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ashlar-controller-webhooks
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {"apiGroups":["admissionregistration.k8s.io"],"apiVersions":["*"],"operations":["UPDATE"],"resources":["mutatingwebhookconfigurations","validatingwebhookconfigurations"]}
+  matchConditions:
+    - name: by-the-controller
+      expression: request.userInfo.username == "system:serviceaccount:ashlar:ashlar-controller"
+  variables:
+    - {name: subject, expression: "oldObject == null ? object : oldObject"}
+  validations:
+    - expression: 'object.?webhooks.orValue([]).all(w, oldObject.webhooks.exists(old, w.?rules == old.?rules && w.?matchConditions == old.?matchConditions && w.failurePolicy == old.failurePolicy && w.?namespaceSelector == old.?namespaceSelector && w.?objectSelector == old.?objectSelector && w.clientConfig.?service == old.clientConfig.?service))'
+      message: the Ashlar controller may not widen or redirect its webhooks
+
+---
 # Source: ashlar/templates/crd-protection.yaml
 # Deleting a definition deletes its records. The policy outlives the release, as the records do, and applies only while a
 # volume exists: volumes are its parameters.
@@ -2203,6 +2516,166 @@ spec:
         variables.before.all(key, key in variables.after) &&
         variables.after.all(key, key == "pod-template-generation" || variables.before[?key] == variables.after[?key])
       message: the Ashlar controller may change only the label pod-template-generation of a pod
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-controller-attachments
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  policyName: ashlar-controller-attachments
+  validationActions: [Deny]
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-controller-claims
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  policyName: ashlar-controller-claims
+  validationActions: [Deny]
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-controller-nodes
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  policyName: ashlar-controller-nodes
+  validationActions: [Deny]
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-controller-pods
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  policyName: ashlar-controller-pods
+  validationActions: [Deny]
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-controller-secrets
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  policyName: ashlar-controller-secrets
+  validationActions: [Deny]
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-controller-sessions
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  policyName: ashlar-controller-sessions
+  validationActions: [Deny]
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-controller-snapshot-contents
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  policyName: ashlar-controller-snapshot-contents
+  validationActions: [Deny]
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-controller-snapshots
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  policyName: ashlar-controller-snapshots
+  validationActions: [Deny]
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-controller-volumes
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  policyName: ashlar-controller-volumes
+  validationActions: [Deny]
+
+---
+# Source: ashlar/templates/controller-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ashlar-controller-webhooks
+  labels:
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/instance: ashlar
+    app.kubernetes.io/version: 0.5.0
+    ashlar.io/supported-feature-level: "5"
+  annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+spec:
+  policyName: ashlar-controller-webhooks
+  validationActions: [Deny]
 
 ---
 # Source: ashlar/templates/crd-protection.yaml

@@ -263,6 +263,10 @@ featureLevelSoak: 1h
 # Only the controllers may write the records (AshlarVolume ...): one that is deleted by hand takes its volume along.
 protectRecords: true
 
+# Admission policies that keep the controllers and their sidecars from other drivers' volumes, and from most of a pod or node.
+controllerPolicy:
+  enabled: true
+
 priorityClassName:
   controller: system-cluster-critical
   node: system-node-critical

@@ -18,6 +18,7 @@ import io.ashlar.controller.internal.space.ReplicaSizes;
 import io.ashlar.controller.internal.space.SpaceAdmission;
 import io.ashlar.controller.internal.status.DependencyFindings;
 import io.ashlar.controller.internal.status.DriverRegistrations;
+import io.ashlar.controller.internal.status.KeyFindings;
 import io.ashlar.controller.internal.status.MetadataStatus;
 import io.ashlar.controller.internal.status.StatusService;
 import io.ashlar.controller.internal.volume.TrashPolicy;
@@ -150,11 +151,12 @@ final class ControlPlane {
     nodesService = nodesService(identity);
     leader = leaderRole();
     election = backend.election();
+    Catalog catalog = parts.add(new Catalog(store, features::reached));
     integrations =
-        parts.add(new IntegrationTasks(config, backend, cluster, leader::leads, dependencies));
+        parts.add(
+            new IntegrationTasks(config, backend, cluster, catalog, leader::leads, dependencies));
     keys = integrations.keys();
     volumesService = new VolumesService(metadata.volumes, nodes, storeClock, keys.cluster());
-    Catalog catalog = parts.add(new Catalog(store, features::reached));
     services =
         Services.create(
             new Services.Ports(
@@ -222,6 +224,7 @@ final class ControlPlane {
   private void reportDependencies() {
     nodesService.onHeartbeat((heartbeat, _) -> observeHeartbeat(heartbeat));
     status.include(() -> DependencyFindings.of(dependencyProblems()));
+    integrations.keyCopies().ifPresent(it -> status.include(() -> KeyFindings.of(it.atRisk())));
     metrics.showDependencies(this::dependencyProblems);
   }
 

@@ -11,6 +11,7 @@ import io.ashlar.controller.csi.StatusMapper;
 import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.internal.ports.Platform;
 import io.ashlar.controller.internal.trust.TrustService;
+import io.ashlar.controller.kubernetes.KubernetesClients;
 import io.ashlar.controller.nodes.CertificatesService;
 import io.ashlar.controller.nodes.ControlServer;
 import io.ashlar.controller.nodes.GrpcNodeAgents;
@@ -64,9 +65,17 @@ public final class Controller implements AutoCloseable {
   }
 
   static Controller start(ControllerConfig config, Platform platform) throws IOException {
+    return start(config, platform, Optional.empty());
+  }
+
+  /**
+   * @param backend takes the place of the configured one
+   */
+  static Controller start(ControllerConfig config, Platform platform, Optional<Backend> backend)
+      throws IOException {
     Controller controller = new Controller();
     try {
-      controller.open(config, platform);
+      controller.open(config, platform, backend);
       return controller;
     } catch (IOException | RuntimeException failed) {
       controller.close();
@@ -74,9 +83,10 @@ public final class Controller implements AutoCloseable {
     }
   }
 
-  private void open(ControllerConfig config, Platform platform) throws IOException {
+  private void open(ControllerConfig config, Platform platform, Optional<Backend> given)
+      throws IOException {
     log.info("controller starts version={} config={}", version(), config);
-    Backend backend = parts.add(backend(config));
+    Backend backend = parts.add(given.isPresent() ? given.get() : backend(config));
     Optional<TrustTasks> security =
         backend.trust().map(it -> parts.add(new TrustTasks(it, backend.store())));
     Optional<Tls> tls = security.map(TrustTasks::tls);
@@ -183,7 +193,8 @@ public final class Controller implements AutoCloseable {
             reports,
             backend.orchestrator().map(Orchestrator::claims),
             backend.claimUsers(),
-            Optional.of(plane.backups.waiting(API_WAIT)));
+            Optional.of(plane.backups.waiting(API_WAIT)),
+            plane.integrations.keyCopies());
     api =
         parts.add(
             new ApiServer(
@@ -199,6 +210,7 @@ public final class Controller implements AutoCloseable {
       case BackendConfig.Etcd etcd -> new EtcdBackend(etcd);
       case BackendConfig.Kubernetes kubernetes ->
           new KubernetesBackend(
+              KubernetesClients.open(),
               kubernetes,
               config.automation().drainGuardTemplate(),
               config.integrations().clusterKeySecret());

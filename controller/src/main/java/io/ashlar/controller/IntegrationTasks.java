@@ -1,10 +1,13 @@
 package io.ashlar.controller;
 
 import io.ashlar.controller.admission.ReplicaLocations;
+import io.ashlar.controller.backup.Catalog;
 import io.ashlar.controller.internal.ports.Periodic;
 import io.ashlar.controller.internal.trust.Authorities;
 import io.ashlar.controller.keys.ClusterKey;
+import io.ashlar.controller.keys.ClusterKeyStore;
 import io.ashlar.controller.keys.WrappingKeys;
+import io.ashlar.controller.keys.internal.KeyCopies;
 import io.ashlar.controller.kubernetes.PodPlacement;
 import io.ashlar.controller.reconcile.Cluster;
 import io.ashlar.internal.progress.Dependencies;
@@ -15,6 +18,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,12 +30,14 @@ final class IntegrationTasks implements AutoCloseable {
 
   private final Periodic periodic;
   private final WrappingKeys keys;
+  private final Optional<KeyCopies> keyCopies;
   private final Optional<PodPlacement> placement;
 
   IntegrationTasks(
       ControllerConfig config,
       Backend backend,
       Cluster cluster,
+      Catalog catalog,
       BooleanSupplier leads,
       Dependencies dependencies) {
     periodic = new Periodic(cluster.platform());
@@ -40,13 +46,27 @@ final class IntegrationTasks implements AutoCloseable {
     placement = wanted.podPlacement().flatMap(options -> backend.placePods(options, locations));
     placement.ifPresent(
         it -> maintain(it, () -> config.automation().podFailover() && leads.getAsBoolean()));
+    Optional<ClusterKeyStore> keyStore =
+        wanted.clusterKeySecret().flatMap(backend::clusterKeyStore);
     keys =
         new WrappingKeys(
             new KeySources(config.keyFile(), wanted.vaultLoginDir(), dependencies),
-            wanted
-                .clusterKeySecret()
-                .flatMap(backend::clusterKeyStore)
-                .map(store -> new ClusterKey(store, cluster.volumes())));
+            keyStore.map(
+                store -> new ClusterKey(store, cluster.volumes(), catalog::clusterKeyDependent)));
+    keyCopies =
+        keyStore.map(
+            store ->
+                new KeyCopies(
+                    wanted.clusterKeySecret().orElseThrow(),
+                    store::read,
+                    () ->
+                        Stream.concat(
+                            cluster.volumes().cached().values().stream()
+                                .flatMap(it -> it.key().stream()),
+                            catalog.wrappedKeys()),
+                    backend.store(),
+                    cluster.volumes()::allowsLevel));
+    keyCopies.ifPresent(it -> periodic.every(OFTEN, "key-copies", it::refresh));
     keys.cluster()
         .ifPresent(key -> periodic.every(Duration.ofMinutes(1), "cluster-key", key::ensureExists));
     backend
@@ -67,6 +87,10 @@ final class IntegrationTasks implements AutoCloseable {
             log.warn("the webhook's authority is not published yet: {}", failed.toString());
           }
         });
+  }
+
+  Optional<KeyCopies> keyCopies() {
+    return keyCopies;
   }
 
   WrappingKeys keys() {

@@ -11,7 +11,6 @@ import io.ashlar.controller.keys.ClusterKeyStore;
 import io.ashlar.controller.kubernetes.AuthoritySecret;
 import io.ashlar.controller.kubernetes.ClusterKeySecret;
 import io.ashlar.controller.kubernetes.KubernetesAuthenticator;
-import io.ashlar.controller.kubernetes.KubernetesClients;
 import io.ashlar.controller.kubernetes.KubernetesOrchestrator;
 import io.ashlar.controller.kubernetes.NamedSecrets;
 import io.ashlar.controller.kubernetes.PersistentVolumeClaims;
@@ -46,17 +45,21 @@ import java.util.stream.Stream;
 
 /** Controllers in a Kubernetes cluster: its API. */
 final class KubernetesBackend implements Backend {
-  private final KubernetesClient client = KubernetesClients.open();
-  private final KubernetesStore store = new KubernetesStore(client);
-  private final PodsByClaim pods = new PodsByClaim(client);
+  private final KubernetesClient client;
+  private final KubernetesStore store;
+  private final PodsByClaim pods;
   private final BackendConfig.Kubernetes config;
   private final Optional<TrustStore> trust;
   private final KubernetesOrchestrator orchestrator;
 
   KubernetesBackend(
+      KubernetesClient client,
       BackendConfig.Kubernetes config,
       Optional<String> drainGuardTemplate,
       Optional<String> clusterKeySecret) {
+    this.client = client;
+    this.store = new KubernetesStore(client);
+    this.pods = new PodsByClaim(client);
     this.config = config;
     upgradeDefinitions();
     this.trust = config.tlsSecret().map(this::trust);

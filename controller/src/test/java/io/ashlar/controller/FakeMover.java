@@ -15,6 +15,9 @@ import io.ashlar.control.v1.ReadFilesReply;
 import io.ashlar.control.v1.ReadFilesRequest;
 import io.ashlar.control.v1.ReadManifestRequest;
 import io.ashlar.control.v1.RenewCredentialsRequest;
+import io.ashlar.control.v1.RepositoryKey;
+import io.ashlar.control.v1.SyncKeysReply;
+import io.ashlar.control.v1.SyncKeysRequest;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -58,6 +61,22 @@ public final class FakeMover extends BackupAgentGrpc.BackupAgentImplBase {
   public void decide(DecideRequest request, StreamObserver<DecideReply> observer) {
     String decision = decisions.computeIfAbsent(request.getSubject(), _ -> request.getProposal());
     observer.onNext(DecideReply.newBuilder().setDecision(decision).build());
+    observer.onCompleted();
+  }
+
+  /** The wrapped copies of the repository's key. The first gives it its id. */
+  public final List<RepositoryKey> keys = new CopyOnWriteArrayList<>();
+
+  @Override
+  public void syncKeys(SyncKeysRequest request, StreamObserver<SyncKeysReply> observer) {
+    if (request.hasAdd()) {
+      keys.add(request.getAdd());
+    }
+    observer.onNext(
+        SyncKeysReply.newBuilder()
+            .setId(keys.isEmpty() ? "" : keys.getFirst().getId())
+            .addAllCopies(keys)
+            .build());
     observer.onCompleted();
   }
 

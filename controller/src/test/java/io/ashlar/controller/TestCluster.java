@@ -5,7 +5,14 @@ import io.ashlar.controller.ControllerConfig.ApiConfig;
 import io.ashlar.controller.ControllerConfig.BackendConfig;
 import io.ashlar.controller.ControllerConfig.Times;
 import io.ashlar.controller.api.ApiServer;
+import io.ashlar.controller.backup.BackupEnvironment;
+import io.ashlar.controller.internal.trust.TrustStore;
+import io.ashlar.controller.internal.volume.ClaimSource;
 import io.ashlar.controller.placement.SpacePolicy;
+import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.controller.store.LeaderElection;
+import io.ashlar.controller.store.embedded.EmbeddedStore;
+import io.ashlar.controller.store.embedded.SoleLeader;
 import io.ashlar.csi.server.CsiEndpoint;
 import io.ashlar.csi.v1.ControllerGrpc;
 import io.ashlar.csi.v1.ControllerGrpc.ControllerBlockingStub;
@@ -14,6 +21,7 @@ import io.ashlar.csi.v1.GroupControllerGrpc.GroupControllerBlockingStub;
 import io.ashlar.csi.v1.IdentityGrpc;
 import io.ashlar.csi.v1.IdentityGrpc.IdentityBlockingStub;
 import io.ashlar.testing.Eventually;
+import io.fabric8.kubernetes.client.KubernetesClient;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
@@ -38,6 +46,11 @@ public final class TestCluster implements AutoCloseable {
 
   static final Duration REPLACE_GRACE = Duration.ofSeconds(2);
 
+  private static final Optional<String> CLUSTER_KEY = Optional.of("ashlar-cluster-key");
+
+  /** Its nodes use plain text, whatever the configuration says. */
+  private final Optional<Backend> backend;
+
   private final Path folder;
   private final Duration callWait;
   private final boolean tls;
@@ -50,17 +63,72 @@ public final class TestCluster implements AutoCloseable {
   private ManagedChannel channel;
 
   public TestCluster(Path folder, int nodeCount, Duration callWait) throws IOException {
-    this(folder, nodeCount, callWait, false, Optional.empty());
+    this(folder, nodeCount, callWait, false, Optional.empty(), Optional.empty());
   }
 
   /** With mutual TLS and the API on the network. Nodes are added with their certificates. */
   public static TestCluster secured(Path folder, ApiServer.Remote api) throws IOException {
-    return new TestCluster(folder, 0, Duration.ofSeconds(20), true, Optional.of(api));
+    return new TestCluster(
+        folder, 0, Duration.ofSeconds(20), true, Optional.of(api), Optional.empty());
+  }
+
+  /** In namespace ashlar, with a cluster key and without nodes. It cannot be restarted. */
+  public static TestCluster onKubernetes(Path folder, KubernetesClient client, ApiServer.Remote api)
+      throws IOException {
+    return new TestCluster(
+        folder,
+        0,
+        Duration.ofSeconds(20),
+        true,
+        Optional.of(api),
+        Optional.of(
+            new KubernetesBackend(
+                client, kubernetes(Optional.empty()), Optional.empty(), CLUSTER_KEY)));
+  }
+
+  /** With one node, and these pods and secrets. It cannot be restarted. */
+  public static TestCluster in(Path folder, BackupEnvironment environment) throws IOException {
+    return new TestCluster(
+        folder,
+        1,
+        Duration.ofSeconds(20),
+        true,
+        Optional.empty(),
+        Optional.of(
+            new BackendWith(
+                new EmbeddedStore(folder.resolve("cluster.db")),
+                new SoleLeader(),
+                ClaimSource.NONE,
+                Optional.empty(),
+                environment)));
+  }
+
+  private record BackendWith(
+      ClusterStore store,
+      LeaderElection election,
+      ClaimSource claims,
+      Optional<TrustStore> trust,
+      BackupEnvironment backupEnvironment)
+      implements Backend {
+    @Override
+    public void close() {
+      store.close();
+    }
+  }
+
+  private static BackendConfig.Kubernetes kubernetes(Optional<String> tlsSecret) {
+    return new BackendConfig.Kubernetes("ashlar", "controller", tlsSecret, "ashlar-node");
   }
 
   private TestCluster(
-      Path folder, int nodeCount, Duration callWait, boolean tls, Optional<ApiServer.Remote> api)
+      Path folder,
+      int nodeCount,
+      Duration callWait,
+      boolean tls,
+      Optional<ApiServer.Remote> api,
+      Optional<Backend> backend)
       throws IOException {
+    this.backend = backend;
     this.tls = tls;
     this.remoteApi = api;
     this.folder = folder;
@@ -91,11 +159,14 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private ControllerConfig config() {
+    boolean onKubernetes = backend.filter(KubernetesBackend.class::isInstance).isPresent();
     return new ControllerConfig(
         CsiEndpoint.parse("unix://" + folder.resolve("csi.sock")),
         HostPort.parse("127.0.0.1:0"),
         HostPort.parse("127.0.0.1:0"),
-        new BackendConfig.Embedded(folder.resolve("state"), tls),
+        onKubernetes
+            ? kubernetes(Optional.of("ashlar-ca"))
+            : new BackendConfig.Embedded(folder.resolve("state"), tls),
         new Times(
             tls ? SILENCE.multipliedBy(10) : SILENCE,
             Duration.ofMillis(tls ? 5000 : 500),
@@ -104,12 +175,15 @@ public final class TestCluster implements AutoCloseable {
             callWait),
         SpacePolicy.DEFAULT,
         new ApiConfig(apiSocket(), remoteApi),
-        Optional.empty());
+        Optional.empty(),
+        ControllerConfig.Automation.DEFAULT,
+        new ControllerConfig.Integrations(
+            CLUSTER_KEY.filter(_ -> onKubernetes), Optional.empty(), Optional.empty()));
   }
 
   /** Starts one on what is in the folder; the nodes find it. */
   public void startController() throws IOException {
-    controller = Controller.start(config(), platform);
+    controller = Controller.start(config(), platform, backend);
     channel =
         NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(folder.resolve("csi.sock")))
             .channelType(NioDomainSocketChannel.class)

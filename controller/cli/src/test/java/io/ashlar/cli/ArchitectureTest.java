@@ -24,8 +24,8 @@ final class ArchitectureTest {
           .importPackages("io.ashlar.cli");
 
   /**
-   * Of Ashlar's other code it uses only the parsers of sizes, parameters, images, text, networks
-   * and certificates, the node sizing rules, and direct I/O.
+   * Of Ashlar's other code it uses only the parsers of sizes, parameters, images, text, secret
+   * files, networks and certificates, the node sizing rules, and direct I/O.
    */
   @Test
   void itIsAClientAndNothingElse() {
@@ -39,7 +39,7 @@ final class ArchitectureTest {
                         && !type.getPackageName().startsWith("io.ashlar.cli")
                         && !type.getName()
                             .matches(
-                                "io.ashlar.(model.(ByteSizes|Durations|VolumeParameter.*|ParameterType|Invariants)|tls.Pem|sys.FileDescriptorIo|internal.(image|labels|memory|network|text).*)")))
+                                "io.ashlar.(model.(ByteSizes|Durations|VolumeParameter.*|ParameterType|Invariants)|tls.Pem|backup.internal.SecretFile|sys.FileDescriptorIo|internal.(image|labels|memory|network|text).*)")))
         .check(CLASSES);
   }
 
@@ -56,6 +56,8 @@ final class ArchitectureTest {
         .definedBy(INTERNAL + ".preflight")
         .layer("bundle")
         .definedBy(INTERNAL + ".bundle")
+        .layer("kit")
+        .definedBy(INTERNAL + ".kit")
         .layer("migrate")
         .definedBy(INTERNAL + ".migrate")
         .layer("claim")
@@ -84,6 +86,8 @@ final class ArchitectureTest {
         .mayOnlyBeAccessedByLayers("command")
         .whereLayer("bundle")
         .mayOnlyBeAccessedByLayers("command")
+        .whereLayer("kit")
+        .mayOnlyBeAccessedByLayers("command")
         .whereLayer("migrate")
         .mayOnlyBeAccessedByLayers("command")
         .whereLayer("claim")
@@ -97,9 +101,10 @@ final class ArchitectureTest {
         .whereLayer("view")
         .mayOnlyBeAccessedByLayers("command", "preflight", "copy")
         .whereLayer("transport")
-        .mayOnlyBeAccessedByLayers("command", "bench", "preflight", "bundle", "migrate", "claim")
+        .mayOnlyBeAccessedByLayers(
+            "command", "kit", "bench", "preflight", "bundle", "migrate", "claim")
         .whereLayer("generated")
-        .mayOnlyBeAccessedByLayers("command", "bundle", "view", "transport")
+        .mayOnlyBeAccessedByLayers("command", "kit", "bundle", "view", "transport")
         .whereLayer("base")
         .mayNotAccessAnyLayer()
         .check(CLASSES);

@@ -80,7 +80,8 @@ public record ApiContext(
         reports,
         claims,
         pods,
-        served);
+        served,
+        Optional.empty());
   }
 
   private MetadataStatus metadataStatus() {

@@ -12,6 +12,7 @@ import io.ashlar.controller.api.internal.backup.RestoresResource;
 import io.ashlar.controller.api.internal.backup.SchedulesResource;
 import io.ashlar.controller.api.internal.backup.TargetsResource;
 import io.ashlar.controller.api.internal.cluster.AuthorityResource;
+import io.ashlar.controller.api.internal.cluster.ClusterKeyResource;
 import io.ashlar.controller.api.internal.cluster.ClusterResource;
 import io.ashlar.controller.api.internal.cluster.EventsResource;
 import io.ashlar.controller.api.internal.cluster.RecoveryResource;
@@ -158,6 +159,7 @@ public final class ApiServer implements AutoCloseable {
     all.add(new AuthorityResource(context));
     all.add(new RecoveryResource(context));
     all.add(new StatusResource(context));
+    all.add(new ClusterKeyResource(context));
     all.add(new WhatIfResource(context));
     all.add(new AttachmentsResource(context));
     all.add(new PowerLossResource(context));

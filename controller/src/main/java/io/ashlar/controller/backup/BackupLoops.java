@@ -64,7 +64,7 @@ public final class BackupLoops implements AutoCloseable {
     sasLoop = new ReconcileLoop("sas-expiry", this::readSas, context.cluster().platform());
     hooks = wiring.hooks();
     hookLoop = loop("hook", _ -> hooks.sweep());
-    scheduleLoop = loop("schedule", wiring.scheduleRunner(snapshots, hooks)::step);
+    scheduleLoop = loop("schedule", wiring.scheduleRunner(snapshots, hooks, leads)::step);
     drills = wiring.drillRunner();
     drillLoop = loop("drill", _ -> drills.step());
     rollbackLoop = loop("rollback", rollbacks::step);

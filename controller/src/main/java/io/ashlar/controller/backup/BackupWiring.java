@@ -4,6 +4,7 @@ import io.ashlar.controller.backup.internal.RestoreToClaim;
 import io.ashlar.controller.internal.tenancy.DataAccess;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.ScheduleRecord;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** Constructs the package-private classes of this package. Each call returns a new instance. */
@@ -149,7 +150,7 @@ record BackupWiring(BackupContext context) {
         new Backups(context));
   }
 
-  ScheduleRunner scheduleRunner(BackupSnapshots snapshots, Hooks hooks) {
+  ScheduleRunner scheduleRunner(BackupSnapshots snapshots, Hooks hooks, BooleanSupplier leads) {
     return new ScheduleRunner(
         context.cluster(),
         context.catalog(),
@@ -162,7 +163,8 @@ record BackupWiring(BackupContext context) {
             hooks,
             snapshots,
             new Backups(context),
-            new Targets(context)));
+            new Targets(context)),
+        new HookLanes(context.cluster().platform(), leads));
   }
 
   SnapshotBackups snapshotBackups() {

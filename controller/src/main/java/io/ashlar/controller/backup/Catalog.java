@@ -7,6 +7,7 @@ import io.ashlar.backup.Manifest;
 import io.ashlar.controller.backup.internal.Standby;
 import io.ashlar.controller.internal.history.Histories;
 import io.ashlar.controller.internal.location.Locations;
+import io.ashlar.controller.keys.internal.KeyDependents;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
@@ -22,6 +23,7 @@ import io.ashlar.controller.store.ClusterStore.Collection;
 import io.ashlar.controller.store.Records;
 import io.ashlar.controller.store.Records.Versioned;
 import io.ashlar.env.Clock;
+import io.ashlar.keys.WrappedKey;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -73,6 +75,26 @@ public final class Catalog implements AutoCloseable {
 
   public boolean isLoaded() {
     return loadedEra >= 0;
+  }
+
+  /** The keys of the targets and of their backups, from the caches. */
+  public Stream<WrappedKey> wrappedKeys() {
+    return isLoaded()
+        ? Stream.concat(
+            targets.cached().values().stream().flatMap(it -> it.key().stream()),
+            backups.cached().values().stream().flatMap(it -> it.manifest().volume().key().stream()))
+        : Stream.empty();
+  }
+
+  /** Names a target or backup that needs the cluster key. A consistent read. */
+  public Optional<String> clusterKeyDependent() {
+    return KeyDependents.first(targets, TargetRecord::key, it -> "backup target " + it.key())
+        .or(
+            () ->
+                KeyDependents.first(
+                    backups,
+                    it -> it.manifest().volume().key(),
+                    it -> "backup " + it.value().id()));
   }
 
   private List<CachedRecords<?>> caches() {

@@ -14,8 +14,8 @@ import java.util.Map;
 
 /** A pod's hooks, parsed from its annotations. An absent command is empty. Pure. */
 record HookCommands(List<String> pre, List<String> post, Duration timeout) {
-  /** A schedule takes its volumes in turn, so one pod delays the others. */
-  private static final Duration TIMEOUT_MAX = Duration.ofMinutes(5);
+  /** Also for all the pre hooks of one snapshot together, and for its post hooks. */
+  static final Duration TIMEOUT_MAX = Duration.ofMinutes(5);
 
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();

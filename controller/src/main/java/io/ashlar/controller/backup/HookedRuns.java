@@ -7,13 +7,15 @@ import io.ashlar.controller.state.SnapshotChanges;
 import io.ashlar.controller.state.VolumeKeys;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.backup.BackupRecord;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
- * Takes a schedule's snapshots and backups, between their pods' hooks if they have any. A call
- * returns false while pods wait for their snapshot, and is then to be repeated. If a hook fails,
- * the snapshot is still crash-consistent, so the call does its work and refuses afterwards.
+ * Takes a schedule's snapshots and backups, between their pods' hooks if they have any. With hooks,
+ * a call only returns the work, which blocks and is to be repeated until it returns true. If a hook
+ * fails, the snapshot is still crash-consistent, so the work takes it and refuses afterwards.
  */
 record HookedRuns(
     Catalog catalog,
@@ -26,7 +28,7 @@ record HookedRuns(
     return hooks.begun(name).isPresent();
   }
 
-  boolean snapshot(String name, List<VolumeRecord> volumes) {
+  Optional<BooleanSupplier> snapshot(String name, List<VolumeRecord> volumes, Duration interval) {
     boolean taken =
         volumes.stream()
             .allMatch(
@@ -35,26 +37,32 @@ record HookedRuns(
                             it, volumes.size() == 1 ? name : name + "@" + it.id(), false)
                         .isPresent());
     Optional<Hooks.Run> run =
-        hooks.begun(name).or(() -> taken ? Optional.empty() : hooks.of(volumes));
+        hooks.begun(name).or(() -> taken ? Optional.empty() : hooks.of(volumes, interval));
     if (run.isEmpty()) {
       take(name, volumes);
-      return true;
     }
-    if (!run.get().begin(name) || !takeAndEnd(run.get(), name, volumes)) {
+    return run.map(it -> () -> snapshotBetweenHooks(it, name, volumes));
+  }
+
+  private boolean snapshotBetweenHooks(Hooks.Run run, String name, List<VolumeRecord> volumes) {
+    if (!run.begin(name) || !takeAndEnd(run, name, volumes)) {
       return false;
     }
-    report(run.get());
+    report(run);
     return true;
   }
 
-  boolean backUp(Backups.Request request) {
+  Optional<BooleanSupplier> backUp(Backups.Request request, Duration interval) {
     List<VolumeRecord> volumes = request.volumes();
-    Optional<Hooks.Run> found = hooks.begun(request.name()).or(() -> hooks.of(volumes));
+    Optional<Hooks.Run> found = hooks.begun(request.name()).or(() -> hooks.of(volumes, interval));
     if (found.isEmpty()) {
       backups.create(request);
-      return true;
     }
-    Hooks.Run run = found.get();
+    return found.map(it -> () -> backUpBetweenHooks(it, request));
+  }
+
+  private boolean backUpBetweenHooks(Hooks.Run run, Backups.Request request) {
+    List<VolumeRecord> volumes = request.volumes();
     long recorded =
         volumes.stream()
             .map(it -> volumes.size() == 1 ? request.name() : Backups.nameFor(request.name(), it))

@@ -1,7 +1,9 @@
 package io.ashlar.controller.backup;
 
 import io.ashlar.backup.Manifest;
+import io.ashlar.controller.internal.tenancy.VolumeShape;
 import io.ashlar.controller.state.ClaimState;
+import io.ashlar.controller.state.FormatState;
 import io.ashlar.controller.state.VolumeRecord;
 import io.ashlar.controller.state.VolumeSnapshot;
 import io.ashlar.controller.state.VolumeSpec;
@@ -67,7 +69,9 @@ final class Manifests {
         taken.createdMillis(),
         taken.sizeBytes(),
         taken.restoreBytes(),
-        taken.format().name(),
+        // A raw clone of a file system counts as formatted, but no drill may mount what its user
+        // wrote.
+        (VolumeShape.of(volume).block() ? FormatState.NEVER_FORMATTED : taken.format()).name(),
         taken.fsType());
   }
 }

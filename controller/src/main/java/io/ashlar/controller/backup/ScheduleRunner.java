@@ -18,11 +18,14 @@ import io.ashlar.model.Membership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -43,6 +46,8 @@ final class ScheduleRunner {
   private final ScheduleExpiry scheduleExpiry;
   private final Schedules schedules;
   private final HookedRuns runs;
+  private final HookLanes lanes;
+  private final Map<String, OpenRun> open = new ConcurrentHashMap<>();
   private final Map<String, Long> expiredMillis = new ConcurrentHashMap<>();
 
   /** By schedule and volume. Losing an entry costs one more snapshot. */
@@ -55,7 +60,8 @@ final class ScheduleRunner {
       RepeatedSnapshots repeats,
       ScheduleExpiry scheduleExpiry,
       Schedules schedules,
-      HookedRuns runs) {
+      HookedRuns runs,
+      HookLanes lanes) {
     this.cluster = cluster;
     this.catalog = catalog;
     this.repeats = repeats;
@@ -63,6 +69,7 @@ final class ScheduleRunner {
     this.scheduleExpiry = scheduleExpiry;
     this.schedules = schedules;
     this.runs = runs;
+    this.lanes = lanes;
   }
 
   Step step(String name) {
@@ -103,7 +110,7 @@ final class ScheduleRunner {
               .map(due -> run(name, schedule, due, now))
               .orElse(schedule);
       if (!schedule.spec().suspend()
-          && (next.sinceMillis() == now
+          && (!next.sinceMillis().equals(schedule.sinceMillis())
               || Math.abs(now - expiredMillis.getOrDefault(name, 0L))
                   > EXPIRY_INTERVAL.toMillis())) {
         expiredMillis.put(name, now);
@@ -128,23 +135,91 @@ final class ScheduleRunner {
     }
     List<String> problems = new ArrayList<>();
     Schedules.unknown(spec, matching).forEach(it -> problems.add("no such volume: " + it));
+    OpenRun run =
+        open.compute(
+            name,
+            (_, old) ->
+                old != null && old.due == due && old.spec.equals(spec) && old.startedMillis <= now
+                    ? old
+                    : new OpenRun(name, spec, due, now));
+    List<String> waiting = new ArrayList<>();
     boolean retry = false;
     for (List<VolumeRecord> group :
         spec.group() ? List.of(volumes) : volumes.stream().map(List::of).toList()) {
       try {
-        if (!take(name, spec, RunNames.of(name, due), group)) {
-          return schedule;
+        if (!run.advance(group)) {
+          waiting.add(group.getFirst().spec().name() + ": its hooks are still running");
         }
       } catch (RefusedException refused) {
         problems.add(group.getFirst().spec().name() + ": " + refused.getMessage());
         retry |= Movers.isTransient(refused);
       }
     }
+    // The run stays due meanwhile, so that the next leader would repeat it.
+    if (!waiting.isEmpty() && now < run.nextMillis()) {
+      return schedule;
+    }
+    problems.addAll(waiting);
     ScheduleRecord next =
         schedule.withMessage(problems.stream().limit(3).collect(Collectors.joining("; ")));
-    return retry && now < Math.min(spec.times().nextMillis(due), due + RETRY_WINDOW.toMillis())
-        ? next
-        : next.ran(now);
+    if (retry && now < Math.min(spec.times().nextMillis(due), due + RETRY_WINDOW.toMillis())) {
+      return next;
+    }
+    open.remove(name);
+    return next.ran(waiting.isEmpty() && run.hooked.isEmpty() ? now : run.startedMillis);
+  }
+
+  /** The progress of a run that is due. Losing it costs only repeated, idempotent requests. */
+  private final class OpenRun {
+    final String schedule;
+    final ScheduleSpec spec;
+    final long due;
+    final long startedMillis;
+    final Set<String> taken = new HashSet<>();
+    final Map<String, HookLanes.Lane> hooked = new HashMap<>();
+
+    OpenRun(String schedule, ScheduleSpec spec, long due, long startedMillis) {
+      this.schedule = schedule;
+      this.spec = spec;
+      this.due = due;
+      this.startedMillis = startedMillis;
+    }
+
+    long nextMillis() {
+      return spec.times().nextMillis(startedMillis);
+    }
+
+    /** False while the volumes' hooks run, also those of an earlier run. */
+    boolean advance(List<VolumeRecord> volumes) {
+      String key = spec.group() ? schedule : schedule + "/" + volumes.getFirst().id();
+      if (lanes.isRunning(key)) {
+        return false;
+      }
+      if (hooked.containsKey(key)) {
+        requireSuccess(key);
+      } else if (!taken.contains(key)) {
+        Optional<BooleanSupplier> work = take(schedule, spec, due, volumes);
+        if (work.isPresent()) {
+          // A group may span namespaces, so it waits for the slots of none.
+          String namespace = spec.group() ? "/" + key : Hooks.namespaceOf(volumes.getFirst());
+          hooked.put(key, lanes.start(key, namespace, work.get()));
+          return false;
+        }
+        taken.add(key);
+      }
+      return true;
+    }
+
+    private void requireSuccess(String key) {
+      try {
+        hooked.get(key).requireSuccess();
+      } catch (RuntimeException failed) {
+        if (Movers.isTransient(failed) || !(failed instanceof RefusedException)) {
+          hooked.remove(key);
+        }
+        throw failed;
+      }
+    }
   }
 
   /** Meanwhile a run would take only a part of the group. */
@@ -157,8 +232,11 @@ final class ScheduleRunner {
         .isPresent();
   }
 
-  /** False while pods are between their hooks. */
-  private boolean take(String schedule, ScheduleSpec spec, String run, List<VolumeRecord> volumes) {
+  /** Returns the work that is left, if the volumes have hooks. */
+  private Optional<BooleanSupplier> take(
+      String schedule, ScheduleSpec spec, long due, List<VolumeRecord> volumes) {
+    String run = RunNames.of(schedule, due);
+    Duration interval = Duration.ofMillis(spec.times().nextMillis(due) - due);
     String name = volumes.size() == 1 ? Backups.nameFor(run, volumes.getFirst()) : run;
     if (spec.target().isEmpty()) {
       if (volumes.size() == 1 && !runs.hasBegun(name)) {
@@ -166,7 +244,7 @@ final class ScheduleRunner {
         requireNoPendingSnapshot(volume, schedule, name);
         if (spec.skipUnchanged().isPresent()) {
           if (isUnchanged(schedule, volume)) {
-            return true;
+            return Optional.empty();
           }
           // A retried run may have taken its snapshot before the last writes.
           Detached.of(volume, name)
@@ -174,7 +252,7 @@ final class ScheduleRunner {
               .ifPresent(it -> detached.put(List.of(schedule, volume.id().value()), it));
         }
       }
-      return runs.snapshot(name, volumes);
+      return runs.snapshot(name, volumes, interval);
     } else if (volumes.stream()
         .flatMap(it -> catalog.ofVolume(it.id().value(), spec.target()))
         .filter(it -> it.manifest().schedule().equals(schedule))
@@ -183,8 +261,8 @@ final class ScheduleRunner {
           Kind.WRONG_STATE, "skipped, because the previous backup is still running");
     } else {
       return runs.backUp(
-          new Backups.Request(
-              name, spec.target(), volumes, schedule, BackupRecord.Options.DEFAULT));
+          new Backups.Request(name, spec.target(), volumes, schedule, BackupRecord.Options.DEFAULT),
+          interval);
     }
   }
 

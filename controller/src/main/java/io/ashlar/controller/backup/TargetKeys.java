@@ -54,6 +54,7 @@ record TargetKeys(Movers movers, TargetCredentials credentials) {
                 Stream.concat(target.key().stream(), stored.stream()).distinct().toList(),
                 keyring)
             .wrapped();
+    requireSameKey(target, usable);
     if (target.spec().readOnly()) {
       return new Synced(target.withKey(usable), "");
     }
@@ -67,6 +68,18 @@ record TargetKeys(Movers movers, TargetCredentials credentials) {
       return new Synced(
           target.withKey(usable),
           "its key cannot be stored under the current wrapping key: " + failed.getMessage());
+    }
+  }
+
+  /** The repository's marker is not authenticated, so write access could name any stored key. */
+  private static void requireSameKey(TargetRecord target, WrappedKey found) {
+    if (target.initialized().equals(target.spec().location())
+        && target.key().filter(it -> !it.check().equals(found.check())).isPresent()) {
+      throw new RefusedException(
+          Kind.WRONG_STATE,
+          "the repository has another key than before, which does not open its earlier backups:"
+              + " another repository was copied over it. Put its objects back. If you replaced it"
+              + " on purpose, delete the target and add it again");
     }
   }
 

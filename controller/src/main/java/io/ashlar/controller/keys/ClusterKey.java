@@ -1,5 +1,6 @@
 package io.ashlar.controller.keys;
 
+import io.ashlar.controller.keys.internal.KeyDependents;
 import io.ashlar.controller.state.RefusedException;
 import io.ashlar.controller.state.RefusedException.Kind;
 import io.ashlar.controller.state.VolumeRecord;
@@ -14,6 +15,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The wrapping key of encrypted volumes for which the user supplies none. It is read for every use:
@@ -26,8 +28,20 @@ public final class ClusterKey {
 
   private final ClusterKeyStore store;
   private final Records<VolumeRecord> volumes;
+  private final Supplier<Optional<String>> otherDependent;
 
   public ClusterKey(ClusterKeyStore store, Records<VolumeRecord> volumes) {
+    this(store, volumes, Optional::empty);
+  }
+
+  /**
+   * @param otherDependent says what besides volumes needs the key, by a consistent read
+   */
+  public ClusterKey(
+      ClusterKeyStore store,
+      Records<VolumeRecord> volumes,
+      Supplier<Optional<String>> otherDependent) {
+    this.otherDependent = otherDependent;
     this.store = store;
     this.volumes = volumes;
   }
@@ -35,7 +49,7 @@ public final class ClusterKey {
   /**
    * Generates the key if there is none, so that it can be backed up before its first use.
    *
-   * @throws RefusedException if it is missing and a volume may need it
+   * @throws RefusedException if it is missing and a volume, target or backup may need it
    */
   public void ensureExists() {
     use(store.read().orElseGet(this::generate), keyring -> keyring);
@@ -94,16 +108,9 @@ public final class ClusterKey {
 
   /** By a consistent read. Includes deleted volumes whose snapshots remain. */
   private Optional<String> dependent() {
-    return volumes.list().stream()
-        .map(Records.Versioned::value)
-        .filter(volume -> volume.key().filter(WrappedKey::needsClusterKey).isPresent())
-        .map(volume -> "volume " + volume.spec().name() + " needs it")
-        .findFirst()
-        .or(
-            () ->
-                volumes.unreadable().stream()
-                    .map(record -> "the unreadable record " + record.name() + " may need it")
-                    .findFirst());
+    return KeyDependents.first(
+            volumes, VolumeRecord::key, it -> "volume " + it.value().spec().name())
+        .or(otherDependent);
   }
 
   private RefusedException missing(String dependent) {

@@ -8,6 +8,7 @@ import io.ashlar.controller.state.RefusedException.Kind;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodList;
 import io.fabric8.kubernetes.api.model.authorization.v1.SelfSubjectAccessReviewBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -42,26 +43,50 @@ final class KubernetesHookPods implements HookPods {
   private final Cache<String, Long> deniedNanos =
       CacheBuilder.newBuilder().maximumSize(10_000).build();
 
+  /** By namespace. They are only reported, so one listing serves all the volumes of a run. */
+  private final Cache<String, List<Pod>> skipped =
+      CacheBuilder.newBuilder().expireAfterWrite(DENIAL_CACHE_TIME).build();
+
   KubernetesHookPods(KubernetesClient client) {
     this.client = client;
   }
 
   @Override
   public List<HookPod> using(String namespace, String claim) {
-    if (!call(() -> hasOptedIn(namespace))) {
+    boolean permitted = call(() -> hasOptedIn(namespace));
+    List<Pod> pods =
+        permitted
+            ? withHooks(call(client.pods().inNamespace(namespace)::list))
+            : skipped.asMap().computeIfAbsent(namespace, this::listSkipped);
+    return pods.stream()
+        .filter(
+            pod ->
+                pod.getSpec().getVolumes().stream()
+                    .anyMatch(it -> Pods.claimName(pod, it).equals(Optional.of(claim))))
+        .map(pod -> describe(pod, permitted))
+        .toList();
+  }
+
+  /** Most namespaces have no hooks, so a failed listing is not held against their backups. */
+  private List<Pod> listSkipped(String namespace) {
+    try {
+      return withHooks(
+          client
+              .pods()
+              .inNamespace(namespace)
+              .list(new ListOptionsBuilder().withResourceVersion("0").build()));
+    } catch (KubernetesClientException failed) {
       return List.of();
     }
-    return call(client.pods().inNamespace(namespace)::list).getItems().stream()
+  }
+
+  private static List<Pod> withHooks(PodList pods) {
+    return pods.getItems().stream()
         .filter(
             pod ->
                 isRunning(pod)
                     && Stream.of(PRE, POST)
                         .anyMatch(pod.getMetadata().getAnnotations()::containsKey))
-        .filter(
-            pod ->
-                pod.getSpec().getVolumes().stream()
-                    .anyMatch(it -> Pods.claimName(pod, it).equals(Optional.of(claim))))
-        .map(KubernetesHookPods::describe)
         .toList();
   }
 
@@ -107,7 +132,7 @@ final class KubernetesHookPods implements HookPods {
     return "Running".equals(pod.getStatus().getPhase());
   }
 
-  private static HookPod describe(Pod pod) {
+  private static HookPod describe(Pod pod, boolean permitted) {
     ObjectMeta meta = pod.getMetadata();
     String container =
         Stream.of(CONTAINER, "kubectl.kubernetes.io/default-container")
@@ -116,7 +141,12 @@ final class KubernetesHookPods implements HookPods {
             .findFirst()
             .orElse(pod.getSpec().getContainers().getFirst().getName());
     return new HookPod(
-        meta.getNamespace(), meta.getName(), meta.getUid(), container, meta.getAnnotations());
+        meta.getNamespace(),
+        meta.getName(),
+        meta.getUid(),
+        container,
+        meta.getAnnotations(),
+        permitted);
   }
 
   @Override
@@ -126,7 +156,7 @@ final class KubernetesHookPods implements HookPods {
         .getItems()
         .stream()
         .filter(pod -> isRunning(pod) && call(() -> hasOptedIn(pod.getMetadata().getNamespace())))
-        .map(KubernetesHookPods::describe)
+        .map(pod -> describe(pod, true))
         .toList();
   }
 

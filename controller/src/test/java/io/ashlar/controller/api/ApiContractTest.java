@@ -118,6 +118,7 @@ final class ApiContractTest {
                     null,
                     Optional.empty(),
                     null,
+                    Optional.empty(),
                     Optional.empty()))
             .stream()
             .flatMap(resource -> resource.routes().stream())

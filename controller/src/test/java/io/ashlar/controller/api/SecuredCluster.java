@@ -18,6 +18,7 @@ import io.ashlar.tls.Pem;
 import io.ashlar.tls.Tls;
 import io.ashlar.tls.TlsIdentity;
 import io.ashlar.tls.TlsNames;
+import io.fabric8.kubernetes.client.KubernetesClient;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -75,6 +76,11 @@ final class SecuredCluster implements AutoCloseable {
   private final HttpClient http;
 
   SecuredCluster(Path folder) throws Exception {
+    this(folder, Optional.empty());
+  }
+
+  /** On Kubernetes, the API also has its users, and nodes use plain text. */
+  SecuredCluster(Path folder, Optional<KubernetesClient> kubernetes) throws Exception {
     CertificateAuthority own = CertificateAuthority.create(Instant.now());
     TlsIdentity server = own.identity("localhost", Instant.now());
     Files.writeString(folder.resolve("tls.crt"), Pem.of(server.chain()));
@@ -83,11 +89,13 @@ final class SecuredCluster implements AutoCloseable {
         Files.write(
             folder.resolve("users"),
             Stream.of(User.values()).map(it -> it + " " + it.role + " " + it.token()).toList());
+    ApiServer.Remote remote =
+        new ApiServer.Remote(
+            new InetSocketAddress("localhost", 0), folder, null, users, "localhost");
     cluster =
-        TestCluster.secured(
-            folder,
-            new ApiServer.Remote(
-                new InetSocketAddress("localhost", 0), folder, null, users, "localhost"));
+        kubernetes.isPresent()
+            ? TestCluster.onKubernetes(folder, kubernetes.get(), remote)
+            : TestCluster.secured(folder, remote);
     http = HttpClient.newBuilder().sslContext(trusting(own.certificate())).build();
   }
 
@@ -140,10 +148,14 @@ final class SecuredCluster implements AutoCloseable {
 
   /** Repeats a request that is in progress. */
   Response send(User user, String request) throws Exception {
+    return complete(user.token(), request);
+  }
+
+  Response complete(String token, String request) throws Exception {
     AtomicReference<Response> last = new AtomicReference<>();
     await(
         () -> {
-          last.set(send(user.token(), request));
+          last.set(send(token, request));
           return !last.get().body().contains("\"code\":\"in-progress\"");
         });
     return last.get();

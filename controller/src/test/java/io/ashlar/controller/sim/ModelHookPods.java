@@ -50,7 +50,7 @@ final class ModelHookPods implements HookPods {
 
   private static HookPod pod(String claim) {
     return new HookPod(
-        ModelSite.NAMESPACE, claim, claim, "app", Map.of(PRE, "freeze", POST, "thaw"));
+        ModelSite.NAMESPACE, claim, claim, "app", Map.of(PRE, "freeze", POST, "thaw"), true);
   }
 
   @Override

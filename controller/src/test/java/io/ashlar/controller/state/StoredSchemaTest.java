@@ -46,6 +46,8 @@ final class StoredSchemaTest {
     describe("schedule", ScheduleRecord.class, lines);
     describe("age", StoreAge.class, lines);
     describe("features", FeatureRecord.class, lines);
+    describe(
+        "key-copies", Class.forName("io.ashlar.controller.keys.internal.KeyCopies$Saved"), lines);
     describe("revocations", Revocations.class, lines);
     describe("defaults", Class.forName("io.ashlar.controller.StoredDefaults"), lines);
     describe("trust", Class.forName("io.ashlar.controller.StoredTrust"), lines);

@@ -33,8 +33,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The work of {@code ashlar backup export} and {@code mount}. The CLI has no S3 client, so it runs
- * this with the options that it has parsed; an option that was not given is empty.
+ * The work of {@code ashlar backup export}, {@code mount} and {@code cluster recovery-kit --check}.
+ * The CLI has no S3 client, so it runs this with the options that it has parsed; an option that was
+ * not given is empty.
  */
 @Command(name = "ashlar backup-export")
 final class ExportMain implements Callable<Integer> {
@@ -58,6 +59,12 @@ final class ExportMain implements Callable<Integer> {
   @Option(names = "--device", arity = "1")
   private boolean device;
 
+  @Option(names = "--check")
+  private boolean check;
+
+  @Option(names = "--check-key-file")
+  private List<String> checkedKeyFiles = new ArrayList<>();
+
   @Spec private CommandSpec spec;
 
   public static void main(String[] arguments) {
@@ -71,6 +78,9 @@ final class ExportMain implements Callable<Integer> {
     try (ObjectStore store = target.open()) {
       BackupExport export =
           new BackupExport(target.repository(store), it -> note("warning: " + it));
+      if (check) {
+        return checkKeys(export);
+      }
       if (backup.isEmpty()) {
         list(export.list());
         return 0;
@@ -103,6 +113,16 @@ final class ExportMain implements Callable<Integer> {
           EXIT_FAILED,
           "cannot write %s: %s. Check the directory and its free space.".formatted(file, failed));
     }
+  }
+
+  private int checkKeys(BackupExport export) {
+    List<Manifest> backups = export.list();
+    new KeyCheck(
+            export.repository(),
+            checkedKeyFiles.stream().map(OfflineTarget::keyring).toList(),
+            it -> spec.commandLine().getOut().println(printable(it)))
+        .run(backups);
+    return backups.isEmpty() ? EXIT_NOT_FOUND : 0;
   }
 
   private void write(BackupExport export, Manifest found) throws IOException {

@@ -150,7 +150,7 @@ final class OfflineTarget {
     return keyrings.computeIfAbsent(file, OfflineTarget::keyring).unwrap(wrapped);
   }
 
-  private static Keyring keyring(String keyFile) {
+  static Keyring keyring(String keyFile) {
     Map<String, String> entries = SecretFile.parse(read(keyFile));
     require(
         entries.containsKey("encryption-key")

@@ -3,6 +3,7 @@ package io.ashlar.sanity.backup;
 import static io.ashlar.sanity.backup.Site.await;
 import static io.ashlar.sanity.cluster.Report.say;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.csi.v1.CapacityRange;
@@ -70,6 +71,79 @@ final class DisasterRecoveryTest {
           .contains(id(groups.getLast(), part));
     }
     new Postgres(site, root, "standby", KEY).assertRecoversWith(committed);
+  }
+
+  @Test
+  void aNewClusterNeedsOnlyTheEncryptedTargetAndTheRecoveryKit() throws Exception {
+    Path kit = work.resolve("kit.yaml");
+    String checksum = backUpAndWriteKit(kit);
+    destroy();
+
+    site = new Site(work, "rebuilt", 1);
+    site.startS3();
+    Files.delete(site.s3.credentials());
+    assertThat(check(kit)).contains("read backup monday", "The kit opens the backups");
+    Path restored = Files.createDirectory(work.resolve("restored"));
+    String written = site.ashlar("cluster recovery-kit --restore %s --dir %s", kit, restored);
+    assertThat(written).contains("Target offsite is available");
+    Path key =
+        Path.of(
+            written
+                .lines()
+                .filter(it -> it.endsWith("volume.key"))
+                .findFirst()
+                .orElseThrow()
+                .substring("Wrote ".length()));
+    site.ashlar("backup restore monday data --key-secret %s", key);
+
+    assertThat(
+            checksum(
+                site.mount(
+                    "data", CsiVolume.BLOCK, Map.of("encryption-key", Files.readString(key)))))
+        .isEqualTo(checksum);
+  }
+
+  /** The target and the volume have different keys, which afterwards only the kit holds. */
+  private String backUpAndWriteKit(Path kit) throws Exception {
+    site = new Site(work, "lost", 1);
+    site.startS3();
+    Path targetKey = Files.writeString(work.resolve("target.key"), "E".repeat(43) + "=");
+    Path volumeKey = Files.writeString(work.resolve("volume.key"), KEY.get("encryption-key"));
+    site.target("offsite", "--key-secret " + targetKey);
+    CsiVolume.create(
+        site.cluster,
+        CreateVolumeRequest.newBuilder()
+            .setName("data")
+            .setCapacityRange(CapacityRange.newBuilder().setRequiredBytes(16L * Site.MIB))
+            .addVolumeCapabilities(CsiVolume.capability(CsiVolume.BLOCK))
+            .putAllSecrets(KEY)
+            .putAllParameters(Map.of("ashlar.io/replicas", "0", "ashlar.io/encryption", "true")));
+    CsiVolume volume = site.mount("data", CsiVolume.BLOCK, KEY);
+    site.onNode(
+        "dd if=/dev/urandom of=%s bs=1M seek=5 count=4 iflag=fullblock oflag=direct conv=fsync",
+        volume.target("node1"));
+    site.ashlar("backup create monday --volume data --target offsite");
+
+    Path incomplete = work.resolve("incomplete.yaml");
+    site.ashlar("cluster recovery-kit - >%s", incomplete);
+    assertThatThrownBy(() -> check(incomplete))
+        .hasMessageContaining("which the kit does not provide");
+    site.ashlar("cluster recovery-kit %s --key-secret %s", kit, volumeKey);
+    for (Path lost : List.of(targetKey, volumeKey, incomplete)) {
+      Files.delete(lost);
+    }
+    return checksum(volume);
+  }
+
+  /** On a machine that reaches the bucket, and without a controller. */
+  private String check(Path kit) throws Exception {
+    return site.onNode(
+        "%s/deploy/launch cluster recovery-kit --check %s --server unix://%s/absent.sock",
+        Site.TOP, kit, work);
+  }
+
+  private String checksum(CsiVolume volume) throws Exception {
+    return site.onNode("dd if=%s bs=1M iflag=direct status=none | cksum", volume.target("node1"));
   }
 
   private void restore(String name, String backup, boolean standby, Path key) throws Exception {

@@ -44,6 +44,7 @@ final class BackupFilesScenarioTest extends KubernetesScenario {
     asTenant("snapshot create mine --volume files/invoices");
     assertThat(asTenant("backup ls --snapshot mine")).contains("state");
     shell("test -d %1$s/manifests; ! grep -r invoices %1$s", bucket);
+    savesTheClusterKey(bucket);
 
     setPreHook("2s");
     await(
@@ -116,6 +117,21 @@ final class BackupFilesScenarioTest extends KubernetesScenario {
   }
 
   /** One that hangs, after writing its timeout to the volume. */
+  private void savesTheClusterKey(Path bucket) throws Exception {
+    await(
+        "the reminder",
+        () -> shell("kubectl ashlar status -o json").contains("ClusterKeyNotSaved"));
+    assertThat(
+            shell(
+                "kubectl ashlar cluster recovery-kit - | kubectl ashlar cluster recovery-kit"
+                    + " --check /dev/stdin --url private=file://%s",
+                bucket))
+        .contains("has every cluster key", "The kit opens the backups");
+    await(
+        "the reminder ends",
+        () -> !shell("kubectl ashlar status -o json").contains("ClusterKeyNotSaved"));
+  }
+
   private void setPreHook(String timeout) throws Exception {
     shell(
         "kubectl -n files annotate --overwrite pod/app ashlar.io/hook-timeout=%1$s"

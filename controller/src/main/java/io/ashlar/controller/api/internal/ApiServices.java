@@ -8,6 +8,7 @@ import io.ashlar.controller.internal.service.Services;
 import io.ashlar.controller.internal.status.StatusService;
 import io.ashlar.controller.internal.trust.TrustService;
 import io.ashlar.controller.internal.volume.VolumeLookup;
+import io.ashlar.controller.keys.internal.KeyCopies;
 import io.ashlar.controller.nodes.NodeChannels;
 import io.ashlar.controller.nodes.NodeStatus;
 import io.ashlar.controller.orchestrator.ClaimUsers;
@@ -26,6 +27,7 @@ import java.util.function.Supplier;
  * @param trust of the daemons; empty if they use plain text
  * @param claims empty without an orchestrator
  * @param backups empty if backups are not served
+ * @param keyCopies empty without a cluster key
  */
 public record ApiServices(
     Services services,
@@ -37,7 +39,8 @@ public record ApiServices(
     ControllerReports reports,
     Optional<Claims> claims,
     ClaimUsers pods,
-    Optional<BackupContext> backups) {
+    Optional<BackupContext> backups,
+    Optional<KeyCopies> keyCopies) {
   public Cluster cluster() {
     return services.cluster();
   }

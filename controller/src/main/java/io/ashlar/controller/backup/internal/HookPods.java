@@ -15,15 +15,17 @@ public interface HookPods {
 
   /**
    * @param container in which its hooks run
+   * @param permitted whether its namespace has opted in
    */
   record HookPod(
       String namespace,
       String name,
       String uid,
       String container,
-      Map<String, String> annotations) {}
+      Map<String, String> annotations,
+      boolean permitted) {}
 
-  /** The running ones that use the claim; none unless the namespace has opted in. */
+  /** The running ones that use the claim. */
   List<HookPod> using(String namespace, String claim);
 
   /** Those whose post hook is due. May be out of date. */

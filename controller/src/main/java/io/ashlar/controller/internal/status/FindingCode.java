@@ -53,6 +53,11 @@ public enum FindingCode {
           + " certificates invalid.",
       "Set the wrong clock, and enable time synchronization. The node joins by itself.",
       "certificates.md#a-node-is-locked-out"),
+  CLUSTER_KEY_NOT_SAVED(
+      "Data depends on the cluster key, and no copy of that key has been checked.",
+      "Run `ashlar cluster recovery-kit FILE`, store the file elsewhere, and check it with"
+          + " `--check`.",
+      "recovery-kit.md"),
   COMPUTE_NODE_CUT_OFF(
       "A node without disks cannot reach the storage network.",
       "Connect it if its pods are to use volumes.",

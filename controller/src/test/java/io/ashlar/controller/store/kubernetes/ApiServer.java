@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class ApiServer implements AutoCloseable {
   private static final Path RESOURCES = Path.of("../deploy/helm/ashlar/crds").toAbsolutePath();
-  private static final String TOKEN = "test-admin";
+  static final String TOKEN = "test-admin";
 
   private final Path folder;
   private final EtcdServers etcd;
@@ -146,12 +146,16 @@ final class ApiServer implements AutoCloseable {
 
   /** As the controller opens it; closed with the server. */
   KubernetesClient client() {
+    return client(TOKEN);
+  }
+
+  KubernetesClient client(String token) {
     KubernetesClient client =
         KubernetesClients.open(
             new ConfigBuilder()
                 .withAutoConfigure(false)
                 .withMasterUrl("https://127.0.0.1:" + port)
-                .withOauthToken(TOKEN)
+                .withOauthToken(token)
                 .withTrustCerts(true)
                 .build());
     clients.add(client);

@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
     subcommands = {
       ClusterCommands.Get.class,
       ClusterRecover.class,
+      ClusterRecoveryKit.class,
       ClusterDiscard.class,
       ClusterRotateCa.class
     })

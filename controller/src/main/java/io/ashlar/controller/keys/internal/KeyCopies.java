@@ -1,0 +1,122 @@
+package io.ashlar.controller.keys.internal;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.ashlar.controller.state.RefusedException;
+import io.ashlar.controller.store.ClusterStore;
+import io.ashlar.controller.store.Records;
+import io.ashlar.internal.text.KeyLines;
+import io.ashlar.keys.KeyException;
+import io.ashlar.keys.Keyring;
+import io.ashlar.keys.WrappedKey;
+import io.ashlar.model.StoredAs;
+import io.ashlar.model.internal.Feature;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Tracks which cluster keys a user has proven to hold a copy of. Thread-safe. */
+public final class KeyCopies {
+  private static final String RECORD = "key-copies";
+
+  private final String secret;
+  private final Supplier<Optional<String>> keys;
+  private final Supplier<Stream<WrappedKey>> inUse;
+  private final Records<Saved> records;
+  private volatile Set<String> unsaved = Set.of();
+
+  /**
+   * @param keys as {@link WrappedKey#wrappedBy} names them
+   */
+  record Saved(@StoredAs(value = "keys", since = 5) List<String> keys) {
+    Saved {
+      keys =
+          Objects.requireNonNullElse(keys, List.<String>of()).stream().distinct().sorted().toList();
+    }
+  }
+
+  /**
+   * @param keys reads the content of the Secret
+   * @param inUse the keys of all volumes, targets and backups, from the caches
+   */
+  public KeyCopies(
+      String secret,
+      Supplier<Optional<String>> keys,
+      Supplier<Stream<WrappedKey>> inUse,
+      ClusterStore store,
+      IntPredicate levelReached) {
+    this.secret = secret;
+    this.keys = keys;
+    this.inUse = inUse;
+    records = new Records<>(store, ClusterStore.Collection.CLUSTER, Saved.class, levelReached);
+  }
+
+  /** The name of the Secret with the cluster key. */
+  public String secret() {
+    return secret;
+  }
+
+  /** Periodic, so that a status report waits for neither Kubernetes nor the store. */
+  public synchronized void refresh() {
+    if (records.allows(Feature.KEY_COPIES)) {
+      Set<String> names = new HashSet<>(proofsByName().keySet());
+      records.get(RECORD).ifPresent(it -> it.value().keys().forEach(names::remove));
+      unsaved = names;
+    }
+  }
+
+  /** The keys that data depends on, and of which no copy is known. */
+  public List<String> atRisk() {
+    return needed(unsaved);
+  }
+
+  /** Records the keys that these proofs are of. Returns the others that data depends on. */
+  public List<String> prove(List<String> proofs) {
+    Map<String, String> own = proofsByName();
+    Set<String> proven = Maps.filterValues(own, proofs::contains).keySet();
+    if (!proven.isEmpty()
+        && records.allows(Feature.KEY_COPIES)
+        && records.create(RECORD, new Saved(List.copyOf(proven))).isEmpty()) {
+      var _ =
+          records.update(
+              RECORD,
+              old -> new Saved(Stream.concat(old.keys().stream(), proven.stream()).toList()));
+    }
+    refresh();
+    return needed(Sets.difference(own.keySet(), proven));
+  }
+
+  private List<String> needed(Set<String> names) {
+    return names.isEmpty()
+        ? List.of()
+        : inUse
+            .get()
+            .map(WrappedKey::wrappedBy)
+            .filter(names::contains)
+            .distinct()
+            .sorted()
+            .toList();
+  }
+
+  private Map<String, String> proofsByName() {
+    Map<String, String> proofs = new HashMap<>();
+    for (String line : KeyLines.of(keys.get().orElse(""))) {
+      try {
+        proofs.put(Keyring.ofCluster(line, secret).newKey().wrappedBy(), KeyLines.proof(line));
+      } catch (KeyException malformed) {
+        throw new RefusedException(
+            RefusedException.Kind.WRONG_STATE,
+            "a line of Secret %s is not a key: repair it",
+            secret);
+      }
+    }
+    return proofs;
+  }
+}

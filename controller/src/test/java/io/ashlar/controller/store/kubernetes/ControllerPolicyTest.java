@@ -1,0 +1,217 @@
+package io.ashlar.controller.store.kubernetes;
+
+import static io.ashlar.testing.Eventually.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.ashlar.controller.backup.internal.HookPods;
+import io.ashlar.controller.kubernetes.ClusterKeySecret;
+import io.ashlar.controller.kubernetes.KubernetesOrchestrator;
+import io.ashlar.controller.orchestrator.Orchestrator;
+import io.ashlar.model.NodeId;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What the chart's admission policies allow the controllers' account, on a real API server. */
+@Tag("server")
+final class ControllerPolicyTest {
+  private static final YAMLMapper YAML = new YAMLMapper();
+  private static final Path RESOURCES = Path.of("src/test/resources");
+
+  @TempDir static Path folder;
+  private static InstalledChart chart;
+  private static KubernetesOrchestrator adapters;
+
+  @BeforeAll
+  static void start() throws Exception {
+    chart = new InstalledChart(folder);
+    chart.create("default", Files.readString(RESOURCES.resolve("controller-policy.yaml")));
+    for (String owner : List.of("ours", "theirs")) {
+      createSnapshotsAndSession(owner);
+    }
+    assertThat(
+            send(
+                chart.admin,
+                "PATCH",
+                "persistentvolumeclaims/restored/status",
+                "{status: {phase: Bound}}"))
+        .isEmpty();
+    assertThat(send(chart.admin, "PATCH", "pods/db/status", "{status: {phase: Running}}"))
+        .isEmpty();
+    adapters = new KubernetesOrchestrator(chart.controller, "ashlar", Optional.empty());
+  }
+
+  private static void createSnapshotsAndSession(String owner) throws Exception {
+    String domain = owner.equals("ours") ? "ashlar.io" : "example.com";
+    for (String kind :
+        List.of("VolumeSnapshot", "VolumeSnapshotContent", "VolumeGroupSnapshotContent")) {
+      String plural = kind.toLowerCase(Locale.ROOT) + "s";
+      String object =
+          "{apiVersion: %s, kind: %s, metadata: {name: %s}, spec: {driver: csi.%s}}"
+              .formatted(prefix(plural).substring("apis/".length()), kind, owner, domain);
+      await(() -> send(chart.admin, "POST", plural, object).isEmpty());
+    }
+    chart.create(
+        "default",
+        Files.readString(Path.of("cli/src/main/resources/io/ashlar/cli/session.yaml"))
+            .replace("metadata:", "metadata:\n  name: " + owner)
+            .replace("ashlar.io/session", domain + "/session"));
+  }
+
+  @AfterAll
+  static void stop() {
+    try (var _ = chart) {
+      Optional.ofNullable(adapters).ifPresent(KubernetesOrchestrator::close);
+    }
+  }
+
+  private static String prefix(String path) {
+    return switch (path.split("[/?]", 2)[0]) {
+      case "pods", "persistentvolumeclaims" -> "api/v1/namespaces/default";
+      case "nodes", "persistentvolumes" -> "api/v1";
+      case "volumeattachments" -> "apis/storage.k8s.io/v1";
+      case "volumesnapshots", "volumesnapshotcontents" -> "apis/snapshot.storage.k8s.io/v1";
+      case "volumegroupsnapshotcontents" -> "apis/groupsnapshot.storage.k8s.io/v1";
+      case "certificatesigningrequests" -> "apis/certificates.k8s.io/v1";
+      default -> "apis/admissionregistration.k8s.io/v1";
+    };
+  }
+
+  /** Returns the refusal, or an empty string. */
+  private static String send(KubernetesClient client, String method, String path, String yaml)
+      throws Exception {
+    String url = client.getMasterUrl() + prefix(path) + "/" + path;
+    JsonNode body =
+        method.equals("PUT")
+            ? YAML.readerForUpdating(YAML.readTree(chart.admin.raw(url))).readValue(yaml)
+            : YAML.readTree(yaml);
+    String patch = body.isArray() ? "application/json-patch+json" : "application/merge-patch+json";
+    var http = client.getHttpClient();
+    var response =
+        http.sendAsync(
+                http.newHttpRequestBuilder()
+                    .uri(url)
+                    .method(
+                        method,
+                        method.equals("PATCH") ? patch : "application/json",
+                        body.toString())
+                    .build(),
+                String.class)
+            .get();
+    return response.isSuccessful() ? "" : response.code() + " " + response.body();
+  }
+
+  static Stream<String> requests() throws IOException {
+    return Files.readAllLines(RESOURCES.resolve("controller-policy.txt")).stream()
+        .filter(it -> !it.startsWith("#"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("requests")
+  void eachRequestGetsWhatTheTableSays(String row) throws Exception {
+    String[] cells = (row + " | {dryRun: [All]}").split(" \\| ", -1);
+    String path = cells[2] + "?dryRun=All";
+    assertThat(send(chart.admin, cells[1], path, cells[3])).as("for another user").isEmpty();
+
+    String refusal = send(chart.controller, cells[1], path, cells[3]);
+    if (cells[0].equals("allow")) {
+      assertThat(refusal).isEmpty();
+    } else {
+      assertThat(refusal).contains("the Ashlar controller may", cells[0]);
+    }
+  }
+
+  @Test
+  void aPodFailsOver() {
+    NodeId lost = new NodeId("lost");
+    Orchestrator ports = adapters.ports();
+    var node = chart.admin.nodes().withName("lost");
+    var taints = node.get().getSpec().getTaints();
+
+    ports.machines().quarantine(lost, true);
+    assertThat(node.get().getSpec().getTaints()).hasSize(taints.size() + 1);
+    var pod = ports.workloads().on(lost).getFirst();
+    ports.workloads().restart(pod);
+    ports.workloads().forceDelete(pod);
+    ports.workloads().forceDetach(lost, pod.volumes());
+    ports.machines().quarantine(lost, false);
+
+    assertThat(ports.workloads().on(lost)).isEmpty();
+    assertThat(node.get().getStatus().getVolumesInUse()).isEmpty();
+    assertThat(node.get().getSpec().getTaints()).isEqualTo(taints);
+  }
+
+  @Test
+  void hooksMarkTheirPod() {
+    HookPods hooks = adapters.backupEnvironment().hookPods().orElseThrow();
+    HookPods.HookPod pod = hooks.using("default", "ours").getFirst();
+    assertThat(pod.permitted()).isTrue();
+
+    hooks.mark(pod, "token");
+    assertThat(hooks.markOf(pod)).contains("token");
+    hooks.unmark(pod, "token");
+    assertThat(hooks.markOf(pod)).isEmpty();
+  }
+
+  @Test
+  void hooksWithoutTheBindingAreFound() {
+    Pod copy =
+        chart
+            .admin
+            .pods()
+            .inNamespace("default")
+            .withName("db")
+            .get()
+            .edit()
+            .editMetadata()
+            .withNamespace("kube-public")
+            .withResourceVersion(null)
+            .endMetadata()
+            .build();
+    Pod created = chart.admin.resource(copy).create();
+    created.getStatus().setPhase("Running");
+    chart.admin.resource(created).updateStatus();
+
+    assertThat(adapters.backupEnvironment().hookPods().orElseThrow().using("kube-public", "ours"))
+        .map(HookPods.HookPod::permitted)
+        .containsExactly(false);
+  }
+
+  @Test
+  void itCreatesKeysButNoTokens() {
+    assertThat(
+            new ClusterKeySecret(chart.controller, "ashlar", "ashlar-cluster-key")
+                .putIfAbsent("key"))
+        .isEqualTo("key");
+    assertThatThrownBy(
+            () ->
+                chart
+                    .controller
+                    .resource(
+                        """
+                        apiVersion: v1
+                        kind: Secret
+                        type: kubernetes.io/service-account-token
+                        metadata: {name: ashlar-ca-copy, namespace: ashlar, annotations: {kubernetes.io/service-account.name: default}}
+                        """)
+                    .dryRun()
+                    .serverSideApply())
+        .hasMessageContaining("may not request the token");
+  }
+}
