@@ -173,9 +173,19 @@ final class CloneScenario {
     }
     if (world.random.nextBoolean()) {
       timeline.note("source_changes_refused", source.name);
-      Violation.require(!succeeds(() -> LinkedClones.set(services(), source.volume.id, "replicas", "" + (source.replicas - 1))), "a source may drop a replica that its clone shares");
-timeline.runUntilCalm();
-Violation.require(clones.deferring().size() == source.replicas + 1 && source.volume.replicas.size() == source.replicas + 1, "a refused change ends the sharing: %s", source.volume); }
+      Violation.require(
+          !succeeds(
+              () ->
+                  LinkedClones.set(
+                      services(), source.volume.id, "replicas", "" + (source.replicas - 1))),
+          "a source may drop a replica that its clone shares");
+      timeline.runUntilCalm();
+      Violation.require(
+          clones.deferring().size() == source.replicas + 1
+              && source.volume.replicas.size() == source.replicas + 1,
+          "a refused change ends the sharing: %s",
+          source.volume);
+    }
     timeline.note("flattenings", clone.name);
     repeat(() -> LinkedClones.set(services(), clone.volume.id, "clone-mode", "full"));
     repeat(

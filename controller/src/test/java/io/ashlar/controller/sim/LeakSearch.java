@@ -19,12 +19,12 @@ import java.util.stream.Stream;
  */
 final class LeakSearch {
   /**
-   * A ring buffer, caches of fixed size, and maps whose expired entries go when they are next
-   * used.
+   * A ring buffer, caches of fixed size, and maps whose expired entries go when they are next used.
    */
   private static final Set<String> BOUNDED =
       Set.of(
-          "EventLog.events", "NodeDirectory.orchestratedNode",
+          "EventLog.events",
+          "NodeDirectory.orchestratedNode",
           "Catalog.listingRequestedFor",
           "SpaceAdmission.abandoned",
           "SpaceAdmission.yielding",

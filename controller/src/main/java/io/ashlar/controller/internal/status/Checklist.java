@@ -65,6 +65,9 @@ public record Checklist(List<Item> items) {
                         + " time such as 24h.")
                 .orElse(passed("trash", "Every volume would go to the trash.")),
             rules
+                .reported("key", FindingCode.CLUSTER_KEY_NOT_SAVED)
+                .orElse(passed("key", "No data depends on a generated key without a saved copy.")),
+            rules
                 .lacking(
                     "replicas",
                     it -> it.replicas < 2,

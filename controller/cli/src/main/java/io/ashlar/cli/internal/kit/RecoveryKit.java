@@ -117,12 +117,14 @@ public record RecoveryKit(
   }
 
   static Optional<RecoveryKit> parse(byte[] file) {
-    try { String text = TextFiles.decode(file);
+    try {
+      String text = TextFiles.decode(file);
       // A truncated document can still be valid, so a kit has YAML's end marker.
       return text.strip().endsWith("\n...")
           ? Optional.ofNullable(YAML.readValue(text, RecoveryKit.class))
           : Optional.empty();
-    } catch (JsonProcessingException | IllegalArgumentException malformed) { // its message would quote keys
+    } catch (JsonProcessingException
+        | IllegalArgumentException malformed) { // its message would quote keys
       return Optional.empty();
     }
   }
