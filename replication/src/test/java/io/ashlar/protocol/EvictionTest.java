@@ -144,4 +144,20 @@ final class EvictionTest {
     cluster.pass(11_000);
     assertThat(cluster.membership().inSync()).hasSize(3);
   }
+
+  @Test
+  void anEvictionWithAnUnknownOutcomeIsResolved() {
+    serve(FailureMode.SOFT, 3);
+    cut(3);
+    cluster.recordGoesOutAt(next -> next.inSyncCount() == 2);
+    var write = cluster.write(0);
+    cluster.pass(3_000);
+    assertThat(write).isNotDone();
+    cluster.member(3).reappear();
+    cluster.pass(500);
+    cluster.recordIsOut(false);
+    cluster.pass(3_000);
+    assertThat(write).isCompletedWithValue(BlockRequest.Status.OK);
+    assertThat(cluster.membership().inSync()).hasSize(3);
+  }
 }

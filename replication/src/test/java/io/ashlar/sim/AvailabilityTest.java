@@ -2,6 +2,7 @@ package io.ashlar.sim;
 
 import static io.ashlar.sim.SimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.ashlar.sim.GrayFaults.Kind;
 import java.util.function.Consumer;
@@ -20,15 +21,21 @@ final class AvailabilityTest {
           .orElseThrow();
 
   private SimSummary faults(boolean atAttachedNode, Consumer<Availability> faults) {
-    return cluster.runWith(
-        () -> {
-          SimNode bad =
-              cluster.nodes().stream()
-                  .filter(it -> (it == cluster.consumer()) == atAttachedNode)
-                  .findFirst()
-                  .orElseThrow();
-          faults.accept(new Availability(cluster, new SimRng(1), bad));
-        });
+    assertThatCode(
+            () ->
+                cluster.runWith(
+                    () ->
+                        faults.accept(
+                            new Availability(cluster, new SimRng(1), node(atAttachedNode)))))
+        .doesNotThrowAnyException();
+    return cluster.summary();
+  }
+
+  private SimNode node(boolean attached) {
+    return cluster.nodes().stream()
+        .filter(it -> (it == cluster.consumer()) == attached)
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test
@@ -53,6 +60,11 @@ final class AvailabilityTest {
         faults(
             true,
             run -> {
+              // A read that waits for a lease, and not behind a write.
+              cluster
+                  .events()
+                  .after(
+                      6 * SECOND, () -> cluster.consumer().client().orElseThrow().readBlocks(0, 1));
               run.suffer(Kind.CUT_FROM_PEERS, 20 * SECOND);
               run.endure(Kind.POWER_LOSS);
             });
