@@ -39,9 +39,23 @@ public final class DrainPolicy {
 
   public static Stream<Member> remaining(NodeDirectory nodes, Drains drains, VolumeRecord record) {
     return record.replicas().stream()
-        .filter(member -> !member.leaving() && member.state() != ReplicaState.FAILED)
+        .filter(member -> member.state() != ReplicaState.FAILED)
+        .filter(member -> !member.leaving() || isStranded(nodes, drains, record, member))
         .filter(member -> nodes.isReachable(member.node()))
         .filter(it -> !nodes.isCordoned(it.node()) || awaitsTurn(nodes, drains, it.node()));
+  }
+
+  /**
+   * A leaving replica that has found no successor stays on its node, which awaits its turn. Without
+   * it, the only drain that could end would wait for one that cannot.
+   */
+  private static boolean isStranded(
+      NodeDirectory nodes, Drains drains, VolumeRecord record, Member member) {
+    return member.inSync()
+        && record.copiesMissing() > 0
+        && record.replicas().stream().filter(Member::leaving).count() == 1
+        && nodes.isActive(member.node())
+        && awaitsTurn(nodes, drains, member.node());
   }
 
   /**
@@ -71,7 +85,8 @@ public final class DrainPolicy {
         .min(Comparator.comparing(Member::inSync))
         .filter(
             _ ->
-                remaining(nodes, drains, record).count() + Math.max(0, record.copiesMissing())
+                remaining(nodes, drains, record).filter(it -> !it.leaving()).count()
+                        + Math.max(0, record.copiesMissing())
                     < record.spec().copiesToWrite());
   }
 
