@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.block.BlockRequest;
 import io.ashlar.model.FailureMode;
 import io.ashlar.model.ReplicaState;
+import io.ashlar.protocol.internal.UnverifiedTail;
 import java.util.Arrays;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
@@ -159,5 +160,14 @@ final class EvictionTest {
     cluster.pass(3_000);
     assertThat(write).isCompletedWithValue(BlockRequest.Status.OK);
     assertThat(cluster.membership().inSync()).hasSize(3);
+  }
+
+  @Test
+  void aReplicaWithAnUnverifiedTailIsResyncedEvenIfTheVolumeIsIdle() {
+    serve(FailureMode.SOFT, 2);
+    cluster.member(2).attempt = UnverifiedTail.ATTEMPT;
+    cluster.member(2).loseLink();
+    cluster.pass(1_000);
+    assertThat(cluster.machine().counters().joins).isOne();
   }
 }

@@ -38,6 +38,7 @@ final class ScriptedMember {
   /** What it says of itself. */
   boolean clean = true;
 
+  long attempt;
   long highest;
   long watermark;
   long durable;
@@ -158,7 +159,7 @@ final class ScriptedMember {
   private Message answerTo(Message message) {
     long request = message.request();
     return switch (message) {
-      case Hello hello -> new Welcome(request, promise, 1, clean, true, 0, highest, 0);
+      case Hello hello -> new Welcome(request, promise, 1, clean, true, attempt, highest, 0);
       case Seal seal -> {
         promise = seal.epoch();
         yield new Sealed(

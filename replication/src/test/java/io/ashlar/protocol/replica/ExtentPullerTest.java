@@ -169,4 +169,17 @@ final class ExtentPullerTest {
     storeSays(Result.OK);
     assertThat(outcomes).containsExactly(Outcome.OK);
   }
+
+  @Test
+  void anExtentThatIsCorruptOnEverySourceIsStoredAsItIs() {
+    send(BlockKind.CORRUPT);
+    send();
+    assertThat(replaced).hasSize(2);
+    storeSays(Result.OK);
+    storeSays(Result.OK);
+    connect(1);
+    send(BlockKind.CORRUPT);
+    storeSays(Result.OK);
+    assertThat(outcomes).containsExactly(Outcome.OK);
+  }
 }
