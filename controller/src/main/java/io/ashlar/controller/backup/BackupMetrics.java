@@ -97,6 +97,11 @@ final class BackupMetrics {
     scheduled = next;
   }
 
+  /** The leader's term has ended. */
+  void forgetSelection() {
+    scheduled = Map.of();
+  }
+
   synchronized String scrape() {
     List<Row<?>> ages = new ArrayList<>();
     List<Row<?>> standbys = new ArrayList<>();

@@ -28,6 +28,7 @@ final class LeakSearch {
           "Catalog.listingRequestedFor",
           "SpaceAdmission.abandoned",
           "SpaceAdmission.yielding",
+          "SourceFollowing.waits",
           "ReplicaAddition.failedAtNanos");
 
   private final World world;
