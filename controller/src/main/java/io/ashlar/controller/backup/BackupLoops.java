@@ -167,6 +167,8 @@ public final class BackupLoops implements AutoCloseable {
   public void refreshMetrics() {
     if (isActive()) {
       metrics.refreshSelection();
+    } else {
+      metrics.forgetSelection();
     }
   }
 

@@ -97,7 +97,7 @@ final class BackupMetrics {
     scheduled = next;
   }
 
-  /** The leader's term has ended. */
+  /** This controller does not lead. */
   void forgetSelection() {
     scheduled = Map.of();
   }
