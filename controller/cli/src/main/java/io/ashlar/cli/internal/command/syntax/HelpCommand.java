@@ -4,18 +4,22 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** {@code ashlar help}, which unlike picocli's reaches nested commands. */
-@Command(
-    name = "help",
-    mixinStandardHelpOptions = true,
-    description = "Shows the help of a command.")
+@Command(name = "help", helpCommand = true, description = "Shows the help of a command.")
 public final class HelpCommand implements Runnable {
   @Parameters(index = "0..*", paramLabel = "COMMAND", description = "Such as 'volume create'.")
   private List<String> words = new ArrayList<>();
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Show this help message and exit.")
+  boolean help;
 
   @Spec private CommandSpec spec;
 
