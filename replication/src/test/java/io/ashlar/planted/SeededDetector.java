@@ -20,6 +20,7 @@ record SeededDetector(Workload workload, long seed) implements Detector {
     CIPHER("CipherRun", "run", 10),
     EXPAND("ClusterSimMain", "runExpandSeed", 50),
     OPERATIONS("ClusterSimMain", "runOperationsSeed", 10),
+    DRAINS("ClusterSimMain", "runDrainsSeed", 10),
     MIXED("ClusterSimMain", "runMixedSeed", 10),
     CLONES("ClusterSimMain", "runClonesSeed", 20),
     CLUSTER("ClusterSimMain", "runSeed", 5);

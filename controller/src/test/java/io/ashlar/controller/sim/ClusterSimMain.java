@@ -106,6 +106,11 @@ public final class ClusterSimMain {
     run(seed, Preset.PLACEMENT);
   }
 
+  static void runDrainsSeed(long seed) {
+    captureLog(false);
+    run(seed, Preset.DRAINS);
+  }
+
   static void runClonesSeed(long seed) {
     captureLog(false);
     run(seed, Preset.CLONES);

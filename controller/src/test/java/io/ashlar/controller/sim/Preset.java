@@ -4,6 +4,7 @@ package io.ashlar.controller.sim;
 enum Preset {
   ALL,
   PLACEMENT,
+  DRAINS,
   CLASSES,
   MIXED,
   DRILLS,
@@ -15,6 +16,7 @@ enum Preset {
   Runnable scenario(ClusterRun run) {
     return switch (this) {
       case ALL, PLACEMENT, CLASSES -> new RandomScenario(run)::run;
+      case DRAINS -> new RandomScenario(run)::upgradeNodePool;
       case MIXED -> new MixedScenario(run)::run;
       case DRILLS -> new DrillScenario(run)::run;
       case CLONES -> new CloneScenario(run)::run;

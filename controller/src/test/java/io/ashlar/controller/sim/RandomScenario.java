@@ -110,6 +110,13 @@ final class RandomScenario {
     }
   }
 
+  /** Only the episode that most seeds lack. */
+  void upgradeNodePool() {
+    install();
+    new PoolUpgrade(world, timeline, faults).run();
+    converge();
+  }
+
   private void schedule() {
     world.controllers.any().client().schedule(RetentionChecks.SCHEDULE, "0 3 1,15 * *", keep);
   }
