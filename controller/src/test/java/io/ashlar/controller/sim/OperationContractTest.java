@@ -129,7 +129,7 @@ final class OperationContractTest {
   void unreachableDataReplacesNothing() {
     Replacing it = new Replacing(1);
     lose(2);
-    assertThat(it.begin().orElseThrow()).contains("no reachable in-sync replica", "node2");
+    assertThat(it.begin().orElse("accepted")).contains("no reachable in-sync replica", "node2");
     assertThat(site.record(it.current).replacement()).isEmpty();
   }
 
