@@ -62,6 +62,21 @@ final class GroupSnapshotsTest {
     cluster.node(1).calls().clear();
   }
 
+  /**
+   * As the snapshotter does: on a busy machine, the barrier may expire in every attempt of a call.
+   */
+  private VolumeGroupSnapshot takeWithRetries() {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return take("g", first, second);
+      } catch (StatusRuntimeException refused) {
+        if (attempt == 5 || refused.getStatus().getCode() != io.grpc.Status.Code.ABORTED) {
+          throw refused;
+        }
+      }
+    }
+  }
+
   private VolumeGroupSnapshot take(String name, String... volumes) {
     return cluster
         .groups()
@@ -132,11 +147,11 @@ final class GroupSnapshotsTest {
             call -> {
               if (call.equals("release") && asked.compareAndSet(false, true)) {
                 // On another thread, so that it outlives a release request that times out.
-                var _ = again.completeAsync(() -> take("g", first, second)).join();
+                var _ = again.completeAsync(this::takeWithRetries).join();
               }
             });
 
-    assertThat(take("g", first, second)).isEqualTo(again.orTimeout(1, TimeUnit.MINUTES).join());
+    assertThat(takeWithRetries()).isEqualTo(again.orTimeout(1, TimeUnit.MINUTES).join());
     assertThat(listed()).isEqualTo(2);
   }
 

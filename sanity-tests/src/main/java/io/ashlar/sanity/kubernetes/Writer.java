@@ -85,6 +85,8 @@ final class Writer {
             RUNNING_SECONDS,
             () -> kube.field("pvc/" + name, ".status.phase").equals("Bound"));
     awaitWriting();
+    // The kubelet may report the phase only after the first write.
+    kube.await(name + " runs", RUNNING_SECONDS, () -> !pod().isEmpty());
     say(
         line(
             "  %s: bound after %.1f s, written to after %.1f s, on %s",
