@@ -356,7 +356,12 @@ public final class SimCluster {
 
   void await(String what, BooleanSupplier condition) {
     long end = events.now() + 60 * SECOND;
+    long flapsForgotten = events.now() + SimLinks.FLAP_MEMORY;
     while (!condition.getAsBoolean()) {
+      // A replica behind a link that has flapped stays out, but no request may wait for it.
+      if (events.now() < flapsForgotten && links.distrustsEvictedReplica() && outstanding() == 0) {
+        end = events.now() + 60 * SECOND;
+      }
       if (events.now() > end) {
         throw new SimFailure("not " + what + " within 60 s: " + describe());
       }

@@ -29,6 +29,9 @@ import java.util.stream.Stream;
  * controller's advice, and says which nodes the volume should leave.
  */
 final class SimLinks {
+  /** How long a link counts as flapping after its outages. */
+  static final long FLAP_MEMORY = 300 * SECOND;
+
   private static final long HEARTBEAT_TIMEOUT = 5 * SECOND;
   private static final long SETTLE_TIME = 10 * SECOND;
   private static final int PACKETS = 32;
@@ -157,6 +160,10 @@ final class SimLinks {
 
   boolean isAlive(NodeId node) {
     return silentFor(node) <= HEARTBEAT_TIMEOUT;
+  }
+
+  boolean distrustsEvictedReplica() {
+    return members().anyMatch(it -> !it.inSync() && !graph.faultyPeers(it.node()).isEmpty());
   }
 
   Set<NodeId> culprits() {
