@@ -20,6 +20,7 @@ final class Kube {
   private static final long COMMAND_SECONDS = 120;
   private static final long HELM_SECONDS = 660;
   private static final long POLL_MILLIS = 200;
+  private static final long POLL_MILLIS_MAX = 1_000;
 
   private final Path top;
   private final Path dir;
@@ -180,7 +181,9 @@ final class Kube {
       if (System.nanoTime() - start > patience * seconds * 1_000_000_000L) {
         throw new IOException("not within " + patience * seconds + " s: " + what + last);
       }
-      Thread.sleep(POLL_MILLIS * patience * patience);
+      // Each poll starts kubectl, which takes processor time from the cluster.
+      long backoff = Math.min((System.nanoTime() - start) / 10_000_000, POLL_MILLIS_MAX);
+      Thread.sleep(Math.max(backoff, POLL_MILLIS * patience * patience));
     }
   }
 

@@ -5,6 +5,7 @@ import static io.ashlar.sanity.cluster.Report.say;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
  * of one, so that it comes back elsewhere when its node is lost.
  */
 final class Writer {
+  private static final long STATUS_SECONDS = 60;
   private static final long RUNNING_SECONDS = 180;
 
   private final Kube kube;
@@ -85,8 +87,7 @@ final class Writer {
             RUNNING_SECONDS,
             () -> kube.field("pvc/" + name, ".status.phase").equals("Bound"));
     awaitWriting();
-    // The kubelet may report the phase only after the first write.
-    kube.await(name + " runs", RUNNING_SECONDS, () -> !pod().isEmpty());
+
     say(
         line(
             "  %s: bound after %.1f s, written to after %.1f s, on %s",
@@ -178,7 +179,20 @@ final class Writer {
             .toList());
   }
 
+  /** Waits briefly, since the kubelet may report a pod as running only after its first writes. */
   String pod() throws IOException, InterruptedException {
+    AtomicReference<String> pod = new AtomicReference<>();
+    kube.await(
+        name + " runs",
+        STATUS_SECONDS,
+        () -> {
+          pod.set(runningPod());
+          return true;
+        });
+    return pod.get();
+  }
+
+  private String runningPod() throws IOException, InterruptedException {
     return kube.kubectl(
         "get",
         "pods",
