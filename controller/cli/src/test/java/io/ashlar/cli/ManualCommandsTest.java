@@ -2,16 +2,22 @@ package io.ashlar.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.cli.internal.CannedServer;
 import io.ashlar.cli.internal.command.syntax.Invocation;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -35,7 +41,14 @@ final class ManualCommandsTest {
           "(controller|device-holder|nfs-gateway|node daemon|node"
               + " --|local-volume|backup-export|disk inspect).*|[a-z ]+ 1");
 
+  /** These use nothing but the API, so they are safe to run against a canned server. */
+  private static final Pattern RUNNABLE = Pattern.compile(
+      "(schedule|snapshot|trash|operation|volume (rewind|history)|cluster recover"
+      + "|backup (target|create|verify|restore|restore-namespace|promote|demote))( .*)?");
+
   private final CommandLine root = Main.commandLine();
+
+  @TempDir Path folder;
 
   @Test
   void everyCommandInTheManualParses() throws IOException {
@@ -65,9 +78,10 @@ final class ManualCommandsTest {
                 $ kubectl ashlar volume rewind data    # lacks --to
                 $ ashlar volume rewind data \\
                   --to '1h ago' | cat
+                $ ashlar schedule set hourly --cron @hourly --namespace shop    # lacks --keep
                 ```
                 """))
-        .hasSize(3);
+        .hasSize(4).anyMatch(it -> it.contains("does not say what to keep"));
   }
 
   private static List<String> examples(String page) {
@@ -104,6 +118,9 @@ final class ManualCommandsTest {
         Invocation.of(
             root,
             WORD.matcher(line).results().map(it -> it.group().replaceAll("['\"]", "")).toList());
+    if (complete && RUNNABLE.matcher(line).matches()) {
+      return refusal(List.of(invocation.words())).map(it -> line + ": " + it).stream();
+    }
     invocation.command().getCommandSpec().parser().collectErrors(true);
     return Stream.iterate(
             root.parseArgs(invocation.words()), Objects::nonNull, ParseResult::subcommand)
@@ -111,6 +128,21 @@ final class ManualCommandsTest {
         .filter(it -> complete || it instanceof UnmatchedArgumentException)
         .limit(1)
         .map(it -> line + ": " + it.getMessage());
+  }
+
+  /** Runs a command up to its first request, since it checks more than the parser does. */
+  private Optional<String> refusal(List<String> words) {
+    Path socket = folder.resolve("s");
+    StringWriter error = new StringWriter();
+    try (CannedServer server = new CannedServer(socket, "404 {}")) {
+      var _ = Main.commandLine(Invocation.mayName(words))
+          .setErr(new PrintWriter(error))
+          .execute(Stream.concat(words.stream(), Stream.of("--server=unix://" + socket)).toArray(String[]::new));
+      Files.delete(socket);
+      return server.requests().isEmpty() ? Optional.of(error.toString()) : Optional.empty();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 
   @Test
