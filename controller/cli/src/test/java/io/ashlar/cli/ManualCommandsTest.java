@@ -42,9 +42,10 @@ final class ManualCommandsTest {
               + " --|local-volume|backup-export|disk inspect).*|[a-z ]+ 1");
 
   /** These use nothing but the API, so they are safe to run against a canned server. */
-  private static final Pattern RUNNABLE = Pattern.compile(
-      "(schedule|snapshot|trash|operation|volume (rewind|history)|cluster recover"
-      + "|backup (target|create|verify|restore|restore-namespace|promote|demote))( .*)?");
+  private static final Pattern RUNNABLE =
+      Pattern.compile(
+          "(schedule|snapshot|trash|operation|volume (rewind|history)|cluster recover"
+              + "|backup (target|create|verify|restore|restore-namespace|promote|demote))( .*)?");
 
   private final CommandLine root = Main.commandLine();
 
@@ -81,7 +82,8 @@ final class ManualCommandsTest {
                 $ ashlar schedule set hourly --cron @hourly --namespace shop    # lacks --keep
                 ```
                 """))
-        .hasSize(4).anyMatch(it -> it.contains("does not say what to keep"));
+        .hasSize(4)
+        .anyMatch(it -> it.contains("does not say what to keep"));
   }
 
   private static List<String> examples(String page) {
@@ -135,9 +137,12 @@ final class ManualCommandsTest {
     Path socket = folder.resolve("s");
     StringWriter error = new StringWriter();
     try (CannedServer server = new CannedServer(socket, "404 {}")) {
-      var _ = Main.commandLine(Invocation.mayName(words))
-          .setErr(new PrintWriter(error))
-          .execute(Stream.concat(words.stream(), Stream.of("--server=unix://" + socket)).toArray(String[]::new));
+      var _ =
+          Main.commandLine(Invocation.mayName(words))
+              .setErr(new PrintWriter(error))
+              .execute(
+                  Stream.concat(words.stream(), Stream.of("--server=unix://" + socket))
+                      .toArray(String[]::new));
       Files.delete(socket);
       return server.requests().isEmpty() ? Optional.of(error.toString()) : Optional.empty();
     } catch (IOException failed) {
