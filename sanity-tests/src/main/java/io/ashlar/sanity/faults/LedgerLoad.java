@@ -21,6 +21,9 @@ final class LedgerLoad {
   record Pace(int threads, int pauseMillisMax) {
     static final Pace BUSY = new Pace(4, 4);
 
+    /** Leaves processor time for daemons that start meanwhile. */
+    static final Pace STEADY = new Pace(4, 80);
+
     /** For hundreds of volumes at the same time. */
     static final Pace LIGHT = new Pace(1, 2_000);
   }

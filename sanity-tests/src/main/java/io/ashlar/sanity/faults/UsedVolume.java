@@ -66,6 +66,11 @@ final class UsedVolume {
     return this;
   }
 
+  UsedVolume steadily() {
+    pace = LedgerLoad.Pace.STEADY;
+    return this;
+  }
+
   String name() {
     return name;
   }

@@ -15,6 +15,7 @@ import io.ashlar.testing.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,9 +108,10 @@ final class RollingUpgradeTest {
   void controllerFirstRaisesTheLevelAfterTheLastNode() throws Exception {
     replace(CONTROLLER, current);
     replace("node1", current);
-    provisionAndMove("node3", "node1");
     replace("node2", current);
-    assertLevelStays();
+    Instant couldRise = Instant.now();
+    provisionAndMove("node3", "node1");
+    assertLevelStays(couldRise);
     replace("node3", current);
     Eventually.await(() -> featureLevel() == FeatureLevel.SUPPORTED);
     assertHealthy("the feature level is " + featureLevel());
@@ -130,9 +132,10 @@ final class RollingUpgradeTest {
     replace("node2", current);
     replace("node3", current);
     replace(CONTROLLER, current, "--max-feature-level=" + from.featureLevel());
-    assertLevelStays();
+    Instant couldRise = Instant.now();
     provisionAndMove(
         "node2", "node3"); // records and replicas that only the new version has written
+    assertLevelStays(couldRise);
     List<String> snapshots = snapshots();
 
     replace(CONTROLLER, release);
@@ -150,7 +153,7 @@ final class RollingUpgradeTest {
 
   private UsedVolume startVolume(String name, String node, Map<String, String> parameters)
       throws Exception {
-    UsedVolume volume = new UsedVolume(cluster, random.split(), name, 8, 2, parameters);
+    UsedVolume volume = new UsedVolume(cluster, random.split(), name, 8, 2, parameters).steadily();
     volume.use(node);
     volumes.add(volume);
     return volume;
@@ -207,8 +210,9 @@ final class RollingUpgradeTest {
             .formatted(step, volumes.stream().mapToLong(UsedVolume::writes).sum()));
   }
 
-  private void assertLevelStays() throws Exception {
-    Thread.sleep(LEVEL_DELAY); // the level never falls, so one look at the end is enough
+  private void assertLevelStays(Instant since) throws Exception {
+    // The level never falls, so one look at the end is enough.
+    Thread.sleep(Duration.between(Instant.now(), since.plus(LEVEL_DELAY)));
     assertThat(featureLevel()).isEqualTo(from.featureLevel());
   }
 
