@@ -41,7 +41,7 @@ final class FailureStories {
         Scenario.onMachines("the API server is away", false, this::apiAway),
         Scenario.onMachines("the kubelet is killed", true, this::kubeletKilled),
         Scenario.onMachines("a node with a copy is switched off", true, this::replicaNodeOff),
-        Scenario.onMachines("the pod's node is switched off", false, this::consumerNodeOff),
+        Scenario.onMachines("the pod's node is switched off", true, this::consumerNodeOff),
         new Scenario("the pod is deleted", false, this::end));
   }
 

@@ -1,6 +1,7 @@
 package io.ashlar.sanity.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,7 @@ final class NodePoolTest extends KubernetesScenario {
     aGuardWaitsForAFullNode(replicated);
     assertThat(kube.kubectl("get", "pdb", "-o", "jsonpath={.items[*].spec.maxUnavailable}"))
         .doesNotContain("0");
+    aDrainThatWouldStopWritesIsRefusedUntilItIsOverridden();
     everyNodeIsCordonedAndThenReplaced(single, replicated);
   }
 
@@ -141,12 +143,18 @@ final class NodePoolTest extends KubernetesScenario {
       throws Exception {
     kube.kubectl("label", "--overwrite", "pvc", replicated.name(), "ashlar.io/replicas=1");
     assertThat(volumes.nodesOfCopies(single.volume())).containsExactly("worker2");
+    Writer detached =
+        new Writer(kube, "detached", false)
+            .preferring("worker1")
+            .start("ashlar", "128Mi", "{ashlar.io/replicas: \"0\"}");
+    kube.kubectl("scale", "deployment", "detached", "--replicas=0");
     kube.kubectl("cordon", "worker1", "worker2", "worker3");
     for (String node : List.of("worker2", "worker3", "worker1")) {
       drainAndReplace(node);
     }
 
-    for (Writer writer : List.of(single, replicated)) {
+    kube.kubectl("scale", "deployment", "detached", "--replicas=1");
+    for (Writer writer : List.of(single, replicated, detached)) {
       verify(writer);
       assertThat(writer.acks().all())
           .as("a blank volume would restart the numbering")
@@ -155,6 +163,39 @@ final class NodePoolTest extends KubernetesScenario {
       awaitState(writer.volume(), "Healthy");
     }
     installation.awaitReady();
+    assertThat(ashlar("node", "list")).doesNotContain("cordoned", "draining", "silent");
+  }
+
+  private void aDrainThatWouldStopWritesIsRefusedUntilItIsOverridden() throws Exception {
+    Writer writer =
+        new Writer(kube, "hard", false)
+            .preferring("worker1")
+            .start("ashlar", "128Mi", "{ashlar.io/replicas: \"2\", ashlar.io/failure-mode: hard}");
+    String replicas = ".status.record.membership.members[*].incarnation";
+    String before = volumes.field(writer.volume(), replicas);
+    await(
+        "the new volume is guarded",
+        () ->
+            kube.kubectl(
+                    "get",
+                    "pods",
+                    "-l",
+                    "ashlar.io/drain-guard",
+                    "--field-selector=spec.nodeName=worker3")
+                .contains("Running"));
+
+    assertThatThrownBy(() -> drain("worker3", 12)).hasMessageContaining("disruption budget");
+    assertThat(awaitEvent("worker3", "DrainBlocked")).contains("ashlar.io/allow-drain=true");
+    kube.kubectl("annotate", "node", "worker3", "ashlar.io/allow-drain=true");
+    drain("worker3", 110);
+    kube.kubectl("uncordon", "worker3");
+    kube.kubectl("annotate", "node", "worker3", "ashlar.io/allow-drain-");
+
+    verify(writer);
+    assertThat(volumes.field(writer.volume(), replicas)).isEqualTo(before);
+    String volume = writer.volume();
+    writer.delete();
+    volumes.awaitGone(volume, SETTLE.toSeconds());
   }
 
   private List<String> podsOn(String node, String selector) throws Exception {
