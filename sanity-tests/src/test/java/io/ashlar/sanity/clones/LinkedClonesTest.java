@@ -115,6 +115,30 @@ final class LinkedClonesTest {
     }
   }
 
+  @Test
+  void aCloneServesFromANodeWhereItsSourceIsCatchingUp() throws Exception {
+    CsiVolume image = filled(cluster.create("image", SIZE, 1));
+    CsiVolume clone = cluster.linkedClone("vm", image);
+    cluster.machines().upgrade("node1", TOP, "--resync-rate=1M");
+    image.attach("node2");
+    image.stage("node2");
+    cluster.machines().act("cut", "node1");
+    shell(
+        "qemu-io -f raw -c 'write -q -P 7 0 %d' -c flush '%s'",
+        SIZE, cluster.machines().nbd("node2", image.id()));
+    cluster.machines().act("heal", "node1");
+    await(
+        "the source is catching up",
+        () ->
+            cluster.get("/volumes/image").findValues("doneBytes").stream()
+                .anyMatch(it -> it.asLong() > 0));
+    cluster.machines().act("poweroff", "node2");
+
+    cluster.attach(clone);
+    assertThat(cluster.checksum("node1", clone.id())).isEqualTo(shell("cksum <%s", model));
+    assertThat(cluster.get("/volumes/image").path("state").asText()).isEqualTo("Blocked");
+  }
+
   /** Free space allows for the index, so even an empty pool has less of it than its size. */
   private double usedBytes(String node) throws InterruptedException {
     return cluster.poolBytes(node) * (1 - cluster.freeBytes(node) / freeWhenEmpty);
