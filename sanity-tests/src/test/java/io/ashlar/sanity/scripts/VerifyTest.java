@@ -16,7 +16,7 @@ final class VerifyTest {
   @BeforeEach
   void createTree(@TempDir Path root) throws IOException {
     tree = new ScriptTree(root);
-    tree.copy(".ci/run", "deploy/dev/verify");
+    tree.copy(".ci/run", "deploy/dev/verify", "deploy/dev/lib/background");
     tree.copy("deploy/dev/lib/tiers", "deploy/dev/lib/schedule", "deploy/dev/lib/affected");
     tree.fake("deploy/dev/prepare", "true");
     tree.fake("deploy/dev/lib/privileges", "true");
@@ -96,17 +96,31 @@ final class VerifyTest {
   }
 
   @Test
-  void ciRunsTheShareThenThePlantedBugsThenAffectedChecksThatFit() throws Exception {
+  void ciRunsThePlantedBugsAndTheShareBeforeAffectedChecksThatFit() throws Exception {
     commitWithMap();
     assertThat(ran("ASHLAR_SHARE=4 ASHLAR_BASE=HEAD .ci/run"))
         .endsWith("faults short", "new small");
-    assertThat(ran("ASHLAR_SHARE=4 .ci/run")).endsWith("new small", "planted small");
+    assertThat(ran("ASHLAR_SHARE=4 .ci/run"))
+        .startsWith("build short", "planted small")
+        .endsWith("new small");
     tree.fake("gc/Collector.java", "");
     for (String base : List.of("HEAD", "0000000")) {
       assertThat(tree.run("ASHLAR_SHARE=4 ASHLAR_BASE=" + base + " .ci/run"))
-          .containsSubsequence("nightly run: 25-store", "ran new", "ran planted", "ran space")
+          .containsSubsequence("nightly run: 25-store", "ran planted", "ran new", "ran space")
           .endsWith("6 passed, 0 failed\nexit 0");
     }
+  }
+
+  @Test
+  void ciRunsSimulatorsBesideTheUnitTestsAndReportsTheirFailures() throws Exception {
+    tree.fake("sanity-tests/checks/10-build", "cat meeting");
+    tree.fake(
+        "sanity-tests/checks/30-planted", "echo at priority $(nice) >meeting; echo missed; false");
+
+    assertThat(tree.run("mkfifo meeting; .ci/run"))
+        .containsSubsequence(
+            "at priority 19", "PASS 10-build", "missed", "FAIL 30-planted", "ran demo")
+        .endsWith("1 failed: 30-planted\nexit 1");
   }
 
   @Test
@@ -195,6 +209,7 @@ final class VerifyTest {
             "--fast",
             "--all build",
             "--all --full",
+            "--ci --record",
             "''",
             "--part 3/2",
             "--part",
