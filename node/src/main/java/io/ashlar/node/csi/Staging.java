@@ -119,10 +119,7 @@ final class Staging {
     if (there.isPresent() && mounts.isAlive(volume, there.get())) {
       return;
     }
-    if (view.getFormat() != FormatState.FORMATTED) {
-      throw new RefusedException(
-          Kind.WRONG_STATE, "volume %s has no file system: call NodeStageVolume first", volume);
-    }
+    // This formats a volume that was rewound to before its first mount, with the usual proofs.
     requireDirectory(volume, path);
     stageAttached(volume, view, attached, use, path);
     log.warn("event=mount_repaired volume={} path={}", volume, path);

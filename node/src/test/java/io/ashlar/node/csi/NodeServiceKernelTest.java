@@ -386,6 +386,27 @@ final class NodeServiceKernelTest {
   }
 
   @Test
+  void aStagedVolumeThatWasRewoundToBlankIsFormattedForTheNextPod() throws IOException {
+    VolumeCapability capability = mount("ext4", Mode.SINGLE_NODE_WRITER);
+    node.nodeStageVolume(stage(capability));
+    new Mounter(LIMIT).unmount(staging());
+    attacher.detach(new VolumeId(ID));
+    attacher.format(ID, FormatState.NEVER_FORMATTED);
+    refused(
+        Status.Code.FAILED_PRECONDITION,
+        "read as zeros",
+        () -> node.nodePublishVolume(publish(capability, target())));
+
+    attacher.detach(new VolumeId(ID));
+    Files.delete(attacher.file(ID));
+    attacher.create(ID, 64 * MIB);
+    node.nodePublishVolume(publish(capability, target()));
+
+    assertThat(target().resolve("lost+found")).isDirectory();
+    assertThat(attacher.records.get(ID).getFormat()).isEqualTo(FormatState.FORMATTED);
+  }
+
+  @Test
   void readOnlyPublicationRefusesWrites() {
     VolumeCapability capability = mount("", Mode.SINGLE_NODE_WRITER);
     node.nodeStageVolume(stage(capability));
