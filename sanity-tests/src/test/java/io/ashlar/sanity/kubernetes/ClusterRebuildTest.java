@@ -100,7 +100,8 @@ final class ClusterRebuildTest extends KubernetesScenario {
 
   /** The S3 server has its address from now on, and is not started. */
   private void install() throws Exception {
-    installation.install(kube.top(), "storageClass.parameters.ashlar\\.io/restore-from=offsite");
+    installation.install(
+        kube.top(), NO_WARM_UP, "storageClass.parameters.ashlar\\.io/restore-from=offsite");
     Database.loadImage(kube, offsite);
     s3 = new S3Server(offsite.resolve("s3"), kube.controlPidFile(), "10.99.0.200");
     kube.kubectl(

@@ -18,7 +18,8 @@ final class HelmUpgradeTest extends KubernetesScenario {
   private static final String NEXT = "ashlar.io/ashlar:next";
 
   /** The cluster has no registry: a node that lacks the image stands for one that pulls slowly. */
-  private static final String NEXT_VALUES = "image.pullPolicy=Never,image.name=" + NEXT;
+  private static final String NEXT_VALUES =
+      NO_WARM_UP + ",image.pullPolicy=Never,image.name=" + NEXT;
 
   private static final String TIMEOUT = "--timeout=10m";
   private static final String RISEN = "%1$d of %1$d".formatted(FeatureLevel.SUPPORTED);

@@ -16,6 +16,14 @@ import org.junit.jupiter.api.Tag;
 abstract class KubernetesScenario {
   static final Duration SETTLE = Duration.ofMinutes(4);
 
+  /**
+   * Chart values. The nodes share a few cores, of which start-up caches and the optimizing compiler
+   * would take half. Helm keeps "01" a string.
+   */
+  static final String NO_WARM_UP =
+      "node.extraEnv[0].name=ASHLAR_RECORD_AFTER,node.extraEnv[0].value=1d,"
+          + "node.extraEnv[1].name=ASHLAR_TIER,node.extraEnv[1].value=01";
+
   final Kube kube = namedCluster();
   final Installation installation = new Installation(kube);
   final Volumes volumes = new Volumes(kube);
@@ -31,7 +39,7 @@ abstract class KubernetesScenario {
 
   final void ensureInstalled() throws Exception {
     if (kube.field("daemonset/ashlar-node", ".metadata.name").isEmpty()) {
-      installation.install();
+      installation.install(kube.top(), NO_WARM_UP);
     }
     installation.awaitReady();
   }

@@ -37,7 +37,7 @@ final class LifecycleTest extends KubernetesScenario {
   private void installLastRelease() throws Exception {
     Path bucket = Files.createDirectories(kube.onNode("shared", "/backup"));
     installation.install(
-        releaseWithImage(Release.latest().toString()), "backup.hostPath=" + bucket);
+        releaseWithImage(Release.latest().toString()), NO_WARM_UP, "backup.hostPath=" + bucket);
     writer =
         new Writer(kube, "data", false)
             .labelled("ashlar.io/fenced: \"true\"")
