@@ -7,6 +7,8 @@ import io.ashlar.cli.internal.client.generated.Backup;
 import io.ashlar.cli.internal.client.generated.FileContent;
 import io.ashlar.cli.internal.client.generated.FileRead;
 import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.command.FileAccess;
+import io.ashlar.cli.internal.command.RemoteFiles;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.FileView;
 import io.ashlar.cli.internal.view.ProgressLine;
@@ -18,6 +20,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -50,13 +53,7 @@ final class FileCommands {
     @Option(names = "--snapshot", description = "BACKUP is the name or id of a snapshot.")
     private boolean snapshot;
 
-    @Option(
-        names = "--key-secret",
-        paramLabel = "NAME",
-        description =
-            "Secret in Ashlar's namespace with the volume's wrapping key. Default: the cluster key"
-                + " or key file.")
-    private String keySecret;
+    @Mixin private FileAccess access;
 
     final String sourceId(Api api) throws Failure, InterruptedException {
       return snapshot
@@ -65,14 +62,7 @@ final class FileCommands {
     }
 
     final RemoteFiles open(Api api, String id) {
-      return request -> {
-        FileRead read = request.keySecret(keySecret).build();
-        api.restartTimeout(timeout());
-        return api.call(
-            snapshot
-                ? Operations.readSnapshotFiles(id, read)
-                : Operations.readBackupFiles(id, read));
-      };
+      return access.open(api, id, snapshot, timeout());
     }
   }
 

@@ -6,6 +6,7 @@ import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.generated.FileInfo;
 import io.ashlar.cli.internal.client.generated.FileRead;
+import io.ashlar.cli.internal.command.RemoteFiles;
 import io.ashlar.cli.internal.view.ProgressLine;
 import io.ashlar.cli.internal.view.Terminal;
 import io.ashlar.internal.text.RawPaths;

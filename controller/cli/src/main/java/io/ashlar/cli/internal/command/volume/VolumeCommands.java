@@ -33,6 +33,7 @@ import picocli.CommandLine.Option;
       VolumeSet.class,
       VolumeReplicate.class,
       VolumeHistory.class,
+      VolumeDiff.class,
       VolumeRewind.class,
       VolumeRollback.class,
       VolumeCancelRollback.class,

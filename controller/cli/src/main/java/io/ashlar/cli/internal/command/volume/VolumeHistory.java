@@ -1,12 +1,23 @@
 package io.ashlar.cli.internal.command.volume;
 
+import static io.ashlar.model.Invariants.require;
+
+import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.Api;
+import io.ashlar.cli.internal.client.binding.Document;
 import io.ashlar.cli.internal.client.generated.History;
 import io.ashlar.cli.internal.client.generated.Operations;
+import io.ashlar.cli.internal.client.generated.RestorePoint;
+import io.ashlar.cli.internal.command.FileAccess;
 import io.ashlar.cli.internal.command.Verb;
 import io.ashlar.cli.internal.view.HistoryView;
+import io.ashlar.cli.internal.view.ProgressLine;
+import io.ashlar.internal.text.RawPaths;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -18,7 +29,8 @@ import picocli.CommandLine.Parameters;
       "Lists the restore points of a claim, and what holds each until when.",
       "It covers the claim's earlier volumes, the trash and all backup targets, also if the claim"
           + " is deleted.",
-      "Example: ashlar volume history shop/data --at '2h ago'"
+      "Example: ashlar volume history shop/data --at '2h ago'",
+      "Example: ashlar volume history shop/data --path /uploads/report.pdf"
     })
 final class VolumeHistory extends Verb {
   @Parameters(paramLabel = "VOLUME", description = "Its NAMESPACE/CLAIM, name or id.")
@@ -27,12 +39,81 @@ final class VolumeHistory extends Verb {
   @Option(
       names = "--at",
       paramLabel = "WHEN",
-      description = "Only the point with the data of this age or time.")
+      description =
+          "Only the point with the data of this age or time. With --path, also older ones.")
   private String at = "";
+
+  @Option(
+      names = "--path",
+      paramLabel = "PATH",
+      description = "Show when this file changed or vanished. From the root of the volume.")
+  private String path;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "COUNT",
+      defaultValue = "20",
+      description = "With --path: how many restore points to open. Default: ${DEFAULT-VALUE}.")
+  private int limit;
+
+  @Mixin private FileAccess access;
 
   @Override
   protected void run(Api api) throws Failure, InterruptedException {
+    if (path != null) {
+      require(limit > 0, "--limit must be at least 1");
+      printVersions(api, pointsToOpen(api));
+      return;
+    }
+    require(
+        !isGiven("--limit") && !isGiven("--key-secret"), "--limit and --key-secret need --path");
     History history = api.call(Operations.getHistory(volume).at(at));
     print(history, HistoryView.text(history));
+  }
+
+  private List<RestorePoint> pointsToOpen(Api api) throws Failure, InterruptedException {
+    FilePoints known = FilePoints.of(api, volume);
+    List<RestorePoint> points = known.all();
+    if (!at.isEmpty()) {
+      // A point that was taken after the listing is newer than all of it.
+      int first = points.stream().map(RestorePoint::id).toList().indexOf(known.select(at).id());
+      points = points.subList(Math.max(0, first), points.size());
+    }
+    if (points.size() > limit) {
+      notes()
+          .printf(
+              "Opening %d of %d restore points. For older ones, raise --limit or use --at %s.%n",
+              limit, points.size(), points.get(limit - 1).id());
+    }
+    return points.stream().limit(limit).toList();
+  }
+
+  private void printVersions(Api api, List<RestorePoint> points)
+      throws Failure, InterruptedException {
+    FileVersions versions = new FileVersions();
+    List<Failure> failures = new ArrayList<>();
+    try (ProgressLine progress = new ProgressLine(notes())) {
+      int done = 0;
+      for (RestorePoint point : points.reversed()) {
+        try {
+          versions.add(point, access.open(api, point, timeout()).find(RawPaths.encode(path)));
+        } catch (Failure failed) {
+          if (failed.exitCode() == ExitCodes.NO_CONTROLLER) {
+            throw failed;
+          }
+          versions.addUnreadable(point);
+          failures.add(failed);
+        }
+        progress.count("restore points", ++done, points.size());
+      }
+    }
+    print(Document.listOfRecords(versions.newestFirst()), versions.table());
+    if (!failures.isEmpty()) {
+      throw new Failure(
+          ExitCodes.FAILED,
+          "%d of %d restore points could not be read: %s"
+              .formatted(failures.size(), points.size(), failures.getLast().getMessage()),
+          failures.getLast().remedy());
+    }
   }
 }

@@ -1,15 +1,31 @@
-package io.ashlar.cli.internal.command.backup;
+package io.ashlar.cli.internal.command;
 
+import io.ashlar.cli.internal.ExitCodes;
 import io.ashlar.cli.internal.Failure;
 import io.ashlar.cli.internal.client.generated.FileContent;
 import io.ashlar.cli.internal.client.generated.FileInfo;
 import io.ashlar.cli.internal.client.generated.FileRead;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The files of one backup or snapshot. Paths are percent-encoded. */
-interface RemoteFiles {
+public interface RemoteFiles {
   FileContent read(FileRead.Builder request) throws Failure, InterruptedException;
+
+  /** Empty if the path does not exist. */
+  default Optional<FileInfo> find(String path) throws Failure, InterruptedException {
+    try {
+      return Optional.of(read(FileRead.builder().path(path)).file());
+    } catch (Failure failed) {
+      if (failed.exitCode() != ExitCodes.NOT_FOUND) {
+        throw failed;
+      }
+      // An expired snapshot has the same status, and must not look like a deleted file.
+      var _ = read(FileRead.builder().path("/"));
+      return Optional.empty();
+    }
+  }
 
   /** A directory's entries, given the first response. */
   default List<FileInfo> entries(String path, FileContent first)
