@@ -4,7 +4,7 @@ import { groupBy, sum } from "../src/model/listing";
 import { spaceOf } from "../src/model/nodes";
 import { displayName } from "../src/model/volumes";
 import { GIB, node, pool, sample, volume } from "../src/testing/builders";
-import { BACKUP_LISTS } from "./fakeBackups";
+import { BACKUP_LISTS, BACKUP_OBJECTS } from "./fakeBackups";
 
 const NODES = 9;
 const DOWN = "worker-4";
@@ -46,11 +46,22 @@ function fakeNode(index: number): Node {
     shards: 1,
     detail: "",
   }));
+  const link = {
+    peer: nodeName(index + 1),
+    state: "ok",
+    detail: "",
+    loss: 0,
+    roundTripMicros: 180,
+    outages: 0,
+    mtu: 1500,
+  };
+  const links = [index === 0 ? { ...link, state: "lossy", loss: 0.2, detail: "20% of the probes are lost" } : link];
   return node(name, {
     zone: `zone-${index % 3}`,
     pools: pool(2 * freeBytes, 2048 * GIB),
     copies: 666,
-    ...(name === DOWN ? { reachable: false } : { disks }),
+    linkAtFault: index === 0,
+    ...(name === DOWN ? { reachable: false } : { disks, links }),
   });
 }
 
@@ -76,6 +87,7 @@ function statusOf(nodes: Node[], volumes: Volume[]): Status {
             command: `ashlar node get ${DOWN}`,
             volumes: degraded.slice(0, 20).map((each) => ({ id: each.id, name: displayName(each) })),
             volumeCount: degraded.length,
+            actions: [{ verb: "node drain", arguments: [DOWN], command: `ashlar node drain ${DOWN}`, warning: "" }],
           },
         ]
       : [],
@@ -146,6 +158,7 @@ export async function serveFakeApi(page: Page, size: number): Promise<void> {
   };
   const objects: Record<string, object> = {
     "/whoami": { user: "admin", role: "admin" },
+    ...BACKUP_OBJECTS,
     "/cluster": { version: "0.2.0" },
     "/status": statusOf(nodes, volumes),
     "/operations": {

@@ -1,4 +1,4 @@
-import type { Backup, Schemas } from "../src/api/types";
+import type { Backup, FileInfo, Schemas } from "../src/api/types";
 import { GIB } from "../src/testing/builders";
 
 const createdAt = new Date(Date.now() - 600_000).toISOString();
@@ -62,5 +62,42 @@ export const BACKUP_LISTS: Record<string, object[]> = {
       appliedAt: null,
       applying: "backup-1",
     } satisfies Schemas["Restore"],
+    ...(["standby", "demoted"] as const).map((state, index): Schemas["Restore"] => ({
+      ...transfer,
+      totalBytes: 0,
+      volumeId: `vol-pvc-${index}`,
+      volumeName: `pvc-${index}`,
+      state,
+      applied: "backup-1",
+      appliedAt: createdAt,
+      applying: "",
+    })),
   ],
+};
+
+export const file = (name: string, changes: Partial<FileInfo> = {}): FileInfo => ({
+  name,
+  type: "file",
+  mode: 0o644,
+  uid: 0,
+  gid: 0,
+  sizeBytes: 5,
+  modifiedAt: createdAt,
+  linkTarget: "",
+  ...changes,
+});
+
+export const BACKUP_OBJECTS: Record<string, object> = {
+  "/backups/backup-1": { ...BACKUP_LISTS["/backups"]?.[1], encrypted: true },
+  "/backups/backup-1/files": {
+    file: file("", { type: "directory" }),
+    entries: [
+      file("caf%E9", { type: "directory" }),
+      file("it's%20large", { sizeBytes: GIB }),
+      file("latest", { type: "link", linkTarget: "report.pdf" }),
+      file("report.pdf"),
+    ],
+    more: false,
+    data: "",
+  } satisfies Schemas["FileContent"],
 };

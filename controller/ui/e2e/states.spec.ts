@@ -15,6 +15,7 @@ const PAGES = {
   "what-if": "what-if?nodes=worker-0,worker-3,worker-6",
   snapshots: "snapshots",
   backups: "backups",
+  files: "backups/backup-1",
   trash: "trash",
   operations: "operations",
   events: "events",

@@ -2,6 +2,7 @@ import { useMutation } from "@tanstack/preact-query";
 import { Lock } from "lucide-preact";
 import type { ComponentChildren, VNode } from "preact";
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { explain } from "../api/client";
 import { queryClient, useIdentity, useIsTenant } from "../api/queries";
 import { ErrorNotice, Notice } from "../components/Notice";
 import { dialog, showToast } from "../state/overlays";
@@ -18,20 +19,30 @@ export function ActionButton({
   selfService,
   children,
 }: {
-  opens: VNode;
+  /** A function first loads the object that the dialog is about. */
+  opens: VNode | (() => Promise<VNode>);
   kind?: "primary" | "danger";
   selfService?: boolean;
   children: ComponentChildren;
 }) {
   const locked = useIsLocked(selfService);
   if (useIsTenant() && !selfService) return null;
+  const open = async () => {
+    try {
+      const loaded = typeof opens === "function" ? await opens() : opens;
+      // A slow response must not change the subject of a dialog that was opened meanwhile.
+      if (loaded === opens || !dialog.value) dialog.set(loaded);
+    } catch (error) {
+      showToast(explain(error));
+    }
+  };
   return (
     <button
       type="button"
       class={locked ? "muted" : kind}
       title={locked ? "Needs the admin role" : undefined}
       aria-haspopup="dialog"
-      onClick={() => dialog.set(opens)}
+      onClick={open}
     >
       {locked && <Lock />}
       {children}
@@ -111,7 +122,7 @@ export function ActionDialog({
             type="submit"
             class={destructive ? "primary danger" : "primary"}
             aria-disabled={action.isPending}
-            disabled={disabled || typed !== confirmation}
+            disabled={disabled || (confirmation !== "" && typed !== confirmation)}
           >
             {action.isPending ? "Working…" : verb}
           </button>

@@ -83,3 +83,13 @@ export function MoreFields({ children }: { children: ComponentChildren }) {
     </details>
   );
 }
+
+export function KeySecretField() {
+  return (
+    <Field
+      name="keySecret"
+      label="Key secret"
+      hint="The Secret with the wrapping key. Leave it empty for the cluster key."
+    />
+  );
+}

@@ -8,12 +8,36 @@ import { backupSource } from "../model/backups";
 import { href } from "../model/route";
 import { displayName, suggestName, timestamp } from "../model/volumes";
 import { ActionDialog } from "./ActionDialog";
-import { Field, Select } from "./Fields";
+import { Check, Field, KeySecretField, Select } from "./Fields";
 import { NameField } from "./NameField";
 
-export function BackUp({ volume }: { volume: Volume }) {
+/** The form field "target", with the writable targets. */
+export function useTargetField() {
   const query = useBackupTargets();
   const targets = query.data?.filter((target) => !target.spec.readOnly) ?? [];
+  const targetField = (
+    <Loaded query={query}>
+      {() =>
+        targets.length === 0 ? (
+          <Notice tone="warning" title="There is no writable backup target" />
+        ) : (
+          <label class="field">
+            Target
+            <select name="target">
+              {targets.map(({ name }) => (
+                <option key={name}>{name}</option>
+              ))}
+            </select>
+          </label>
+        )
+      }
+    </Loaded>
+  );
+  return { targetField, noTarget: targets.length === 0 };
+}
+
+export function BackUp({ volume }: { volume: Volume }) {
+  const { targetField, noTarget } = useTargetField();
   const run = async (field: (name: string) => string) => {
     const backup: Schemas["NewBackup"] = { name: field("name"), target: field("target"), volumes: [volume.id] };
     await requireUnused("/backups", backup.name);
@@ -22,24 +46,9 @@ export function BackUp({ volume }: { volume: Volume }) {
     return `Started backup ${backup.name}`;
   };
   return (
-    <ActionDialog title={`Back up ${displayName(volume)}`} verb="Back up" disabled={targets.length === 0} run={run}>
+    <ActionDialog title={`Back up ${displayName(volume)}`} verb="Back up" disabled={noTarget} run={run}>
       <NameField suggestion={suggestName(volume, timestamp(new Date()))} />
-      <Loaded query={query}>
-        {() =>
-          targets.length === 0 ? (
-            <Notice tone="warning" title="There is no writable backup target" />
-          ) : (
-            <label class="field">
-              Target
-              <select name="target">
-                {targets.map(({ name }) => (
-                  <option key={name}>{name}</option>
-                ))}
-              </select>
-            </label>
-          )
-        }
-      </Loaded>
+      {targetField}
     </ActionDialog>
   );
 }
@@ -56,6 +65,7 @@ export function RestoreBackup({ backup }: { backup: Backup }) {
     const restore: Schemas["NewRestore"] = {
       ...(into === "claim" ? { claim: name, storageClass: field("storageClass").trim() || undefined } : { name }),
       backup: backup.id,
+      standby: field("standby") !== "" || undefined,
       keySecret: field("keySecret") || undefined,
     };
     await requireUnused("/volumes", name.replace("/", ":")); // proxies decode a slash
@@ -74,13 +84,8 @@ export function RestoreBackup({ backup }: { backup: Backup }) {
       ) : (
         <NameField suggestion={suggestion} />
       )}
-      {admin && backup.encrypted && (
-        <label class="field">
-          Key secret
-          <input name="keySecret" autocomplete="off" />
-          <small>The Secret with the wrapping key. Leave it empty for the cluster key.</small>
-        </label>
-      )}
+      {admin && backup.encrypted && <KeySecretField />}
+      {admin && <Check name="standby" label="As a standby, which applies newer backups until it is promoted" />}
     </ActionDialog>
   );
 }

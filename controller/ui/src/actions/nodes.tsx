@@ -1,5 +1,7 @@
 import { change, path } from "../api/client";
 import type { Node, Schemas } from "../api/types";
+import { Notice } from "../components/Notice";
+import { plural } from "../model/format";
 import { ActionButton, ActionDialog } from "./ActionDialog";
 
 const CHANGES: Record<Node["scheduling"], { verb: string; done: string; effect: string }> = {
@@ -17,23 +19,49 @@ const CHANGES: Record<Node["scheduling"], { verb: string; done: string; effect: 
   },
 };
 
-function SchedulingButton({ node, to }: { node: Node; to: Node["scheduling"] }) {
+export function ChangeScheduling({ name, to }: { name: string; to: Node["scheduling"] }) {
   const { verb, done, effect } = CHANGES[to];
   const run = async () => {
-    await change("PATCH", path`/nodes/${node.name}`, { scheduling: to } satisfies Schemas["NodeChange"]);
-    return `${done} ${node.name}`;
+    await change("PATCH", path`/nodes/${name}`, { scheduling: to } satisfies Schemas["NodeChange"]);
+    return `${done} ${name}`;
   };
   return (
-    <ActionButton
-      opens={
-        <ActionDialog title={`${verb} ${node.name}`} verb={verb} destructive={to === "draining"} run={run}>
-          <p>{effect}</p>
-        </ActionDialog>
-      }
-    >
-      {verb}
-    </ActionButton>
+    <ActionDialog title={`${verb} ${name}`} verb={verb} destructive={to === "draining"} run={run}>
+      <p>{effect}</p>
+    </ActionDialog>
   );
+}
+
+export function RemoveNode({ node: { name, copies, attached } }: { node: Node }) {
+  const inUse = copies + attached > 0;
+  const run = async () => {
+    await change("DELETE", path`/nodes/${name}`);
+    return `Removed node ${name}`;
+  };
+  return (
+    <ActionDialog
+      title={`Remove ${name}`}
+      verb="Remove node"
+      destructive
+      confirmation={inUse ? "" : name}
+      disabled={inUse}
+      run={run}
+    >
+      <p>Ashlar forgets the node, and revokes its certificates and join tokens. This cannot be undone.</p>
+      {inUse && (
+        <Notice
+          tone="warning"
+          title={`It still has ${plural(copies, "replica")} and ${plural(attached, "attached volume")}`}
+        >
+          <p>Drain it first, which rebuilds its replicas on other nodes, and detach its volumes.</p>
+        </Notice>
+      )}
+    </ActionDialog>
+  );
+}
+
+function SchedulingButton({ node, to }: { node: Node; to: Node["scheduling"] }) {
+  return <ActionButton opens={<ChangeScheduling name={node.name} to={to} />}>{CHANGES[to].verb}</ActionButton>;
 }
 
 export function NodeActions({ node }: { node: Node }) {
@@ -41,6 +69,11 @@ export function NodeActions({ node }: { node: Node }) {
     <div class="row">
       <SchedulingButton node={node} to={node.scheduling === "active" ? "cordoned" : "active"} />
       {node.scheduling !== "draining" && <SchedulingButton node={node} to="draining" />}
+      {!node.reachable && (
+        <ActionButton kind="danger" opens={<RemoveNode node={node} />}>
+          Remove node
+        </ActionButton>
+      )}
     </div>
   );
 }

@@ -11,9 +11,9 @@ const EFFECTS: Partial<Record<Operation["kind"], string>> = {
 
 export const isSelfService = ({ kind }: Operation) => kind === "rewind" || kind === "replace";
 
-export function CancelOperation({ operation }: { operation: Operation }) {
+export function CancelOperation({ operation, force }: { operation: Operation; force?: boolean }) {
   const run = async () => {
-    await change("POST", path`/operations/${operation.id}/cancel`);
+    await change("POST", path`/operations/${operation.id}/cancel` + (force ? "?force=true" : ""));
     return `Cancelled ${operation.id}`;
   };
   return (
@@ -21,10 +21,15 @@ export function CancelOperation({ operation }: { operation: Operation }) {
       title={`Cancel ${operation.id}`}
       verb="Cancel the operation"
       destructive
+      confirmation={force ? "force" : ""}
       selfService={isSelfService(operation)}
       run={run}
     >
-      <p>{EFFECTS[operation.kind] ?? "The data stays as it is, and its pods can start again."}</p>
+      <p>
+        {force
+          ? "The rollback stops where it is, which can leave a mix of old and new blocks."
+          : (EFFECTS[operation.kind] ?? "The data stays as it is, and its pods can start again.")}
+      </p>
     </ActionDialog>
   );
 }

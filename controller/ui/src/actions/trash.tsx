@@ -38,7 +38,7 @@ export function RestoreTrashed({ volume }: { volume: Trashed }) {
   );
 }
 
-export function PurgeTrashed({ volume }: { volume: Trashed }) {
+export function PurgeTrashed({ volume, snapshots }: { volume: Trashed; snapshots?: boolean }) {
   const name = displayName(volume);
   const run = async (field: Reader) => {
     await change("DELETE", path`/trash/${volume.id}?snapshots=${field("snapshots") ? "true" : "false"}`);
@@ -50,6 +50,7 @@ export function PurgeTrashed({ volume }: { volume: Trashed }) {
       {volume.snapshots > 0 && (
         <Check
           name="snapshots"
+          value={snapshots}
           label={`Also delete its ${plural(volume.snapshots, "snapshot")}, or its space stays in use`}
         />
       )}

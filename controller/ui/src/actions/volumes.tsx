@@ -2,12 +2,14 @@ import { useState } from "preact/hooks";
 import { change, path, requireUnused } from "../api/client";
 import { useNodes } from "../api/queries";
 import type { Schemas, Volume } from "../api/types";
+import { Command } from "../components/Command";
 import { Notice } from "../components/Notice";
 import { bytes, plural } from "../model/format";
 import { acceptsReplicas } from "../model/nodes";
 import { href } from "../model/route";
 import { diskClassOf, displayName, type Named, suggestName } from "../model/volumes";
 import { ActionDialog } from "./ActionDialog";
+import { useFinality } from "./finality";
 import { NameField } from "./NameField";
 
 export function Clone({ source, from }: { source: Named; from: Omit<Schemas["NewVolume"], "name"> }) {
@@ -50,6 +52,21 @@ export function Flatten({ volume }: { volume: Volume }) {
   );
 }
 
+export function ReplicasField({ value, onChange }: { value: number; onChange: (replicas: number) => void }) {
+  return (
+    <label class="field">
+      Replicas (copies besides the first)
+      <select value={value} onChange={(event) => onChange(Number(event.currentTarget.value))}>
+        {[0, 1, 2, 3, 4, 5].map((each) => (
+          <option key={each} value={each}>
+            {each}: {each === 0 ? "a single copy" : `${each + 1} copies in total`}
+          </option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
 export function ChangeReplicas({ volume }: { volume: Volume }) {
   const [replicas, setReplicas] = useState(volume.replicas);
   const eligible = useNodes().data?.filter(
@@ -70,16 +87,7 @@ export function ChangeReplicas({ volume }: { volume: Volume }) {
       disabled={removed === 0}
       run={run}
     >
-      <label class="field">
-        Replicas (copies besides the first)
-        <select value={replicas} onChange={(event) => setReplicas(Number(event.currentTarget.value))}>
-          {[0, 1, 2, 3, 4, 5].map((each) => (
-            <option key={each} value={each}>
-              {each}: {each === 0 ? "a single copy" : `${each + 1} copies in total`}
-            </option>
-          ))}
-        </select>
-      </label>
+      <ReplicasField value={replicas} onChange={setReplicas} />
       {removed > 0 && (
         <Notice tone="warning" title={replicas === 0 ? "No redundancy" : "Less redundancy"}>
           <p>
@@ -140,18 +148,35 @@ export function ChangeDiskClass({ volume }: { volume: Volume }) {
   );
 }
 
-export function DeleteVolume({ volume }: { volume: Volume }) {
+export function DeleteVolume({ volume, warning }: { volume: Volume; warning?: string }) {
+  const { pending, notice } = useFinality([volume]);
+  const { claim } = volume;
   const run = async () => {
     await change("DELETE", path`/volumes/${volume.id}`);
     location.hash = href("volumes");
     return `Deleted volume ${volume.name}`;
   };
   return (
-    <ActionDialog title={`Delete ${volume.name}`} verb="Delete volume" destructive confirmation={volume.name} run={run}>
-      <p>
-        Unless the trash is on for it, this permanently deletes the volume's data on every node. Its snapshots are kept.
-        If a PersistentVolume refers to it, delete that instead.
-      </p>
+    <ActionDialog
+      title={`Delete ${displayName(volume)}`}
+      verb="Delete volume"
+      destructive
+      confirmation={claim ? "" : volume.name}
+      disabled={pending || claim !== undefined}
+      run={run}
+    >
+      {warning && <p>{warning}</p>}
+      {claim ? (
+        <p>
+          Kubernetes owns this volume, so delete its claim:{" "}
+          <Command text={`kubectl -n ${claim.namespace} delete pvc ${claim.name}`} />
+        </p>
+      ) : (
+        <>
+          {notice}
+          <p>Its snapshots and backups are kept. If a PersistentVolume refers to it, delete that instead.</p>
+        </>
+      )}
     </ActionDialog>
   );
 }

@@ -1,3 +1,4 @@
+import { sentence } from "../model/format";
 import { token } from "./session";
 import type { Problem } from "./types";
 
@@ -14,6 +15,12 @@ export class ApiError extends Error {
 
 export const hasStatus = (error: unknown, status: number): boolean =>
   error instanceof ApiError && error.problem.status === status;
+
+/** An error in one line. */
+export function explain(error: unknown): string {
+  if (error instanceof ApiError) return sentence(`${error.message}: ${error.problem.detail}`);
+  return error instanceof Error ? error.message : `${error}`;
+}
 
 /** A template tag that escapes its values. */
 export const path = (parts: TemplateStringsArray, ...values: string[]): string =>
@@ -71,13 +78,17 @@ export async function list<T>(url: string, params: Record<string, string> = {}):
 }
 
 /** Sends a change and waits for it: repeating a request that is in progress joins it. */
-export async function change(method: "POST" | "PUT" | "PATCH" | "DELETE", url: string, body?: object): Promise<void> {
+export async function change<T = void>(
+  method: "POST" | "PUT" | "PATCH" | "DELETE",
+  url: string,
+  body?: object,
+): Promise<T> {
   const deadline = Date.now() + OPERATION_MILLIS;
   for (let repeated = false; ; repeated = true) {
     try {
       return await request(method, url, body);
     } catch (error) {
-      if (repeated && method === "DELETE" && hasStatus(error, 404)) return;
+      if (repeated && method === "DELETE" && hasStatus(error, 404)) return undefined as T;
       if (!(error instanceof ApiError) || error.problem.code !== "in-progress" || Date.now() > deadline) throw error;
       await new Promise((resolve) => setTimeout(resolve, RETRY_MILLIS));
     }

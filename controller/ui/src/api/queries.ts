@@ -1,6 +1,7 @@
-import { QueryCache, QueryClient, useQuery } from "@tanstack/preact-query";
+import { QueryCache, QueryClient, useInfiniteQuery, useQuery } from "@tanstack/preact-query";
 import { addSamples, type IoHistory } from "../model/io";
 import { ApiError, get, hasStatus, list, path } from "./client";
+import { type FileSource, readFiles } from "./files";
 import type {
   Backup,
   Cluster,
@@ -83,11 +84,29 @@ export const useVolume = (id: string) => useObject<Volume>(path`/volumes/${id}`)
 export const useSnapshots = (volume?: string) => useList<Snapshot>("/snapshots", ofVolume(volume));
 export const useHistory = (id: string) => useObject<Schemas["History"]>(path`/volumes/${id}/history`);
 export const useBackups = () => useList<Backup>("/backups");
+export const useBackup = (id: string) => useObject<Backup>(path`/backups/${id}`);
 export const useBackupTargets = () => useList<Schemas["BackupTarget"]>("/backup-targets");
 export const useSchedules = () => useList<Schemas["Schedule"]>("/schedules");
 export const useRestores = () => useList<Schemas["Restore"]>("/restores");
 export const useOperations = () => useObject<Schemas["OperationList"]>("/operations?all=true");
 export const useTrash = () => useList<Schemas["TrashedVolume"]>("/trash");
+
+/** For data that is costly to compute, and must not come from the cache of an earlier dialog. */
+const ONCE = { refetchInterval: false, refetchOnWindowFocus: false, gcTime: 0, staleTime: 0 } as const;
+const useOnce = <T>(url: string) => useQuery({ queryKey: [url], queryFn: () => get<T>(url), ...ONCE });
+
+export const useChecklist = () => useOnce<Schemas["Checklist"]>("/checklist");
+export const useRecoveryPlan = () => useOnce<Schemas["RecoveryPlan"]>("/recovery");
+
+/** Not polled: each request is audited, and keeps the backup mounted. */
+export const useDirectory = (source: FileSource, directory: string) =>
+  useInfiniteQuery({
+    queryKey: ["files", source, directory],
+    queryFn: ({ pageParam }) => readFiles(source, { path: directory || "/", after: pageParam }),
+    initialPageParam: "",
+    getNextPageParam: ({ more, entries }) => (more ? entries.at(-1)?.name : undefined),
+    ...ONCE,
+  });
 
 /** Not polled: an age would select another snapshot while the user reads the plan. */
 export function useRewindPlan(volume: string, to: string) {
@@ -96,9 +115,7 @@ export function useRewindPlan(volume: string, to: string) {
     queryKey: [url],
     queryFn: () => get<Schemas["RewindPlan"]>(url),
     enabled: to.trim() !== "",
-    refetchInterval: false,
-    refetchOnWindowFocus: false,
-    gcTime: 0,
+    ...ONCE,
   });
 }
 

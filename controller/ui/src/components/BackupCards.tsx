@@ -1,6 +1,7 @@
 import type { VNode } from "preact";
 import { ActionButton } from "../actions/ActionDialog";
 import { DeleteSchedule, EditSchedule } from "../actions/schedules";
+import { StandbyActions } from "../actions/standbys";
 import { DeleteTarget, EditTarget } from "../actions/targets";
 import { useBackupTargets, useRestores, useSchedules } from "../api/queries";
 import type { Schemas } from "../api/types";
@@ -111,26 +112,24 @@ const RESTORE_COLUMNS: Column<Schemas["Restore"]>[] = [
   { title: "Volume", cell: ({ volumeId, volumeName }) => <VolumeLink id={volumeId} name={volumeName} /> },
   {
     title: "State",
-    cell: ({ state, message }) => (
-      <>
-        <Badge label={capitalize(state)} tone={RESTORE_TONES[state]} />
-        <small>{capitalize(message)}</small>
-      </>
-    ),
-  },
-  {
-    title: "Progress",
-    cell: (restore) =>
-      restore.doneBytes < restore.totalBytes ? (
-        <TransferProgress label={`Restore of ${restore.volumeName}`} transfer={restore} />
-      ) : (
-        restore.appliedAt && (
-          <span class="muted">
+    cell: (restore) => (
+      <div class="meter">
+        <div>
+          <Badge label={capitalize(restore.state)} tone={RESTORE_TONES[restore.state]} />
+        </div>
+        {restore.doneBytes < restore.totalBytes && (
+          <TransferProgress label={`Restore of ${restore.volumeName}`} transfer={restore} />
+        )}
+        {restore.appliedAt && (
+          <span>
             Data from <Age time={restore.appliedAt} />
           </span>
-        )
-      ),
+        )}
+        {restore.message && <p>{capitalize(restore.message)}</p>}
+      </div>
+    ),
   },
+  { title: "Actions", class: "end", cell: (restore) => <StandbyActions restore={restore} /> },
 ];
 
 export function Restores() {

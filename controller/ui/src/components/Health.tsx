@@ -1,3 +1,4 @@
+import { Remedy } from "../actions/remedies";
 import type { Status } from "../api/types";
 import { capitalize, count, sentence } from "../model/format";
 import { href } from "../model/route";
@@ -23,15 +24,15 @@ export function Health({ status }: { status: Status }) {
               <div>
                 <strong>{capitalize(finding.message)}</strong> <span class="muted">[{finding.code}]</span>
                 <p class="muted">
-                  {sentence(finding.remedy)} {finding.command && <Command text={finding.command} />}
+                  {sentence(finding.remedy)}{" "}
+                  {finding.command &&
+                    !finding.actions?.some(({ verb }) => finding.command.startsWith(`ashlar ${verb}`)) && (
+                      <Command text={finding.command} />
+                    )}
                 </p>
-                {finding.actions
-                  ?.filter((action) => !finding.command.startsWith(`ashlar ${action.verb}`))
-                  .map((action) => (
-                    <p class="muted" key={action.command}>
-                      {action.warning} <Command text={action.command} />
-                    </p>
-                  ))}
+                {finding.actions?.map((action) => (
+                  <Remedy key={action.command} action={action} />
+                ))}
                 <div class="links">
                   {finding.volumes.slice(0, VOLUMES_SHOWN).map((volume) => (
                     <VolumeLink key={volume.id} {...volume} />

@@ -6,6 +6,7 @@ import { useBackups, useHistory, useSnapshots } from "../api/queries";
 import type { Volume } from "../api/types";
 import { backupCondition, drillCondition } from "../model/backups";
 import { bytes, capitalize, dateTime } from "../model/format";
+import { href } from "../model/route";
 import { type Moment, type Point, timeline } from "../model/timeline";
 import { useParam } from "../state/location";
 import { Age } from "./Age";
@@ -85,9 +86,12 @@ function Actions({ volume, moment }: { volume: Volume; moment: Moment }) {
     );
   }
   return moment.kind === "backup" && moment.backup.state === "ready" ? (
-    <ActionButton selfService opens={<RestoreBackup backup={moment.backup} />}>
-      Restore
-    </ActionButton>
+    <div class="row">
+      <a href={href("backups", moment.backup.id)}>Files</a>
+      <ActionButton selfService opens={<RestoreBackup backup={moment.backup} />}>
+        Restore
+      </ActionButton>
+    </div>
   ) : null;
 }
 

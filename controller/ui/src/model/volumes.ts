@@ -32,6 +32,12 @@ export const byUrgency = (volumes: Volume[]) =>
   sortBy(sortBy(volumes, displayName), (volume) => stateRank(volume.state));
 export const isAvailable = (replica: Replica) => replica.state === "in-sync" && replica.reachable !== false;
 
+/** The nodes with an outdated replica to continue from, if no in-sync one is reachable. */
+export const salvageNodes = ({ copies }: Volume) =>
+  copies.some(isAvailable)
+    ? []
+    : copies.filter((copy) => copy.state === "outdated" && copy.reachable !== false).map((copy) => copy.node);
+
 /** A node has two replicas while one changes its disk class, which is no redundancy. */
 export const nodesInSync = (replicas: Replica[]) => new Set(replicas.filter(isAvailable).map((copy) => copy.node)).size;
 export const replicaKey = (replica: Replica) => `${replica.node}/${replica.diskClass}`;

@@ -1,5 +1,6 @@
 import { ActionButton } from "../actions/ActionDialog";
 import { DeleteBackup, RestoreBackup, VerifyBackup } from "../actions/backups";
+import { RestoreNamespace } from "../actions/namespaces";
 import { useBackups, useIsTenant } from "../api/queries";
 import type { Backup } from "../api/types";
 import { Age } from "../components/Age";
@@ -13,6 +14,7 @@ import { type Column, Table } from "../components/Table";
 import { backupCondition, backupSource } from "../model/backups";
 import { bytes, capitalize } from "../model/format";
 import { search, sortBy } from "../model/listing";
+import { href } from "../model/route";
 import { displayName } from "../model/volumes";
 import { useParam } from "../state/location";
 
@@ -70,6 +72,7 @@ const COLUMNS: Column<Backup>[] = [
       <div class="row">
         {backup.state === "ready" && (
           <>
+            <a href={href("backups", backup.id)}>Files</a>
             <ActionButton selfService opens={<RestoreBackup backup={backup} />}>
               Restore
             </ActionButton>
@@ -100,7 +103,7 @@ export function Backups() {
   const [query] = useParam("q");
   const tenant = useIsTenant();
   return (
-    <Page title="Backups">
+    <Page title="Backups" actions={<ActionButton opens={<RestoreNamespace />}>Restore a namespace</ActionButton>}>
       {!tenant && (
         <div class="columns">
           <Targets />

@@ -1,4 +1,7 @@
 import { HardDrive, Unplug } from "lucide-preact";
+import { useState } from "preact/hooks";
+import { ActionButton } from "../actions/ActionDialog";
+import { AddDisk, DiskActions } from "../actions/disks";
 import { NodeActions } from "../actions/nodes";
 import { useNodes } from "../api/queries";
 import type { Disk, Node } from "../api/types";
@@ -23,7 +26,7 @@ const DISK_TONES: Partial<Record<Disk["state"], Tone>> = {
   "left-out": "warning",
 };
 
-function DiskRow({ disk }: { disk: Disk }) {
+function DiskRow({ disk, managing }: { disk: Disk; managing: boolean }) {
   return (
     <li>
       <HardDrive class="muted" />
@@ -38,6 +41,7 @@ function DiskRow({ disk }: { disk: Disk }) {
         </div>
         {disk.totalBytes > 0 && disk.state !== "failed" && <SpaceBar space={disk} />}
         <small>{capitalize(disk.detail)}</small>
+        {(managing || disk.state !== "in-use" || disk.health === "failing") && <DiskActions disk={disk} />}
       </div>
     </li>
   );
@@ -71,6 +75,7 @@ function PeerLinks({ node }: { node: Node }) {
 }
 
 function NodeCard({ node }: { node: Node }) {
+  const [managing, setManaging] = useState(false);
   return (
     <article class="card node" aria-label={node.name}>
       <div>
@@ -91,7 +96,7 @@ function NodeCard({ node }: { node: Node }) {
       {node.disks?.length ? (
         <ul class="feed">
           {node.disks.map((disk) => (
-            <DiskRow key={disk.id + disk.path} disk={disk} />
+            <DiskRow key={disk.id + disk.path} disk={disk} managing={managing} />
           ))}
         </ul>
       ) : (
@@ -102,9 +107,21 @@ function NodeCard({ node }: { node: Node }) {
           </div>
         )
       )}
+      {managing && (
+        <div class="row">
+          <ActionButton opens={<AddDisk node={node.name} />}>Add disk</ActionButton>
+        </div>
+      )}
       <PeerLinks node={node} />
       <footer class="spread">
-        <NodeActions node={node} />
+        <div class="row">
+          <NodeActions node={node} />
+          {node.reachable && (
+            <button type="button" aria-pressed={managing} onClick={() => setManaging(!managing)}>
+              Manage disks
+            </button>
+          )}
+        </div>
         <a href={href("what-if", "", { nodes: node.name })}>What if it fails?</a>
       </footer>
     </article>

@@ -1,5 +1,6 @@
 import { ActionButton } from "../actions/ActionDialog";
 import { BackUp } from "../actions/backups";
+import { ForceDetach, Salvage } from "../actions/recovery";
 import { TakeSnapshot } from "../actions/snapshots";
 import { ChangeDiskClass, ChangeReplicas, Clone, DeleteVolume, Flatten } from "../actions/volumes";
 import { hasStatus } from "../api/client";
@@ -16,7 +17,7 @@ import { ReplicaMap } from "../components/ReplicaMap";
 import { Timeline } from "../components/Timeline";
 import { bytes, capitalize, sentence } from "../model/format";
 import { href } from "../model/route";
-import { diskClassOf, displayName, volumeCondition } from "../model/volumes";
+import { diskClassOf, displayName, salvageNodes, volumeCondition } from "../model/volumes";
 
 function Details({ volume }: { volume: Volume }) {
   const size = (value?: number) => (value === undefined ? "Unknown" : bytes(value));
@@ -56,7 +57,11 @@ function Details({ volume }: { volume: Volume }) {
 }
 
 function Actions({ volume }: { volume: Volume }) {
-  const otherClass = useNodes().data?.some((node) => node.pools.some((pool) => pool.name !== diskClassOf(volume)));
+  const nodes = useNodes().data;
+  const lostNode = nodes?.find(
+    ({ name, reachable }) => !reachable && (volume.attachedNodes ?? [volume.node]).includes(name),
+  );
+  const otherClass = nodes?.some((node) => node.pools.some((pool) => pool.name !== diskClassOf(volume)));
   return (
     <>
       <ActionButton kind="primary" selfService opens={<TakeSnapshot volume={volume} />}>
@@ -67,7 +72,17 @@ function Actions({ volume }: { volume: Volume }) {
       {volume.link?.flattening === false && <ActionButton opens={<Flatten volume={volume} />}>Flatten</ActionButton>}
       <ActionButton opens={<ChangeReplicas volume={volume} />}>Change replicas</ActionButton>
       {otherClass && <ActionButton opens={<ChangeDiskClass volume={volume} />}>Change disk class</ActionButton>}
+      {salvageNodes(volume).length > 0 && (
+        <ActionButton kind="danger" opens={<Salvage volume={volume} />}>
+          Salvage
+        </ActionButton>
+      )}
       {/* Kubernetes owns the lifecycle of a volume that has a claim. */}
+      {!volume.claim && lostNode && (
+        <ActionButton kind="danger" opens={<ForceDetach volume={volume} node={lostNode.name} />}>
+          Detach
+        </ActionButton>
+      )}
       {!volume.claim && (
         <ActionButton kind="danger" opens={<DeleteVolume volume={volume} />}>
           Delete volume

@@ -1,5 +1,6 @@
 import { X } from "lucide-preact";
-import { useMemo } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
+import { BulkActions } from "../actions/bulk";
 import { useIo, useVolumes } from "../api/queries";
 import type { Volume } from "../api/types";
 import { Badge } from "../components/Badge";
@@ -10,19 +11,33 @@ import { Loaded } from "../components/Loaded";
 import { Empty, Page } from "../components/Page";
 import { type Column, Table } from "../components/Table";
 import { ReplicaChips, VolumeLink } from "../components/VolumeCells";
-import { bytes, compact } from "../model/format";
+import { bytes, compact, count } from "../model/format";
 import type { IoHistory } from "../model/io";
 import { groupBy, search } from "../model/listing";
 import { byUrgency, displayName, isAvailable, nodesOf, stateRank, volumeCondition } from "../model/volumes";
 import { useParam } from "../state/location";
 
-function columns(io?: IoHistory): Column<Volume>[] {
+function columns(ticked: ReadonlySet<string>, toggle: (id: string) => void, io?: IoHistory): Column<Volume>[] {
   const iops = (volume: Volume) => {
     const rates = io?.volumes.get(volume.id)?.rates;
     return rates ? rates.read.ops + rates.write.ops : -1;
   };
   return [
-    { title: "Volume", sort: displayName, cell: (volume) => <VolumeLink {...volume} /> },
+    {
+      title: "Volume",
+      sort: displayName,
+      cell: (volume) => (
+        <div class="check name">
+          <input
+            type="checkbox"
+            aria-label={`Select ${displayName(volume)}`}
+            checked={ticked.has(volume.id)}
+            onChange={() => toggle(volume.id)}
+          />
+          <VolumeLink {...volume} />
+        </div>
+      ),
+    },
     {
       title: "State",
       sort: ({ state }) => stateRank(state),
@@ -93,6 +108,11 @@ function VolumeList({ volumes }: { volumes: Volume[] }) {
   const states = new Map<string, Volume[]>([["", found], ...groupBy(found, (volume) => volume.state)]);
   const shown = states.get(state) ?? [];
   states.set(state, shown); // the chosen filter stays visible after its last volume recovers
+  const [ticked, setTicked] = useState<ReadonlySet<string>>(new Set());
+  const toggle = (id: string) =>
+    setTicked(new Set(ticked.has(id) ? [...ticked].filter((each) => each !== id) : [...ticked, id]));
+  // An action never reaches a volume that the filters hide.
+  const selected = shown.filter(({ id }) => ticked.has(id));
   return (
     <>
       <div class="row">
@@ -112,8 +132,24 @@ function VolumeList({ volumes }: { volumes: Volume[] }) {
           </button>
         )}
       </div>
+      <div class="row">
+        {selected.length < shown.length && (
+          <button type="button" onClick={() => setTicked(new Set(shown.map(({ id }) => id)))}>
+            Select all {count(shown.length)}
+          </button>
+        )}
+        {selected.length > 0 && (
+          <>
+            <button type="button" aria-pressed="true" title="Clear the selection" onClick={() => setTicked(new Set())}>
+              {count(selected.length)} selected
+              <X />
+            </button>
+            <BulkActions volumes={selected} />
+          </>
+        )}
+      </div>
       <div class="card flush">
-        <Table items={shown} columns={columns(io)} rowKey={({ id }) => id} />
+        <Table items={shown} columns={columns(ticked, toggle, io)} rowKey={({ id }) => id} />
       </div>
     </>
   );

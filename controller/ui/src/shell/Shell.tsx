@@ -6,7 +6,6 @@ import { Disconnected, StaleNote, useLastError } from "../components/Loaded";
 import { ErrorNotice } from "../components/Notice";
 import { Page } from "../components/Page";
 import { href } from "../model/route";
-import { VolumeDetail } from "../pages/VolumeDetail";
 import { route } from "../state/location";
 import { dialog, toast } from "../state/overlays";
 import { useStore } from "../state/store";
@@ -67,7 +66,7 @@ export function Shell({ identity }: { identity: Identity }) {
     addEventListener("keydown", focusSearch);
     return () => removeEventListener("keydown", focusSearch);
   }, []);
-  const View = pagesFor(identity).find(({ path }) => path === page)?.View ?? NotFound;
+  const { View = NotFound, Detail } = pagesFor(identity).find(({ path }) => path === page) ?? {};
   return (
     <div class="shell">
       <Sidebar page={page} identity={identity} health={status.data?.health} />
@@ -80,7 +79,7 @@ export function Shell({ identity }: { identity: Identity }) {
           </div>
         )}
         <Disconnected.Provider value={error !== null}>
-          {page === "volumes" && id ? <VolumeDetail id={id} /> : <View />}
+          {Detail && id ? <Detail id={id} /> : <View />}
         </Disconnected.Provider>
       </Main>
       <Overlays />

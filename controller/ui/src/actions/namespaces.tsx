@@ -1,0 +1,119 @@
+import { useMutation } from "@tanstack/preact-query";
+import { change, explain, path } from "../api/client";
+import type { Schemas } from "../api/types";
+import { Badge } from "../components/Badge";
+import { ErrorNotice, Notice } from "../components/Notice";
+import { capitalize, dateTime, plural, sentence } from "../model/format";
+import type { Reader } from "../model/forms";
+import { ActionDialog } from "./ActionDialog";
+import { Check, Field, KeySecretField, MoreFields } from "./Fields";
+
+type Claim = Schemas["PlannedClaim"];
+
+const SOURCES: Record<string, string> = { backup: "From a backup", trash: "From the trash", keep: "Exists" };
+
+async function requestPlan(form: FormData) {
+  const text = (name: string) => `${form.get(name) ?? ""}`.trim() || undefined;
+  const request: Schemas["RestorePlanRequest"] = {
+    namespace: text("namespace") ?? "",
+    exclude: text("exclude")
+      ?.split(/[\s,]+/)
+      .filter(Boolean),
+    selector: text("selector"),
+    target: text("target"),
+    cluster: text("cluster"),
+    backupsOnly: form.has("backupsOnly"),
+  };
+  return { namespace: request.namespace, ...(await change<Schemas["RestorePlan"]>("POST", "/restore-plans", request)) };
+}
+
+function restoreClaim(namespace: string, { name, action, source = "", storageClass }: Claim, field: Reader) {
+  if (action === "trash") return change("POST", path`/trash/${source}/restore`, {});
+  return change("POST", "/restores", {
+    backup: source,
+    claim: `${namespace}/${name}`,
+    storageClass: field("storageClass").trim() || storageClass,
+    keySecret: field("keySecret") || undefined,
+  } satisfies Schemas["NewRestore"]);
+}
+
+function PlannedClaim({ claim: { name, action, time, message } }: { claim: Claim }) {
+  return (
+    <li>
+      <div class="name">
+        {name}
+        {time && <small>Data of {dateTime(time)}</small>}
+        <small>{capitalize(message)}</small>
+      </div>
+      <Badge label={SOURCES[action] ?? "Needs a decision"} tone={action in SOURCES ? "ok" : "critical"} />
+    </li>
+  );
+}
+
+export function RestoreNamespace() {
+  const plan = useMutation({ networkMode: "always", mutationFn: requestPlan });
+  const { namespace = "", claims = [], warnings = [] } = plan.data ?? {};
+  const missing = claims.filter(({ action }) => action !== "keep");
+  // An operator that finds only some of its claims may initialize the others.
+  const blocked = claims.some(({ action }) => !(action in SOURCES));
+  const run = async (field: Reader) => {
+    for (const claim of missing) {
+      await restoreClaim(namespace, claim, field).catch((error) => {
+        plan.reset();
+        throw new Error(
+          `Claim ${claim.name}: ${explain(error)} Fix the cause, then plan and restore again before you apply the manifests.`,
+        );
+      });
+    }
+    return `Created ${plural(missing.length, "claim")} in ${namespace}. You can apply the manifests; pods wait for their data.`;
+  };
+  return (
+    <ActionDialog
+      title="Restore a namespace"
+      verb="Restore claims"
+      disabled={blocked || missing.length === 0}
+      run={run}
+    >
+      <p>Each missing claim gets its newest data. Do this before you apply the application's manifests.</p>
+      <div class="fields" onInput={() => plan.reset()}>
+        <Field name="namespace" label="Namespace" required hint="It must exist." />
+        <MoreFields>
+          <Field name="exclude" label="Exclude claims" hint="Names, separated by commas." />
+          <Field name="selector" label="Label selector" />
+          <Field name="target" label="Target" hint="Empty for all targets." />
+          <Field name="cluster" label="From cluster" hint="Its ID, if several clusters have backed the claims up." />
+          <Check name="backupsOnly" label="Backups only: ignore newer data in the trash and in snapshots" />
+          <Field name="storageClass" label="StorageClass" hint="Empty for the class that each claim had." />
+          <KeySecretField />
+        </MoreFields>
+      </div>
+      <div class="row">
+        <button
+          type="button"
+          disabled={plan.isPending}
+          onClick={({ currentTarget: { form } }) => form?.reportValidity() && plan.mutate(new FormData(form))}
+        >
+          {plan.isPending ? "Planning…" : "Show plan"}
+        </button>
+      </div>
+      {plan.error && <ErrorNotice error={plan.error} />}
+      {plan.data && (
+        <ul class="feed">
+          {claims.map((claim) => (
+            <PlannedClaim key={claim.name} claim={claim} />
+          ))}
+        </ul>
+      )}
+      {warnings.map((warning) => (
+        <Notice key={warning} tone="warning" title={sentence(warning)} />
+      ))}
+      {plan.data && missing.length === 0 && <p>There is nothing to restore.</p>}
+      {blocked && (
+        <p>
+          Nothing is restored while a claim needs a decision. Restore that claim by itself, or narrow the plan in the
+          settings above.
+        </p>
+      )}
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,80 @@
+import type { VNode } from "preact";
+import { get, path } from "../api/client";
+import type { Node, Operation, Schemas, Trashed, Volume } from "../api/types";
+import { Command } from "../components/Command";
+import { ActionButton } from "./ActionDialog";
+import { AddDisk } from "./disks";
+import { ChangeScheduling, RemoveNode } from "./nodes";
+import { CancelOperation } from "./operations";
+import { AcknowledgeLoss, RecoverRecords, RepeatRollback, Salvage } from "./recovery";
+import { PurgeTrashed } from "./trash";
+import { DeleteVolume } from "./volumes";
+
+type Action = Schemas["FindingAction"];
+
+/** The button's label and dialog. The verbs are those of the controller's Action.Verb. */
+function remedyFor({ verb, arguments: words, warning }: Action): [string, () => Promise<VNode>] | undefined {
+  const [id = "", second = ""] = words;
+  const option = (name: string) => words.find((_, index) => words[index - 1] === name) ?? "";
+  const volume = () => get<Volume>(path`/volumes/${id}`);
+  switch (verb) {
+    case "cluster recover":
+      return ["Recover volumes", async () => <RecoverRecords />];
+    case "disk add":
+      return [
+        `Add a disk to ${option("--node")}`,
+        async () => <AddDisk node={option("--node")} diskClass={option("--class")} />,
+      ];
+    case "node delete":
+      return [`Remove ${id}`, async () => <RemoveNode node={await get<Node>(path`/nodes/${id}`)} />];
+    case "node drain":
+      return [`Drain ${id}`, async () => <ChangeScheduling name={id} to="draining" />];
+    case "node uncordon":
+      return [`Uncordon ${id}`, async () => <ChangeScheduling name={id} to="active" />];
+    case "operation cancel":
+      return [
+        "Cancel operation",
+        async () => (
+          <CancelOperation
+            operation={await get<Operation>(path`/operations/${id}`)}
+            force={words.includes("--force")}
+          />
+        ),
+      ];
+    case "trash purge":
+      return [
+        "Purge",
+        async () => (
+          <PurgeTrashed volume={await get<Trashed>(path`/trash/${id}`)} snapshots={words.includes("--snapshots")} />
+        ),
+      ];
+    case "volume acknowledge-loss":
+      return ["Acknowledge loss", async () => <AcknowledgeLoss volume={await volume()} />];
+    case "volume delete":
+      return ["Delete volume", async () => <DeleteVolume volume={await volume()} warning={warning} />];
+    case "volume promote":
+      return ["Salvage", async () => <Salvage volume={await volume()} suggested={second} />];
+    case "volume rollback":
+      return ["Roll back", async () => <RepeatRollback volume={await volume()} snapshot={second} />];
+    default:
+      return undefined;
+  }
+}
+
+/** A verb from a newer controller has only its command. */
+export function Remedy({ action }: { action: Action }) {
+  const [label, opens] = remedyFor(action) ?? [];
+  return (
+    <>
+      {action.warning && <p class="muted">{action.warning}</p>}
+      <div class="row changes">
+        {opens && (
+          <ActionButton kind={action.warning ? "danger" : undefined} opens={opens}>
+            {label}
+          </ActionButton>
+        )}
+        <Command text={action.command} />
+      </div>
+    </>
+  );
+}
