@@ -112,6 +112,8 @@ final class LifecycleTest extends KubernetesScenario {
                 trap 'kill $!; cat ui.log' EXIT
                 until [ -s url ]; do kill -0 $!; sleep 0.2; done
                 url=$(<url)
+                # The plugin listens where kubectl runs.
+                curl() { ${0}/sanity-tests/kubernetes/cluster exec control curl "$@"; }
                 script=$(curl -fsS "${url%#*}" | grep -oP '<script[^>]* src="[./]*\\K[^"]+' | tail -n 1)
                 curl -fsS -o /dev/null -w '%{content_type}' "${url%#*}$script"
                 curl -fsS -H "Authorization: Bearer ${url#*=}" "${url%#*}api/v1/volumes"
