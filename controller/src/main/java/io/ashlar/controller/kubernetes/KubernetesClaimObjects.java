@@ -11,6 +11,7 @@ import io.ashlar.controller.state.internal.ClaimTemplate;
 import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.controller.state.internal.ScaledWorkload;
 import io.ashlar.internal.labels.ClaimMetadata;
+import io.ashlar.model.NodeId;
 import io.ashlar.model.VolumeId;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -269,6 +270,11 @@ final class KubernetesClaimObjects implements ClaimObjects {
         () ->
             new AttachmentHolds(client)
                 .release(volume, () -> podsOf(volume).map(ClaimPods::nodes).orElse(Set.of())));
+  }
+
+  @Override
+  public boolean detachesPredecessor(VolumeId volume, NodeId node) {
+    return call(() -> VolumeSwap.detachesPredecessor(client, volume, node));
   }
 
   @Override

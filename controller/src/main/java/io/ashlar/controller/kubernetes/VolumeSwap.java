@@ -4,6 +4,7 @@ import io.ashlar.controller.internal.ports.StalePods;
 import io.ashlar.controller.state.internal.ClaimTemplate;
 import io.ashlar.controller.state.internal.Replacement;
 import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeSpec;
@@ -153,6 +154,22 @@ record VolumeSwap(KubernetesClient client, Replacement replacement) {
           .patch(AttachmentHolds.MERGE, NO_FINALIZERS.formatted(attachment.getMetadata().getUid()));
     }
     return !old.isEmpty();
+  }
+
+  /**
+   * The attach/detach controller remembers a deleted pod for a while, and can create the displaced
+   * volume's attachment again after the switch. When it deletes that, the attacher resolves the
+   * PersistentVolume and asks to detach the incoming volume.
+   */
+  static boolean detachesPredecessor(KubernetesClient client, VolumeId volume, NodeId node) {
+    var attachments = client.storage().v1().volumeAttachments();
+    VolumeAttachment own =
+        attachments.withName(KubernetesWorkloads.attachmentName(volume, node)).get();
+    return own != null
+        && !own.isMarkedForDeletion()
+        && attachments.list().getItems().stream()
+            .filter(it -> !it.getMetadata().getName().equals(own.getMetadata().getName()))
+            .anyMatch(it -> it.isMarkedForDeletion() && it.getSpec().equals(own.getSpec()));
   }
 
   private PersistentVolume successor(long sizeBytes) {

@@ -52,6 +52,7 @@ final class ReplacementOutageTest extends KubernetesScenario {
     ashlar("operation", "wait", replace());
     assertThat(exec("cat /data/file")).isEqualTo("trashed");
     assertThat(kube.field("pvc/stock", ".status.phase")).isEqualTo("Bound");
+    aStaleAttachmentDetachesNothing(home);
     kube.kubectl("delete", "deployment/stock", "pvc/stock", "--wait=false");
   }
 
@@ -95,6 +96,26 @@ final class ReplacementOutageTest extends KubernetesScenario {
     String volume = kube.field("pvc/stock", ".spec.volumeName");
     assertThat(volumes.nodesOfCopies(volume)).containsExactly(node);
     return volume;
+  }
+
+  /** Kubernetes creates one only in some runs. */
+  private void aStaleAttachmentDetachesNothing(String node) throws Exception {
+    List<String> pods = pods();
+    kube.apply(
+        """
+        apiVersion: storage.k8s.io/v1
+        kind: VolumeAttachment
+        metadata: {name: stale}
+        spec: {attacher: csi.ashlar.io, nodeName: %s, source: {persistentVolumeName: %s}}
+        """
+            .formatted(node, kube.field("pvc/stock", ".spec.volumeName")));
+    await(
+        "the attacher has seen it",
+        () -> kube.field("volumeattachment/stale", ".status.attached").equals("true"));
+    kube.kubectl("delete", "volumeattachment/stale");
+    assertThat(exec("dd if=/data/file of=/data/copy conv=fsync 2>/dev/null; cat /data/copy"))
+        .isEqualTo("trashed");
+    assertThat(pods()).isEqualTo(pods);
   }
 
   /** Returns the operation. */

@@ -20,6 +20,8 @@ import io.ashlar.csi.v1.Topology;
 import io.ashlar.csi.v1.VolumeCapability;
 import io.ashlar.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.ashlar.csi.v1.VolumeContentSource;
+import io.ashlar.model.NodeId;
+import io.ashlar.model.VolumeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -101,11 +103,32 @@ public final class CsiCalls {
   }
 
   public static void unpublish(Services services, ControllerUnpublishVolumeRequest request) {
+    if (isForPredecessor(services, request)) {
+      return;
+    }
     try {
       services.attachments().detach(request.getVolumeId(), request.getNodeId(), deadline(services));
     } catch (RefusedException refused) {
       throw forAttacher(refused);
     }
+  }
+
+  private static boolean isForPredecessor(
+      Services services, ControllerUnpublishVolumeRequest request) {
+    VolumeId volume;
+    NodeId node;
+    try {
+      volume = new VolumeId(request.getVolumeId());
+      node = new NodeId(request.getNodeId());
+    } catch (IllegalArgumentException notOneAttachment) {
+      return false;
+    }
+    return services
+        .ports()
+        .trash()
+        .claims()
+        .filter(it -> it.detachesPredecessor(volume, node))
+        .isPresent();
   }
 
   /** A fence that outlasts a CSI call waits for an unreachable replica. */

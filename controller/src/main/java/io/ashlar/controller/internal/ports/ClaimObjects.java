@@ -79,6 +79,14 @@ public interface ClaimObjects {
    */
   void requireRebindable(Replacement replacement, long sizeBytes);
 
+  /**
+   * Whether the orchestrator still wants the volume on this node, and is only removing the
+   * attachment of the volume that it replaced.
+   */
+  default boolean detachesPredecessor(VolumeId volume, NodeId node) {
+    return false;
+  }
+
   /** Those that the CLI has recorded. */
   List<Migration> migrations();
 
