@@ -286,7 +286,7 @@ public final class StatusService {
             it ->
                 it.health().available() < it.health().copies()
                     || it.health().has(VolumeFault.Kind.STALLED))) {
-      return "No data is lost, but redundancy is reduced.";
+      return "Data redundancy is reduced.";
     }
     if (volumes.stream().anyMatch(it -> it.health().has(VolumeFault.Kind.CORRUPT_BLOCKS))) {
       return "Some replicas have corrupt blocks, which are being repaired.";
