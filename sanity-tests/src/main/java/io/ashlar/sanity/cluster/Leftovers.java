@@ -38,10 +38,12 @@ public final class Leftovers {
     StringBuilder all = new StringBuilder();
     for (String node : nodes) {
       String folder = cluster.folder(node).toString();
+      // An emulated disk is a mount too.
       String script =
           "awk '{print $2}' /proc/self/mounts | grep -F '"
               + folder
-              + "/' ; cat /sys/block/loop*/loop/backing_file 2>/dev/null | grep -F '"
+              + "/' | grep -v '/disk[0-9]*$'; cat /sys/block/loop*/loop/backing_file 2>/dev/null |"
+              + " grep -F '"
               + folder
               + "/'; find '"
               + folder

@@ -8,7 +8,6 @@ import io.ashlar.sanity.cluster.Beside;
 import io.ashlar.sanity.cluster.DevCluster;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -26,7 +25,16 @@ import java.util.concurrent.FutureTask;
  */
 final class FaultRounds {
   private static final Set<Fault> UNREACHABLE =
-      EnumSet.of(Fault.STOPPED, Fault.CUT_OFF, Fault.DEAF, Fault.MUTE, Fault.SWITCHED_OFF);
+      EnumSet.of(
+          Fault.STOPPED,
+          Fault.CUT_OFF,
+          Fault.DEAF,
+          Fault.MUTE,
+          Fault.SWITCHED_OFF,
+          Fault.ISOLATED,
+          Fault.ISOLATED_INBOUND,
+          Fault.FLAPPING,
+          Fault.MTU_MISMATCH);
 
   /** A copy on such a machine may leave the volume. */
   private static final Set<Fault> REMOVING = EnumSet.complementOf(EnumSet.of(Fault.DISK_FULL));
@@ -47,7 +55,7 @@ final class FaultRounds {
   private static final long BALLAST_BYTES = 900L << 20;
 
   /** One machine's fault in this round. */
-  private record Strike(Machine machine, Fault fault, double seconds) {
+  record Strike(Machine machine, Fault fault, double seconds) {
     @Override
     public String toString() {
       return fault == Fault.KILLED
@@ -60,22 +68,31 @@ final class FaultRounds {
   private final List<Machine> machines = new ArrayList<>();
   private final List<String> nodes;
   private final List<UsedVolume> volumes;
+  private final Set<Fault> faults;
   private final Map<Fault, Integer> counts = new EnumMap<>(Fault.class);
 
   /** A disk was full in the round before this one. */
   private boolean wasFull;
 
   FaultRounds(
-      DevCluster cluster, SplittableRandom random, List<String> nodes, List<UsedVolume> volumes)
+      DevCluster cluster,
+      SplittableRandom random,
+      List<String> nodes,
+      List<UsedVolume> volumes,
+      Set<Fault> faults)
       throws IOException, InterruptedException {
     for (String node : nodes) {
-      Ballast ballast = new Ballast(cluster, node, BALLAST_BYTES);
-      machines.add(new Machine(cluster, node, Optional.of(ballast)));
+      Optional<Ballast> ballast =
+          faults.contains(Fault.DISK_FULL)
+              ? Optional.of(new Ballast(cluster, node, BALLAST_BYTES))
+              : Optional.empty();
+      machines.add(new Machine(cluster, node, ballast));
     }
     machines.add(new Machine(cluster, "controller", Optional.empty()));
     this.random = random;
     this.nodes = nodes;
     this.volumes = volumes;
+    this.faults = EnumSet.copyOf(faults);
   }
 
   Map<Fault, Integer> counts() {
@@ -106,11 +123,12 @@ final class FaultRounds {
     }
   }
 
-  private List<Strike> draw() {
-    if (random.nextInt(ROUNDS_A_BLACKOUT) == 0) {
+  List<Strike> draw() {
+    if (faults.contains(Fault.SWITCHED_OFF) && random.nextInt(ROUNDS_A_BLACKOUT) == 0) {
       return machines.stream().map(machine -> strike(machine, Fault.SWITCHED_OFF)).toList();
     }
     List<Machine> calm = new ArrayList<>(machines);
+    calm.removeIf(machine -> faults.stream().noneMatch(fault -> fault.canBefall(machine)));
     List<Strike> strikes = new ArrayList<>();
     int count = 1 + random.nextInt(3) * random.nextInt(2);
     for (int i = 0; i < count; i++) {
@@ -127,8 +145,7 @@ final class FaultRounds {
   }
 
   private Fault drawFault(Machine machine) {
-    List<Fault> possible =
-        Arrays.stream(Fault.values()).filter(fault -> fault.canBefall(machine)).toList();
+    List<Fault> possible = faults.stream().filter(fault -> fault.canBefall(machine)).toList();
     int left = random.nextInt(possible.stream().mapToInt(fault -> fault.weight).sum());
     for (Fault fault : possible) {
       left -= fault.weight;
@@ -139,8 +156,7 @@ final class FaultRounds {
     throw new AssertionError();
   }
 
-  private void round(List<Strike> strikes)
-      throws IOException, InterruptedException, ExecutionException {
+  void round(List<Strike> strikes) throws IOException, InterruptedException, ExecutionException {
     List<UsedVolume> mayFail = new ArrayList<>();
     List<UsedVolume> mayLosePower = new ArrayList<>();
     for (UsedVolume volume : volumes) {

@@ -58,7 +58,7 @@ public final class FaultsMain {
     for (int i = 0; i < volumes.size(); i++) {
       volumes.get(i).use(NODES.get(i));
     }
-    FaultRounds rounds = new FaultRounds(cluster, random, NODES, volumes);
+    FaultRounds rounds = new FaultRounds(cluster, random, NODES, volumes, Fault.basic());
     rounds.run(minutes);
     for (UsedVolume volume : volumes) {
       say(

@@ -24,6 +24,9 @@ final class LedgerLoad {
     /** Leaves processor time for daemons that start meanwhile. */
     static final Pace STEADY = new Pace(4, 80);
 
+    /** About 20 requests a second. */
+    static final Pace MODERATE = new Pace(2, 200);
+
     /** For hundreds of volumes at the same time. */
     static final Pace LIGHT = new Pace(1, 2_000);
   }

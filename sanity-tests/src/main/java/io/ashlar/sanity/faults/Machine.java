@@ -7,9 +7,13 @@ import java.util.Optional;
 /**
  * One of the cluster's machines.
  *
- * @param ballast of a node; a controller has no disk that matters here
+ * @param ballast of a node whose disk may be filled
  */
 record Machine(DevCluster cluster, String name, Optional<Ballast> ballast) {
+  boolean isNode() {
+    return name.startsWith("node");
+  }
+
   void act(String verb, String... more) throws IOException, InterruptedException {
     cluster.act(verb, name, more);
   }

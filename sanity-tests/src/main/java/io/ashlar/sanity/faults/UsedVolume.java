@@ -71,6 +71,12 @@ final class UsedVolume {
     return this;
   }
 
+  /** Limits its request rate from the next use on. */
+  UsedVolume moderately() {
+    pace = LedgerLoad.Pace.MODERATE;
+    return this;
+  }
+
   String name() {
     return name;
   }

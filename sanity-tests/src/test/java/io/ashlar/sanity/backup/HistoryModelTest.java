@@ -4,6 +4,8 @@ import static io.ashlar.sanity.backup.Site.await;
 import static io.ashlar.sanity.cluster.Report.say;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.internal.soak.FaultTimeline;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -30,7 +32,9 @@ final class HistoryModelTest {
       site.ashlar("backup target set model file://%s", target);
       for (long seed = first; seed < first + Integer.getInteger("model.seeds", 2); seed++) {
         Map<String, Integer> comparisons =
-            new HistoryRun(site, metadata, target, seed).run(Integer.getInteger("model.rounds", 2));
+            new HistoryRun(site, metadata, seed, CsiVolume.BLOCK, FaultTimeline.none())
+                .run(Integer.getInteger("model.rounds", 2));
+        HistoryRun.awaitNothingLeft(site, target);
         say("seed %d passed: %s".formatted(seed, comparisons));
         assertThat(comparisons).containsKeys("restore", "snapshot", "rewind", "failover", "delta");
       }

@@ -2,18 +2,21 @@ package io.ashlar.sanity.backup;
 
 import static io.ashlar.sanity.backup.ModelledVolume.BLOCK;
 import static io.ashlar.sanity.backup.Site.await;
-import static io.ashlar.sanity.cluster.Report.say;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.ashlar.csi.v1.BlockMetadata;
 import io.ashlar.csi.v1.CapacityRange;
 import io.ashlar.csi.v1.CreateVolumeRequest;
 import io.ashlar.sanity.cluster.Copies;
 import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.internal.soak.FaultTimeline;
+import io.ashlar.sanity.internal.soak.RetryingApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -23,36 +26,45 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * One seed of {@link HistoryModelTest}: random operations on a family of volumes, each mirrored in
- * byte arrays. The seed fixes the operations, but not the daemons' timing.
+ * One seed of {@link HistoryModelTest}, or one user of the soak test: random operations on a family
+ * of volumes, each mirrored in byte arrays. The seed fixes the operations, but not the daemons'
+ * timing.
  */
-final class HistoryRun {
+public final class HistoryRun {
   private static final List<String> NODES = List.of("node1", "node2", "node3");
   private static final int VOLUMES_MAX = 3;
+  private static final int SOAK_POINTS_MAX = 3;
   private static final int EXTENT_BLOCKS = 64;
   private static final String KEY = "A".repeat(43) + "=";
 
-  /** With how often each occurs in a round. */
+  /** With how often each occurs in a round of the model test, and of the soak test. */
   private enum Operation {
-    WRITE(8),
-    TRIM(4),
-    RESIZE(1),
-    SNAPSHOT(3),
-    DELETE_SNAPSHOT(1),
-    CLONE(2),
-    REWIND(2),
-    FAILOVER(1),
-    BACKUP(5),
-    PRUNE(2),
-    RESTORE(1),
-    DELTA(4);
+    WRITE(8, 5),
+    TRIM(4, 2),
+    RESIZE(1, 1),
+    SNAPSHOT(3, 1),
+    DELETE_SNAPSHOT(1, 1),
+    CLONE(2, 2),
+    ROLLBACK(2, 1),
+    FAILOVER(1, 0),
+    BACKUP(5, 2),
+    PRUNE(2, 1),
+    RESTORE(1, 1),
+    DELTA(4, 1),
+    REWIND(0, 1),
+    MOVE(0, 1),
+    TRASH(0, 1),
+    REBUILD(0, 1);
 
     final int weight;
+    final int soakWeight;
 
-    Operation(int weight) {
+    Operation(int weight, int soakWeight) {
       this.weight = weight;
+      this.soakWeight = soakWeight;
     }
   }
 
@@ -71,58 +83,102 @@ final class HistoryRun {
 
   private final Site site;
   private final SnapshotClient metadata;
-  private final Path target;
+  private final FaultTimeline faults;
+  private final RetryingApi api;
+  private final String use;
+  private final boolean raw;
   private final long seed;
   private final Random random;
   private final boolean encrypted;
   private final Map<String, String> secrets;
   private final Path keyFile;
-  private final List<ModelledVolume> volumes = new ArrayList<>();
+  private final List<ModelledVolume> volumes = new CopyOnWriteArrayList<>();
   private final List<Point> snapshots = new ArrayList<>();
   private final List<Point> backups = new ArrayList<>();
   private final Map<ModelledVolume, Point> toolCopies = new HashMap<>();
   private final Map<String, Integer> comparisons = new TreeMap<>();
+  private final List<Operation> round = new ArrayList<>();
   private Optional<String> down = Optional.empty();
   private int names;
 
   /**
-   * @param target the directory of the backup target "model"
+   * Backups go to the target "model".
+   *
+   * @param use {@link CsiVolume#BLOCK} or a file system
+   * @param faults those that the caller injects meanwhile
    */
-  HistoryRun(Site site, SnapshotClient metadata, Path target, long seed) throws IOException {
-    this.target = target;
+  public HistoryRun(Site site, SnapshotClient metadata, long seed, String use, FaultTimeline faults)
+      throws IOException {
+    this.faults = faults;
+    this.api = new RetryingApi(site.cluster, faults);
+    this.use = use;
+    this.raw = use.equals(CsiVolume.BLOCK);
     this.site = site;
     this.metadata = metadata;
     this.seed = seed;
     random = new Random(seed);
     encrypted = seed % 2 == 0;
     secrets = encrypted ? Map.of("encryption-key", KEY) : Map.of();
-    keyFile = Files.writeString(site.cluster.folder("key"), "encryption-key=" + KEY);
+    keyFile = Files.writeString(site.cluster.folder("key-" + seed), "encryption-key=" + KEY);
   }
 
   /** Every round has each operation, shuffled. Returns how many comparisons of each kind passed. */
   Map<String, Integer> run(int rounds) throws Exception {
-    CreateVolumeRequest.Builder first =
-        request(4 * Site.MIB).putParameters("ashlar.io/encryption", Boolean.toString(encrypted));
-    volumes.add(
-        open(first.getName(), CsiVolume.create(site.cluster, first), new byte[4 * Site.MIB]));
-    volumes.getFirst().write(0, bytes(700));
-    for (int round = 0; round < rounds; round++) {
-      List<Operation> operations = new ArrayList<>();
-      for (Operation operation : Operation.values()) {
-        operations.addAll(Collections.nCopies(operation.weight, operation));
-      }
-      Collections.shuffle(operations, random);
-      for (Operation operation : operations) {
-        // Favours one volume, so that its chains of snapshots and backups get long.
-        ModelledVolume volume = random.nextBoolean() ? volumes.getFirst() : pick(volumes);
-        say(
-            "seed %d round %d: %s, %s on %s"
-                .formatted(seed, round, operation, volume.name, volume.node()));
-        perform(operation, volume);
-      }
+    for (int i = 0; i < rounds; i++) {
+      do {
+        step();
+      } while (!round.isEmpty());
     }
-    finish();
-    return comparisons;
+    return finish();
+  }
+
+  /** Performs the next operation. */
+  public void step() throws Exception {
+    if (volumes.isEmpty()) {
+      volumes.add(
+          create(
+              request(4 * Site.MIB)
+                  .putParameters("ashlar.io/encryption", Boolean.toString(encrypted)),
+              new byte[4 * Site.MIB]));
+      volumes.getFirst().extendFile();
+      volumes.getFirst().write(0, bytes(700));
+    }
+    if (round.isEmpty()) {
+      for (Operation it : Operation.values()) {
+        round.addAll(Collections.nCopies(faults.isEnabled() ? it.soakWeight : it.weight, it));
+      }
+      round.removeIf(it -> it == Operation.DELTA && !raw);
+      Collections.shuffle(round, random);
+    }
+    Operation operation = round.removeFirst();
+    // Favours one volume, so that its chains of snapshots and backups get long.
+    ModelledVolume volume = random.nextBoolean() ? volumes.getFirst() : pick(volumes);
+    if (operation == Operation.REBUILD) {
+      volume = volumes.getLast(); // the source of a linked clone cannot drop a replica
+    }
+    faults.note(
+        "%s %s (%s) on %s".formatted(operation, volume.name, volume.csi.id(), volume.node()));
+    perform(operation, volume);
+  }
+
+  /**
+   * Stages the node's volumes, as its kubelet does after a reboot. Until then an encrypted volume
+   * has no key, and its snapshots wait. Any thread.
+   */
+  public void rebooted(String node) throws Exception {
+    for (ModelledVolume volume : volumes) {
+      volume.stageAgainIfOn(node);
+    }
+  }
+
+  /** Deletes restore points at random, so that a long run needs no more space than a short one. */
+  public void expirePoints() throws Exception {
+    while (snapshots.size() > SOAK_POINTS_MAX) {
+      deleteSnapshot();
+    }
+    while (backups.size() > SOAK_POINTS_MAX) {
+      prune();
+    }
   }
 
   private void perform(Operation operation, ModelledVolume volume) throws Exception {
@@ -137,7 +193,14 @@ final class HistoryRun {
               snapshots.isEmpty() || random.nextBoolean()
                   ? cloneOf(volume)
                   : cloneOf(pick(snapshots)));
+      case ROLLBACK -> rollBack(volume);
       case REWIND -> rewind(volume);
+      case MOVE -> {
+        volume.move(liveNode());
+        verified("move", volume);
+      }
+      case TRASH -> trashAndRestore(volume);
+      case REBUILD -> rebuildReplica(volume);
       case FAILOVER -> failOver(volume.node());
       case BACKUP -> backUp(volume);
       case PRUNE -> prune();
@@ -179,52 +242,124 @@ final class HistoryRun {
   private void resize(ModelledVolume volume) throws Exception {
     startNode(); // an expansion waits for every replica
     int size = volume.blocks() * BLOCK + Site.MIB;
-    api("PATCH", "/volumes/" + volume.name, Map.of("sizeBytes", size));
+    api.send("PATCH", "/volumes/" + volume.name, Map.of("sizeBytes", volumeBytes(size)));
+    if (faults.isEnabled()) {
+      volume.expandOnNode();
+    }
     volume.expect(volume.content(), size);
     volume.write(volume.blocks() - 1, bytes(1));
   }
 
   private Point snapshot(ModelledVolume volume) throws Exception {
-    return new Point(volume.csi.takeSnapshot(name()), volume, volume.content());
+    String name = name();
+    return new Point(faults.call(() -> volume.csi.takeSnapshot(name)), volume, volume.content());
   }
 
   private void deleteSnapshot() throws Exception {
     if (!snapshots.isEmpty()) {
       Point snapshot = snapshots.remove(random.nextInt(snapshots.size()));
-      snapshot.volume.csi.deleteSnapshot(snapshot.id);
+      faults.retry(() -> snapshot.volume.csi.deleteSnapshot(snapshot.id));
     }
   }
 
   private ModelledVolume cloneOf(ModelledVolume source) throws Exception {
     CreateVolumeRequest.Builder request = request(source.blocks() * BLOCK);
     request.getVolumeContentSourceBuilder().getVolumeBuilder().setVolumeId(source.csi.id());
-    return verified(
-        "clone",
-        open(request.getName(), CsiVolume.create(site.cluster, request), source.content()));
+    return verified("clone", create(request, source.content()));
   }
 
   private ModelledVolume cloneOf(Point snapshot) throws Exception {
     CreateVolumeRequest.Builder request = request(snapshot.content.length);
     request.getVolumeContentSourceBuilder().getSnapshotBuilder().setSnapshotId(snapshot.id);
-    return verified(
-        "snapshot",
-        open(request.getName(), CsiVolume.create(site.cluster, request), snapshot.content.clone()));
+    return verified("snapshot", create(request, snapshot.content.clone()));
   }
 
-  /** The safety snapshot stays, so a later rewind can undo this one. */
-  private void rewind(ModelledVolume volume) throws Exception {
+  private Point earlierPoint(ModelledVolume volume) throws Exception {
     List<Point> own = snapshots.stream().filter(it -> it.volume == volume).toList();
     Point point = own.isEmpty() ? snapshot(volume) : pick(own);
     if (own.isEmpty()) {
       snapshots.add(point);
       write(volume);
     }
+    return point;
+  }
+
+  /** The safety snapshot stays, so a later rollback can undo this one. */
+  private void rollBack(ModelledVolume volume) throws Exception {
+    Point point = earlierPoint(volume);
     snapshots.add(snapshot(volume));
     volume.detach();
-    api("PATCH", "/volumes/" + volume.name, Map.of("rollbackTo", point.id));
+    api.send("PATCH", "/volumes/" + volume.name, Map.of("rollbackTo", point.id));
     volume.expect(point.content, volume.blocks() * BLOCK);
     volume.attach(liveNode());
+    volume.extendFile();
     verified("rewind", volume);
+  }
+
+  /** The controller takes the safety snapshot. A rewind that fails must leave the old data. */
+  private void rewind(ModelledVolume volume) throws Exception {
+    Point point = earlierPoint(volume);
+    volume.detach();
+    Instant begun = Instant.now();
+    String path = "/volumes/" + volume.name + "/rewind";
+    JsonNode previous = api.get(path).path("requested");
+    api.sendOnce(
+        "POST",
+        path,
+        Map.of("to", point.id),
+        () -> !api.get(path).path("requested").equals(previous));
+    JsonNode rewind = api.awaitState(path, "done|pending|failed");
+    JsonNode safety =
+        rewind.has("safetySnapshot")
+            ? api.get("/snapshots/" + rewind.get("safetySnapshot").asText())
+            : MissingNode.getInstance();
+    if (safety.has("id")) {
+      snapshots.add(new Point(safety.get("id").asText(), volume, volume.content()));
+    }
+    if (rewind.has("failure")) {
+      assertThat(faults.since(begun)).as("faults that explain %s", rewind).isNotEmpty();
+    } else {
+      assertThat(safety.has("id")).as("the safety snapshot of %s exists", rewind).isTrue();
+      volume.expect(point.content, volume.blocks() * BLOCK);
+    }
+    volume.attach(liveNode());
+    volume.extendFile();
+    verified(rewind.has("failure") ? "failed rewind" : "rewind", volume);
+  }
+
+  private void trashAndRestore(ModelledVolume volume) throws Exception {
+    set(volume, "keep-deleted", "1h");
+    delete(volume);
+    String path = "/trash/" + volume.name;
+    api.sendOnce("POST", path + "/restore", Map.of(), () -> api.get(path).isMissingNode());
+    set(volume, "keep-deleted", "0");
+    volume.attach(liveNode());
+    verified("trash restore", volume);
+  }
+
+  /** Drops a replica, and has a new one built with all snapshots. */
+  private void rebuildReplica(ModelledVolume volume) throws Exception {
+    faults.expectRebuild(volume.csi.id());
+    for (int copies : List.of(2, 3)) {
+      set(volume, "replicas", Integer.toString(copies - 1));
+      write(volume);
+      api.await(
+          "/volumes/" + volume.name,
+          it ->
+              it.path("copies")
+                  .findValuesAsText("state")
+                  .equals(Collections.nCopies(copies, "in-sync")));
+      // Placement avoids a node for a minute if that still holds the dropped replica.
+      Thread.sleep(copies == 2 ? 2_000 : 0);
+    }
+    verified("rebuild", volume);
+  }
+
+  private void set(ModelledVolume volume, String parameter, String value) throws Exception {
+    api.send(
+        "PATCH",
+        "/volumes/" + volume.name,
+        Map.of("parameters", Map.of("ashlar.io/" + parameter, value)));
   }
 
   /** The node stays off for the operations that follow, and then has to catch up. */
@@ -253,11 +388,11 @@ final class HistoryRun {
 
   private void backUp(ModelledVolume volume) throws Exception {
     String name = name();
-    api(
+    api.send(
         "POST",
         "/backups",
         Map.of("name", name, "target", "model", "volumes", List.of(volume.name)));
-    site.awaitField("/backups/" + name, "state", "ready");
+    api.awaitState("/backups/" + name, "ready");
     backups.add(new Point(name, volume, volume.content()));
   }
 
@@ -269,10 +404,9 @@ final class HistoryRun {
   }
 
   private void deleteBackup(Point backup) throws Exception {
-    api("DELETE", "/backups/" + backup.id, Map.of());
-    await(
-        backup.id + " is pruned",
-        () -> site.get("/backups/" + backup.id).path("status").asInt() == 404);
+    String path = "/backups/" + backup.id;
+    api.sendOnce("DELETE", path, Map.of(), () -> api.get(path).isMissingNode());
+    api.await(path, JsonNode::isMissingNode);
   }
 
   private ModelledVolume restore(Point backup) throws Exception {
@@ -281,11 +415,11 @@ final class HistoryRun {
     if (encrypted) {
       request.put("keySecret", keyFile.toString());
     }
-    api("POST", "/restores", request);
-    site.awaitField("/restores/" + name, "state", "done");
+    api.send("POST", "/restores", request);
+    api.awaitState("/restores/" + name, "done");
     CsiVolume restored =
         CsiVolume.existing(
-            site.cluster, site.field("/volumes/" + name, "id"), CsiVolume.BLOCK, secrets);
+            site.cluster, api.get("/volumes/" + name).path("id").asText(), use, secrets);
     return verified("restore", open(name, restored, backup.content.clone()));
   }
 
@@ -295,13 +429,14 @@ final class HistoryRun {
     Point base = toolCopies.put(volume, now);
     byte[] copy = Arrays.copyOf(base == null ? new byte[0] : base.content, now.content.length);
     for (BlockMetadata range :
-        base == null ? metadata.allocated(now.id) : metadata.delta(base.id, now.id)) {
+        faults.call(
+            () -> base == null ? metadata.allocated(now.id) : metadata.delta(base.id, now.id))) {
       int offset = (int) range.getByteOffset();
       System.arraycopy(now.content, offset, copy, offset, (int) range.getSizeBytes());
     }
     ModelledVolume.assertSame("a copy of the changed blocks of " + now.id, copy, now.content);
     comparisons.merge(base == null ? "allocated" : "delta", 1, Integer::sum);
-    volume.csi.deleteSnapshot(now.id);
+    faults.retry(() -> volume.csi.deleteSnapshot(now.id));
   }
 
   /** The snapshots, clones and backups of a volume that makes way must outlive it. */
@@ -315,66 +450,96 @@ final class HistoryRun {
   private void delete(ModelledVolume volume) throws Exception {
     volume.verify("a volume at its end");
     volume.detach();
-    volume.csi.delete();
+    faults.retry(volume.csi::delete);
   }
 
-  private void finish() throws Exception {
+  /** Reads each node's replica of every volume and snapshot. All must be in sync. */
+  public void compareReplicas() throws Exception {
+    for (ModelledVolume volume : volumes) {
+      volume.detach(); // a mounted file system writes on its own
+      compareReplicas(volume.csi.id(), volume.content());
+      volume.attach(volume.node());
+    }
+    for (Point snapshot : snapshots) {
+      compareReplicas(snapshot.id, snapshot.content);
+    }
+  }
+
+  private void compareReplicas(String id, byte[] content) throws Exception {
+    Path first = site.cluster.folder("replica-" + seed);
+    Site.shell("nbdcopy '%s' %s", site.cluster.nbd(NODES.getFirst(), "replica/" + id), first);
+    for (String node : NODES.subList(1, NODES.size())) {
+      Site.shell(
+          "nbdcopy '%s' %s.other; cmp %2$s %2$s.other",
+          site.cluster.nbd(node, "replica/" + id), first);
+    }
+    if (raw && !encrypted) {
+      // A snapshot's export has the present size of its volume.
+      byte[] stored = Arrays.copyOf(Files.readAllBytes(first), content.length);
+      ModelledVolume.assertSame("a replica of " + id, stored, content);
+    }
+    comparisons.merge("replica", NODES.size(), Integer::sum);
+  }
+
+  /** Reads and deletes everything. Returns how many comparisons of each kind passed. */
+  public Map<String, Integer> finish() throws Exception {
     startNode();
     for (ModelledVolume volume : volumes) {
-      copyChanges(volume);
+      if (raw) {
+        copyChanges(volume);
+      }
       delete(volume);
     }
     for (Point snapshot : snapshots) {
       delete(cloneOf(snapshot));
-      snapshot.volume.csi.deleteSnapshot(snapshot.id);
+      faults.retry(() -> snapshot.volume.csi.deleteSnapshot(snapshot.id));
     }
     while (!backups.isEmpty()) {
       Point backup = backups.remove(random.nextInt(backups.size()));
       delete(restore(backup));
       deleteBackup(backup);
     }
+    return comparisons;
+  }
+
+  /**
+   * For when every run has finished.
+   *
+   * @param target the directory of the backup target
+   */
+  public static void awaitNothingLeft(Site site, Path target) throws Exception {
     await(
         "pruning has left no data",
         () -> Site.shell("find %s -type f -path '*/data/*'", target).isEmpty());
     await("no snapshot is left", () -> site.get("/snapshots").path("items").isEmpty());
   }
 
-  /** Repeats a request while it is in progress. The CLI would cost a JVM start for each. */
-  private void api(String method, String path, Map<String, ?> body) throws Exception {
-    String data =
-        body.isEmpty()
-            ? ""
-            : "-H content-type:application/json -d '"
-                + new ObjectMapper().writeValueAsString(body)
-                + "'";
-    await(
-        method + " " + path,
-        () -> {
-          String response =
-              Site.shell(
-                  "curl -sS -m 30 -w '\\n"
-                      + "%%{http_code}' -X %s --unix-socket %s %s http://localhost/api/v1%s",
-                  method, site.cluster.apiSocket(), data, path);
-          if (response.contains("\"in-progress\"")) {
-            return false;
-          }
-          assertThat(response).as("%s %s", method, path).containsPattern("(^|\n)2..$");
-          return true;
-        });
+  /** XFS needs 300 MiB, and a smaller ext4 has no backup superblock for an interrupted resize. */
+  private long volumeBytes(int contentBytes) {
+    return contentBytes + (raw ? 0 : 300L * Site.MIB);
   }
 
   private CreateVolumeRequest.Builder request(int sizeBytes) {
     return CreateVolumeRequest.newBuilder()
         .setName(name())
-        .setCapacityRange(CapacityRange.newBuilder().setRequiredBytes(sizeBytes))
-        .addVolumeCapabilities(CsiVolume.capability(CsiVolume.BLOCK))
+        .setCapacityRange(CapacityRange.newBuilder().setRequiredBytes(volumeBytes(sizeBytes)))
+        .addVolumeCapabilities(CsiVolume.capability(use))
         .putAllSecrets(secrets)
         .putParameters("ashlar.io/replicas", "2")
         .putParameters("ashlar.io/compression", seed % 4 < 2 ? "none" : "zstd");
   }
 
+  private ModelledVolume create(CreateVolumeRequest.Builder request, byte[] content)
+      throws Exception {
+    if (faults.isEnabled() && request.hasVolumeContentSource()) {
+      request.putParameters("ashlar.io/clone-mode", pick(List.of("full", "linked")));
+    }
+    return open(
+        request.getName(), faults.call(() -> CsiVolume.create(site.cluster, request)), content);
+  }
+
   private ModelledVolume open(String name, CsiVolume csi, byte[] content) throws Exception {
-    ModelledVolume volume = new ModelledVolume(site, name, csi, content);
+    ModelledVolume volume = new ModelledVolume(site, name, csi, content, raw, faults);
     volume.attach(liveNode());
     return volume;
   }

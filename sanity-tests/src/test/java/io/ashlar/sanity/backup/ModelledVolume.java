@@ -2,29 +2,51 @@ package io.ashlar.sanity.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.csi.v1.NodeExpandVolumeRequest;
+import io.ashlar.csi.v1.NodeGrpc;
+import io.ashlar.sanity.cluster.Beside;
+import io.ashlar.sanity.cluster.Commands;
+import io.ashlar.sanity.cluster.CsiClient;
 import io.ashlar.sanity.cluster.CsiVolume;
+import io.ashlar.sanity.internal.soak.FaultTimeline;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 
-/** A raw volume that is attached to a node, and the bytes that it must hold. */
+/** An attached volume, and the bytes that its device, or one file in its file system, must hold. */
 final class ModelledVolume {
   static final int BLOCK = 4096;
+
+  /** I/O stalls for as long as a fault lasts. */
+  private static final long IO_SECONDS = 240;
+
+  private static final int REMOUNTS_MAX = 5;
 
   final String name;
   final CsiVolume csi;
   private final Site site;
   private final Path scratch;
+  private final boolean raw;
+  private final FaultTimeline faults;
+  private Instant attachedAt = Instant.MIN;
+  private boolean attached;
   private byte[] content;
   private String node = "";
 
   /** Takes ownership of the content. */
-  ModelledVolume(Site site, String name, CsiVolume csi, byte[] content) {
+  ModelledVolume(
+      Site site, String name, CsiVolume csi, byte[] content, boolean raw, FaultTimeline faults) {
+    this.raw = raw;
+    this.faults = faults;
     this.site = site;
     this.name = name;
     this.csi = csi;
     this.content = content;
-    this.scratch = site.cluster.folder("scratch");
+    this.scratch = site.cluster.folder("scratch-" + name);
   }
 
   String node() {
@@ -44,32 +66,85 @@ final class ModelledVolume {
     content = Arrays.copyOf(bytes, sizeBytes);
   }
 
-  void attach(String to) throws Exception {
-    csi.attach(to);
-    csi.mount(to);
+  synchronized void attach(String to) throws Exception {
+    attachedAt = Instant.now();
+    faults.retry(() -> csi.attach(to));
+    faults.retry(() -> csi.mount(to));
     node = to;
+    attached = true;
   }
 
-  void detach() throws Exception {
-    csi.unmount(node);
-    csi.detach(node);
+  synchronized void detach() throws Exception {
+    attached = false;
+    faults.retry(() -> csi.unmount(node));
+    faults.retry(() -> csi.detach(node));
+    Files.deleteIfExists(scratch);
+  }
+
+  /** May be called from another thread. */
+  synchronized void stageAgainIfOn(String rebooted) throws Exception {
+    if (attached && node.equals(rebooted)) {
+      faults.retry(() -> csi.stage(node));
+    }
+  }
+
+  void move(String to) throws Exception {
+    detach();
+    attach(to);
+  }
+
+  /** The kubelet's half of an expansion. */
+  void expandOnNode() throws Exception {
+    NodeExpandVolumeRequest request =
+        NodeExpandVolumeRequest.newBuilder()
+            .setVolumeId(csi.id())
+            .setVolumePath(csi.target(node).toString())
+            .build();
+    use(
+        () -> {
+          try {
+            var _ =
+                new CsiClient(site.cluster.socket(node))
+                    .call(NodeGrpc.getNodeExpandVolumeMethod(), request);
+          } catch (StatusRuntimeException refused) {
+            if (!refused.getMessage().contains("it grows when the volume is staged again")) {
+              throw refused;
+            }
+            move(node);
+          }
+        });
+  }
+
+  /** Unlike a device, the file has to be created, and shrinks with a rollback. */
+  void extendFile() throws Exception {
+    if (!raw) {
+      use(() -> run("truncate -s '>%d' %s; sync -f %2$s", content.length, data()));
+    }
   }
 
   void write(int firstBlock, byte[] bytes) throws Exception {
-    Files.write(scratch, bytes);
-    run(
-        "dd if=%s of=%s bs=1M seek=%d oflag=direct,seek_bytes conv=fsync status=none",
-        scratch, csi.target(node), firstBlock * BLOCK);
+    use(
+        () -> {
+          Files.write(scratch, bytes);
+          run(
+              "dd if=%s of=%s bs=1M seek=%d oflag=%sseek_bytes conv=fsync,notrunc status=none",
+              scratch, data(), firstBlock * BLOCK, raw ? "direct," : "");
+        });
     System.arraycopy(bytes, 0, content, firstBlock * BLOCK, bytes.length);
   }
 
   void trim(int firstBlock, int count) throws Exception {
-    run("blkdiscard -f -o %d -l %d %s", firstBlock * BLOCK, count * BLOCK, csi.target(node));
+    String discard = raw ? "blkdiscard -f" : "fallocate --punch-hole";
+    // An unflushed trim survives a failover, but not a power loss of all replicas.
+    String flush = faults.isEnabled() ? "; sync " + data() : "";
+    use(
+        () ->
+            run("%s -o %d -l %d %s%s", discard, firstBlock * BLOCK, count * BLOCK, data(), flush));
     Arrays.fill(content, firstBlock * BLOCK, (firstBlock + count) * BLOCK, (byte) 0);
   }
 
   void verify(String what) throws Exception {
-    run("dd if=%s of=%s bs=1M iflag=direct status=none", csi.target(node), scratch);
+    use(() -> run("dd if=%s of=%s bs=1M iflag=direct status=none", data(), scratch));
     assertSame(what + " (" + name + ")", Files.readAllBytes(scratch), content);
   }
 
@@ -81,7 +156,29 @@ final class ModelledVolume {
         .isNegative();
   }
 
+  private Path data() {
+    return raw ? csi.target(node) : csi.target(node).resolve("data");
+  }
+
+  /** Mounts again and repeats idempotent I/O, but only if a fault may have ended the attachment. */
+  private void use(Beside.Work io) throws Exception {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        io.run();
+        return;
+      } catch (IOException | StatusRuntimeException failed) {
+        if (attempt > REMOUNTS_MAX || !faults.mayHaveEndedAttachment(node, attachedAt)) {
+          throw failed;
+        }
+        faults.note(name + " lost its mount on " + node);
+        move(node);
+      }
+    }
+  }
+
+  /** After a reboot the target is an ordinary file or directory, which would accept the I/O. */
   private void run(String format, Object... values) throws Exception {
-    site.cluster.exec(node, "sh", "-ec", format.formatted(values));
+    String script = "mountpoint " + csi.target(node) + "; " + format.formatted(values);
+    Commands.run(IO_SECONDS, site.cluster.execCommand(node, List.of("sh", "-ec", script)));
   }
 }

@@ -20,21 +20,21 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 
 /** A test cluster with an S3 server, driven through the command line. */
-final class Site {
+public final class Site {
   static final Path TOP = Path.of(System.getProperty("ashlar.top"));
   static final int MIB = 1 << 20;
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  final DevCluster cluster;
+  public final DevCluster cluster;
   S3Server s3;
 
   private final Path work;
   private final String name;
   private final List<Process> relays = new ArrayList<>();
 
-  Site(Path work, String name, int nodes, String... options) throws Exception {
+  public Site(Path work, String name, int nodes, String... options) throws Exception {
     assertThat(System.getenv("AWS_EC2_METADATA_DISABLED"))
         .as("set by deploy/dev/lib/s3-scenario")
         .isEqualTo("true");

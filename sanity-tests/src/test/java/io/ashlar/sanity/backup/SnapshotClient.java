@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The controller's CSI snapshot calls over one connection, as sidecars make them. Thread-safe. */
-final class SnapshotClient implements AutoCloseable {
+public final class SnapshotClient implements AutoCloseable {
   private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final ManagedChannel channel;
 
-  SnapshotClient(DevCluster cluster) {
+  public SnapshotClient(DevCluster cluster) {
     channel =
         NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(cluster.socket("controller")))
             .channelType(NioDomainSocketChannel.class)

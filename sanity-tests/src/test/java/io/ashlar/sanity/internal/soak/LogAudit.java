@@ -1,0 +1,89 @@
+package io.ashlar.sanity.internal.soak;
+
+import io.ashlar.sanity.internal.soak.FaultTimeline.Effect;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds the errors, crashes and events in a daemon's log that no fault explains. */
+public record LogAudit(FaultTimeline faults) {
+  private static final Pattern ENTRY = Pattern.compile("(\\d{4}-\\S+) (\\S+) (WARN|ERROR) .*");
+  private static final Pattern EVENT = Pattern.compile(" event=(\\w+)");
+  private static final Pattern EXIT = Pattern.compile("launch: \\S+ ended with (\\d+) .*");
+  private static final Pattern BUG =
+      Pattern.compile(
+          "Exception in"
+              + " thread|java\\.lang\\.(\\w+Error|NullPointer|ClassCast|\\w*IndexOutOf)|ConcurrentModification");
+
+  /** Returns the first line of each kind, with their number. */
+  public List<String> unexplained(String machine, List<String> log) {
+    long kills =
+        faults.since(Instant.MIN).stream()
+            .map(it -> it.get(machine))
+            .filter(it -> it == Effect.KILL || it == Effect.DISK_FAILURE)
+            .count();
+    Map<String, List<String>> byKind = new TreeMap<>();
+    for (String line : log) {
+      Matcher exit = EXIT.matcher(line);
+      Matcher named = EVENT.matcher(line);
+      String event = named.find() ? named.group(1) : "";
+      boolean explained =
+          exit.matches()
+              ? exit.group(1).equals("137") && kills-- > 0
+              : isExplained(machine, event, line);
+      if (!explained) {
+        String kind = event.isEmpty() ? line.replaceAll("\\d+", "") : event;
+        byKind.computeIfAbsent(kind, _ -> new ArrayList<>()).add(line);
+      }
+    }
+    return byKind.values().stream()
+        .map(it -> "%s logged %d of: %s".formatted(machine, it.size(), it.getFirst()))
+        .toList();
+  }
+
+  private boolean isExplained(String machine, String event, String line) {
+    if (BUG.matcher(line).find()) {
+      return false;
+    }
+    Matcher entry = ENTRY.matcher(line);
+    if (!entry.matches()) {
+      return true;
+    }
+    Map<String, Effect> struck =
+        faults.at(
+            LocalDateTime.parse(entry.group(1) + "T" + entry.group(2))
+                .atZone(ZoneId.systemDefault())
+                .toInstant());
+    return switch (event) {
+      case "Restored",
+          "Rewound",
+          "RewindPending",
+          "RolledBack",
+          "RollbackPending",
+          "VolumeRecovered" ->
+          true;
+      case "VolumeDegraded", "VolumeResyncing" ->
+          !struck.isEmpty() || faults.mentionsRebuiltVolume(line);
+      case "VolumeBlocked",
+          "VolumeStalled",
+          "VolumeUnverified",
+          "BackupDelayed",
+          "RewindFailed",
+          "JobStalled" ->
+          !struck.isEmpty();
+      case "disk_failed" -> struck.get(machine) == Effect.DISK_FAILURE;
+      case "DiskFailing", "VolumeReplicaMissing" -> struck.containsValue(Effect.DISK_FAILURE);
+      // A volume that is taken from a struck node leaves its mount there.
+      case "VolumeDeadMount" -> !struck.isEmpty();
+      case "map_damaged", "out_of_space" -> false;
+      // The controller's events are capitalized, and each needs a rule above.
+      default -> entry.group(3).equals("WARN") && !event.matches("[A-Z].*");
+    };
+  }
+}
