@@ -154,7 +154,7 @@ final class WebUiTest {
                 "TENANT_TOKEN",
                 tenantToken));
     // The node that the test restarts resyncs slowly enough for its progress to be seen.
-    playwright.environment().put("ASHLAR_NODE_FLAGS", "--resync-rate=8M");
+    playwright.environment().put("ASHLAR_NODE_FLAGS", "--resync-rate=1M");
     return playwright
         .directory(top.resolve("controller/ui").toFile())
         .inheritIO()
