@@ -180,6 +180,10 @@ final class Nemesis {
         membership.members().stream()
             .filter(it -> it.inSync() && !it.leaving() && !it.node().equals(node.id()))
             .filter(it -> SimChecks.trusted(cluster.node(it.node()), it))
+            .filter(
+                it ->
+                    cluster.records().possibleSets().stream()
+                        .allMatch(set -> set.contains(it.replica())))
             .count();
     return calm && others > 0;
   }

@@ -29,8 +29,8 @@ import java.util.stream.Stream;
  * controller's advice, and says which nodes the volume should leave.
  */
 final class SimLinks {
-  /** How long a link counts as flapping after its outages. */
-  static final long FLAP_MEMORY = 300 * SECOND;
+  /** How long a link counts as flapping after its last outage. */
+  static final long FLAP_MEMORY = 60 * SECOND;
 
   private static final long HEARTBEAT_TIMEOUT = 5 * SECOND;
   private static final long SETTLE_TIME = 10 * SECOND;
